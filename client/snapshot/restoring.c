@@ -4,6 +4,7 @@
 #include "client/snapshot/aside.h"
 #include "client/snapshot/draft.h"
 #include "client/snapshot/owner.h"
+#include "client/snapshot/parting.h"
 #include "client/snapshot/source.h"
 #include "log/node_files.h"
 #include "log/reached.h"
@@ -167,9 +168,12 @@ static uint64_t find_last(const struct kz_log *present, const struct kz_identity
     return is_founding ? memberships[membership_count - 1] - 1 : last;
 }
 
-/* Compares the ledger PRESENT of DATA with that of SOURCE, which is to take its place. */
-static enum kz_status compare(const struct kz_restoring *restoring, const struct kz_log *present,
-                              const struct kz_identity *identity, struct kz_error *error)
+/* Compares the ledger PRESENT of DATA with SOURCE, which is to take its place. No command that may
+ * have been acknowledged is left behind unasked. Entries that the nodes wrote by themselves give
+ * way to commands that SOURCE alone has: the new cluster's clock writes them again. */
+static enum kz_status compare(const struct kz_restoring *restoring, struct kz_log *source,
+                              struct kz_log *present, const struct kz_identity *identity,
+                              struct kz_error *error)
 {
     uint32_t count = 0;
     const char *data = restoring->data;
@@ -177,7 +181,22 @@ static enum kz_status compare(const struct kz_restoring *restoring, const struct
     const struct kz_term_run *runs = kz_log_term_runs(present, &count);
     uint64_t last = find_last(present, identity);
     uint64_t term = kz_terms_find(runs, count, last);
-    if (term < end->term || (term == end->term && last <= end->index)) return KZ_OK;
+    bool is_newer = term > end->term || (term == end->term && last > end->index);
+    uint64_t shared = kz_parting_find(source, present, last < end->index ? last : end->index);
+    /* A later leader may have replaced entries that have no result. */
+    uint64_t counted = term < end->term ? kz_log_applied_index(present) : last;
+    uint64_t here = kz_parting_count_commands(present, shared, counted);
+    uint64_t there = kz_parting_count_commands(source, shared, end->index);
+
+    if (here == 0 && (there > 0 || !is_newer)) return KZ_OK;
+    if (there > 0) {
+        return kz_error_set(
+            error, KZ_EXISTS,
+            "both ledgers went on after entry %" PRIu64 ", and only one can be restored. Commands "
+            "since then: %" PRIu64 " in %s, %" PRIu64 " in %s. To keep those in %s, restore it on "
+            "all machines. To forget them, first type: mv %s/ledger %s/ledger.old",
+            shared, there, restoring->source, here, data, data, data, data);
+    }
     return kz_error_set(
         error, KZ_EXISTS,
         "%s has newer entries: it ends with entry %" PRIu64 " of term %" PRIu64
@@ -188,7 +207,8 @@ static enum kz_status compare(const struct kz_restoring *restoring, const struct
 }
 
 /* Looks at the ledger that DATA holds, if it can be read. */
-static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_error *error)
+static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_log *source,
+                                      struct kz_error *error)
 {
     const char *data = restoring->data;
     const struct kz_founding *founding = &restoring->founding;
@@ -201,7 +221,7 @@ static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_
     (void)kz_identity_read(data, &identity, &vote, NULL);
     restoring->was_done = kz_founding_is_in(founding, present);
     if (!restoring->was_done) {
-        status = compare(restoring, present, &identity, error);
+        status = compare(restoring, source, present, &identity, error);
     } else if (memcmp(identity.cluster, founding->cluster, KZ_ID_SIZE) != 0) {
         status = kz_founding_sign(founding, data, error);
     }
@@ -235,7 +255,7 @@ static enum kz_status copy_to_data(struct kz_restoring *restoring, struct kz_log
     enum kz_status status = kz_draft_open(restoring->data, true, &draft, error);
     if (status != KZ_OK) return status;
 
-    status = look_at_present(restoring, error);
+    status = look_at_present(restoring, log, error);
     if (status == KZ_OK && !restoring->was_done) status = fill(restoring, &draft, log, error);
     kz_draft_close(&draft);
     return status;

@@ -40,8 +40,8 @@ struct kz_restoring {
 enum kz_status kz_restoring_begin(struct kz_restoring *restoring, struct kz_source *out_source,
                                   struct kz_error *error);
 
-/* Does it, and closes SOURCE. Errors: KZ_EXISTS (DATA is no node's directory, or its entries are
- * newer), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
+/* Does it, and closes SOURCE. Errors: KZ_EXISTS (DATA is no node's directory, or has entries that
+ * would be missed), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
 enum kz_status kz_restoring_run(struct kz_restoring *restoring, struct kz_source *source,
                                 struct kz_error *error);
 void kz_restoring_finish(struct kz_restoring *restoring);

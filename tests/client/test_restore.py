@@ -25,6 +25,7 @@ FAILING_CALLS = pathlib.Path(os.environ.get("KEZEK_FAILING_CALLS", "libkezek-fai
 LONG, SHORT = 6, 3
 ALONE = "1=127.0.0.1:9001"
 KEY_HASH = "5a" * 32
+BARRIER = fake.record(21, b"")
 VERSION_4 = fake.record(23, struct.pack("<I", 4))
 CLERK = fake.record(5, struct.pack("<IBII", 7, 2, 1, 0) + bytes(32))
 CONFIGURATION = """\
@@ -138,6 +139,30 @@ class Restore(Case):
         (self.data / "ledger").rename(self.data / "ledger.old")  # as the sentence says
         self.restore(self.short)
         self.restore(self.long)  # a better one was found before a node started
+
+    def put_back(self, name: str, *later: bytes) -> pathlib.Path:
+        """The short ledger, whose nodes elected a leader and wrote LATER."""
+        self.node.entries |= {index: fake.entry(record, term=4) for index, record in enumerate((BARRIER, *later), SHORT + 1)}
+        return self.save(name, SHORT + 1 + len(later))
+
+    def test_a_copy_with_the_lost_day_replaces_nodes_that_were_put_back(self):
+        shutil.copytree(self.put_back("put-back"), self.data)
+        self.restore(self.long)
+        self.assertEqual(self.export(self.data)[:-1], self.export(self.long))
+
+    def test_nodes_that_were_put_back_do_not_replace_the_lost_day(self):
+        shutil.copytree(self.long, self.data)
+        self.assertIn(f"{self.data} has newer entries", self.restore(self.put_back("put-back"), code=1).stderr)
+
+    def test_of_two_ledgers_that_both_went_on_the_operator_chooses(self):
+        other = self.put_back("went-on", withdraw(100))
+        for source, there, present, here in ((self.long, LONG - SHORT, other, 1), (other, 1, self.long, LONG - SHORT)):
+            self.data = shutil.copytree(present, self.place / f"{present.name}-node")
+            said = self.restore(source, code=1).stderr
+            self.assertIn(f"both ledgers went on after entry {SHORT}", said)
+            self.assertIn(f"{there} in {source}, {here} in {self.data}", said)
+            (self.data / "ledger").rename(self.data / "ledger.old")  # as the sentence says
+            self.restore(source)
 
     def test_a_folder_that_is_something_else_is_left_alone(self):
         self.data.mkdir()
