@@ -235,6 +235,7 @@ static bool check_signed(const struct question *it)
                   (number)last);
 }
 
+/* The majority may need the new voter at once, so it has to be there and have room. */
 static void promote(const struct question *it)
 {
     const struct kz_driver *driver = it->core->driver;
@@ -244,6 +245,12 @@ static void promote(const struct question *it)
         decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries",
                (number)id, (number)kz_driver_match(driver, id),
                (number)kz_driver_last_index(driver));
+    else if (!kz_peers_is_connected(it->core, id))
+        decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND, "node %llu is not connected: start it first",
+               (number)id);
+    else if (kz_peers_find(it->core, id)->state.disk_full)
+        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_DISK_FULL,
+               "node %llu's disk is full: make room there first", (number)id);
     else if (check_signed(it))
         append(it)->members[it->member - it->present->members].role = KZ_VOTER;
 }

@@ -42,6 +42,20 @@ static void a_node_without_the_ledger_is_not_promoted(void **state)
     change(KZ_CHANGE_PROMOTE, 4);
 }
 
+static void a_standby_that_is_down_is_not_promoted(void **state)
+{
+    (void)state;
+    change(KZ_CHANGE_ADD, 4);
+    kz_sim_start(&sim, 4);
+    kz_sim_run(&sim, 3000);
+    kz_sim_crash(&sim, 4);
+    kz_sim_crash(&sim, follower()); /* of four voters, two would be left */
+    kz_sim_run(&sim, 20000);
+    assert_int_equal(ask(kz_sim_leader(&sim), KZ_CHANGE_PROMOTE, 4).reason, KZ_REASON_BEHIND);
+    assert_string_equal(sentence, "node 4 is not connected: start it first");
+    fill(3);
+}
+
 static void a_joiner_goes_on_after_crashes(void **state)
 {
     (void)state;
@@ -371,6 +385,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         STORY(a_node_joins_is_streamed_the_ledger_and_votes),
         STORY(a_node_without_the_ledger_is_not_promoted),
+        STORY(a_standby_that_is_down_is_not_promoted),
         STORY(a_joiner_goes_on_after_crashes),
         STORY(a_standby_alone_leads_nothing),
         STORY(nodes_that_join_alone_found_nothing),
