@@ -66,6 +66,7 @@ struct told {
     uint64_t leader;
     uint32_t actor;
     unsigned failures;
+    bool was_refused;
 };
 
 struct watch {
@@ -130,6 +131,7 @@ struct kezek_client {
     uint64_t redirected_ms;             /* when a redirect was last followed */
     unsigned failures;                  /* connections that failed one after the other */
     unsigned foreign;                   /* of them, ends that speak something else */
+    bool was_refused;                   /* of them, one was a GOODBYE, or a stranger */
     unsigned strangers;                 /* endpoints without a known key, one after the other */
     bool was_redirected;                /* the present connection is none to an endpoint */
     uint64_t members_tag;               /* of the question that keeps the cluster file fresh */

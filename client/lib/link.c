@@ -132,6 +132,7 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
         return true;
     }
     if (!client->was_redirected) client->strangers++;
+    client->was_refused = true;
     kz_link_close(client, error.text);
     return false;
 }
@@ -213,6 +214,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     if (kz_link_leads(client)) {
         client->failures = 0;
         client->foreign = 0;
+        client->was_refused = false;
         client->late = 0;
         client->is_looking = false;
         if (welcome.leader != 0 && !welcome.is_behind) {
@@ -259,6 +261,7 @@ void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *fram
     if (kz_goodbye_decode(frame, &sentence) == KZ_OK) {
         (void)snprintf(reason, sizeof reason, "%.*s", (int)sentence.size, sentence.bytes);
     }
+    client->was_refused = true;
     kz_link_close(client, reason);
 }
 

@@ -6,13 +6,13 @@
 #include <stdio.h>
 
 /* Returns: whether there is something new. While no node can be reached, each endpoint's failure is
- * told once, and then nothing until one can. */
+ * told once, and so is the first node that answers and refuses, or is not trusted. */
 static bool is_new(const struct kezek_client *client, const struct kezek_state *state)
 {
     const struct told *told = &client->told;
 
     if (state->ready != told->ready || state->node != told->node || state->leader != told->leader ||
-        state->actor != told->actor)
+        state->actor != told->actor || client->was_refused != told->was_refused)
         return true;
     return !state->ready && client->failures != told->failures &&
            client->failures <= client->endpoint_count;
@@ -57,7 +57,7 @@ void kz_state_tell(struct kezek_client *client)
                        client->redirect);
     }
     if (!is_new(client, &state)) return;
-    client->told =
-        (struct told){state.ready, state.node, state.leader, state.actor, client->failures};
+    client->told = (struct told){state.ready, state.node,       state.leader,
+                                 state.actor, client->failures, client->was_refused};
     client->on_state(client->on_state_data, &state);
 }

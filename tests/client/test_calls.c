@@ -187,6 +187,28 @@ static void the_program_is_told_when_a_node_is_reached_and_lost(void **state)
     scripted_finish(&script);
 }
 
+static void the_program_is_told_why_a_node_that_is_back_refuses(void **state)
+{
+    const struct kezek_options options = {sizeof options, .endpoints = A, .on_state = on_state,
+                                          .data = &told};
+    uint8_t bytes[256];
+    (void)state;
+    memset(&told, 0, sizeof told);
+    scripted_init_options(&script, &options);
+    scripted_refuse(&script, A);
+    for (unsigned i = 0; i < 3; i++) {
+        scripted_pass(&script, 1000);
+        scripted_connect(&script, A);
+        struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+        kz_goodbye_encode(&writer, 0, "another cluster");
+        scripted_say(&script, &writer);
+        scripted_expect_close(&script);
+    }
+    assert_int_equal(told.count, 2);
+    assert_string_equal(told.text, "a:1: another cluster");
+    scripted_finish(&script);
+}
+
 static void the_program_is_told_who_it_is(void **state)
 {
     const struct kezek_options options = {sizeof options, .endpoints = A, .on_state = on_state,
@@ -222,6 +244,7 @@ int main(void)
         cmocka_unit_test(what_is_cancelled_is_not_sent_and_not_answered),
         cmocka_unit_test(a_callback_may_cancel_what_is_answered_next),
         cmocka_unit_test(the_program_is_told_when_a_node_is_reached_and_lost),
+        cmocka_unit_test(the_program_is_told_why_a_node_that_is_back_refuses),
         cmocka_unit_test(the_program_is_told_who_it_is),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -129,7 +129,8 @@ struct kezek_options {
                             with KEZEK_LOCAL */
     uint8_t never_read[3];
     /* Called with DATA when a node is reached or lost, and when none can be reached: once for each
-     * endpoint, not for each attempt. NULL: nobody wants to know. */
+     * endpoint, and once when one refuses or is not trusted; not for each attempt. NULL: nobody
+     * wants to know. */
     void (*on_state)(void *data, const struct kezek_state *state);
     void *data;
 };
