@@ -243,6 +243,10 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
 
 #define ENTRY_LINE_SIZE 8192
 
+#define WAY_BACK                                                                                  \
+    "If more than half of the voting nodes are lost for good, see FAILURES.md in the operator's " \
+    "guide."
+
 #define WATCH_REFUSED                                                                              \
     "not_allowed: the ledger's entries are for operators, auditors and portals; an administrator " \
     "makes your key one of these: kezek help actor set"

@@ -156,6 +156,7 @@ static int each_endpoint(const struct cli *cli, bool for_health,
     if (cli->endpoints == NULL && !list_known(cli, known)) return EXIT_USAGE;
     json_t *rows = json_array();
     bool all = true;
+    bool lacks_leader = false;
     for (const char *next = cli->endpoints == NULL ? known : cli->endpoints; *next != '\0';) {
         char endpoint[KEZEK_ADDRESS_SIZE];
         struct probe probe;
@@ -166,10 +167,12 @@ static int each_endpoint(const struct cli *cli, bool for_health,
             return EXIT_USAGE;
         }
         all = all && (for_health ? probe.healthy : probe.answered);
+        lacks_leader |= for_health && !probe.healthy && probe.answered && probe.status.leader == 0;
         (void)json_array_append_new(rows, make_row(cli, endpoint, &probe));
         next += size + (next[size] == ',');
     }
     (void)kz_cli_print(cli, rows, false);
+    if (lacks_leader) (void)fputs(WAY_BACK "\n", stderr);
     return all ? EXIT_OK : EXIT_UNAVAILABLE;
 }
 

@@ -81,8 +81,10 @@ static void explain_leaderless(const struct cli *cli)
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     const struct kezek_status *status = answer->code == KEZEK_OK ? answer->status : NULL;
     if (status != NULL && status->leader == 0 && status->health != NULL)
-        (void)fprintf(stderr, "Node %llu says: %s\n", (unsigned long long)status->node,
-                      status->health);
+        (void)fprintf(stderr,
+                      "Node %llu says: %s\n"
+                      "`kezek member list --local` shows what one node knows. %s\n",
+                      (unsigned long long)status->node, status->health, WAY_BACK);
     kezek_disconnect(connection);
 }
 

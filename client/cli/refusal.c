@@ -182,7 +182,15 @@ static void write_state(const struct kezek_command *command, const struct kezek_
     unsigned long long number = (unsigned long long)child->number;
     char last_day[KZ_DATE_TEXT_SIZE];
 
-    if (strcmp(command->type, "extend") != 0 || strcmp(child->state, "referred") != 0) {
+    bool is_referred = strcmp(child->state, "referred") == 0;
+    if (is_referred && strcmp(command->type, "reclassify") == 0) {
+        (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                       "application %llu is referred; first give the place back "
+                       "(kezek decline %llu), then change the category",
+                       number, number);
+        return;
+    }
+    if (strcmp(command->type, "extend") != 0 || !is_referred) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE, "application %llu is %s", number, child->state);
         return;
     }

@@ -490,6 +490,11 @@ class Refusals(Case):
             self.node.answers = [applied(12, "wrong_state")]
             self.assertIn(why, self.kezek("extend", "12", "2026-12-10", code=1).stderr)
 
+    def test_a_referred_child_gets_another_category_in_two_steps(self):
+        self.node.contents[fake.APPLICATION] = fake.application(state=3, last_day=20803)
+        self.node.answers = [applied(12, "wrong_state")]
+        self.assertIn("first give the place back (kezek decline", self.kezek("reclassify", "12", "general", code=1).stderr)
+
     def test_a_twin_that_goes_one_way_alone_is_told(self):
         self.node.version = 2
         for twin, is_told in (0, True), (12, False), (14, False):

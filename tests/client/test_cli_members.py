@@ -26,6 +26,12 @@ class Endpoints(Case):
             self.assertEqual([row["healthy"] for row in json.loads(done.stdout)], [True, True])
             self.assertEqual(follower.queries[-1][:2], (fake.STATUS, False))  # it does not say how it is, so it has to prove it
 
+    def test_health_without_a_leader_names_the_way_back(self):
+        self.node.version = 2
+        self.node.contents[fake.STATUS] = fake.status(leader=0) + fake.health(False, "no leader")
+        wait_for(lambda: "FAILURES.md" in run("endpoint", "health", "--timeout", "300ms", endpoints=self.node.address).stderr,
+                 what="the way back")
+
     def test_health_is_what_the_node_says_and_is_waited_for(self):
         why = "no writes: node 3's disk is full"
         self.node.version = 2
@@ -230,6 +236,7 @@ class Members(Case):
         self.node.contents[fake.STATUS] = fake.status(leader=0) + fake.health(False, why)
         done = self.kezek("member", "promote", "2", "--timeout", "1", code=3)
         self.assertIn(f"\nNode 1 says: {why}\n", done.stderr)
+        self.assertRegex(done.stderr, "member list --local.* FAILURES.md")
 
     def test_a_node_that_lives_is_not_replaced(self):
         """Somebody took the guide's number for that of the lost node, and had one node less."""
