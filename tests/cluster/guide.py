@@ -42,7 +42,7 @@ class Operator:
 
     def type(self, machine: machines.Machine, script: str) -> str:
         said = machine.run(f'sudo() {{ "$@"; }}; {self.exports}\n{script}')
-        self.exports += "".join(line + "\n" for line in map(str.strip, script.splitlines())
+        self.exports += "".join(line.removesuffix(" &&") + "\n" for line in map(str.strip, script.splitlines())
                                 if line.startswith(("export ", "unset ")))
         return said
 
@@ -164,11 +164,14 @@ def put_back(operator: Operator, town: int) -> None:
         until kezek-audit digest --data {BACKUP} --at {index}; do sleep 0.2; done""")
     for machine in operator.places("each"):
         machine.run(f"systemctl stop kezekd; rm -r {DATA}; mv /root/copy {DATA}")
+    for machine in operator.places("each"):  # as at a boot
+        machine.run("systemctl start --no-block kezekd")
+    operator.wait_ready(1, 2, 3)
     nodes = operator.save("all nodes, put back from backups of their machines")
     for copy in ("an auditor's copy", "[the backup](PLANNING.md#the-backup)"):
         demand(operator.save(copy)["last_index"] >= index, f"{copy} is not whole")
     portal = operator.save("a portal")
-    demand((portal["term"], portal["last_index"]) > (nodes["term"], nodes["last_index"]), "the portal has nothing newer")
+    demand(portal["last_index"] >= index and nodes["term"] >= portal["term"], f"the nodes have {nodes}, the portal {portal}")
 
     [(_, script)] = BLOCK.findall(operator.sections["When everything fails"])
     said = operator.machines[1].run(f'sudo() {{ "$@"; }}; {script.replace("best", "bets")} ! systemctl is-active kezekd')
@@ -226,6 +229,7 @@ def main(package: str) -> None:
         go_on(operator, 1)
         put_back(operator, 3)
         go_on(operator, 3)
+        demand(all_machines[1].run("systemctl is-active kezek-backup || true").strip() != "inactive", "the backup stays stopped")
         move_all(operator)
         leave_one(operator)
         go_on(operator, 4)

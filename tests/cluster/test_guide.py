@@ -23,6 +23,19 @@ class Guide(unittest.TestCase):
         unexplained = {event for event in events if f"`{event}`" not in guide and event != "entry_%s"}
         self.assertEqual(unexplained, set())
 
+    def test_a_failed_line_ends_each_block(self):
+        """People paste them into a shell, which goes on after a failure."""
+        blocks = [block for page in (ROOT / "node").glob("*.md") for block in re.findall(r"```sh \w+\n(.*?)\n```", page.read_text(), re.DOTALL)]
+        self.assertGreater(len(blocks), 15)
+        for block in blocks:
+            commands = re.sub(r"(?s)(?<=<<END &&\n).*?END\n|\\\n|for .*done", "", block).splitlines()
+            self.assertEqual([line for line in commands[:-1] if not re.search(r"&&$|^(export )?\w+=", line)], [])
+
+    def test_no_two_programs_get_one_actor(self):
+        pages = "".join(page.read_text() for page in (ROOT / "node").glob("*.md"))
+        numbers = re.findall(r"actor set (\d+) .*/var/lib/", pages)
+        self.assertEqual(sorted(numbers), ["4", "5", "6"])
+
     def test_the_sample_has_every_option(self):
         said = subprocess.run([cluster.PROGRAM, "--help"], check=True, capture_output=True, text=True).stdout
         options = set(re.findall(r"^  --([a-z-]+) ", said, re.MULTILINE)) - FLAGS_ALONE
