@@ -178,6 +178,19 @@ static int tell(struct kz_log *log, const struct course courses[static 2],
     return KZ_EXIT_OK;
 }
 
+/* Tells how the second of COURSES came before the first, and how that was undone, if it was. */
+static int tell_both_ways(struct kz_log *log, const struct course courses[static 2],
+                          const struct kz_catalogue *catalogue)
+{
+    bool met = false;
+    const struct course swapped[2] = {courses[1], courses[0]};
+    uint32_t index = find_crossing(courses, &met).index;
+    int exit_code = tell(log, courses, catalogue);
+    if (exit_code != KZ_EXIT_OK || index == 0 || find_crossing(swapped, &met).index < index)
+        return exit_code;
+    return tell(log, swapped, catalogue);
+}
+
 int kz_passing_explain(struct kz_log *log, const struct kz_trail *trail, uint64_t application,
                        uint64_t passing, uint64_t to, const struct kz_catalogue *catalogue)
 {
@@ -193,7 +206,7 @@ int kz_passing_explain(struct kz_log *log, const struct kz_trail *trail, uint64_
                       courses[i].application);
         exit_code = courses[i].failed ? KZ_EXIT_FAILED : KZ_EXIT_NOT_FOUND;
     }
-    if (exit_code == KZ_EXIT_OK) exit_code = tell(log, courses, catalogue);
+    if (exit_code == KZ_EXIT_OK) exit_code = tell_both_ways(log, courses, catalogue);
     free(courses[0].list);
     free(courses[1].list);
     return exit_code;

@@ -209,6 +209,7 @@ class Passing(audit.Case):
         self.assertIn("never stood before", self.passed(0, 12, 20).out)
         self.assertIn("never stood before", self.passed(0, 20, 52, "--to", 71).out)
         self.assertIn(" 52  ", self.passed(0, 52, 20, "--to", 71, "--lang", "kk").out)  # it came behind 20
+        self.assertRegex(self.passed(0, 52, 20).out, r"(?s)20 came before application 52.*52 came before application 20:\n +72 ")
         self.assertIn("application 79", self.passed(4, 20, 79).error)
 
     def test_an_old_date_passes_too(self):
