@@ -53,6 +53,8 @@ class Examples(unittest.TestCase):
             entered = self.run("apply", 1, year, portal.iin(kindergarten), who="company")
             self.number, self.code = re.fullmatch(r"application (\d+), position 1, code (\d{40})", entered).groups()
             test.assertEqual(self.run("show", self.number), f"application {self.number} is waiting, position 1")
+            nobody = self.start("listen", 99999)
+            test.assertIn("unknown_application", nobody.communicate(timeout=portal.cluster.PATIENCE_S)[1])
             self.listener = self.start("listen", self.number)
 
         def start(self, *words: object, who: str | None = None) -> subprocess.Popen:

@@ -145,6 +145,7 @@ public class Portal {
     }
 
     static void listen(String number) throws Exception {
+        call("GET", "/api/v1/applications/" + number, null, drawRequest()); // ends if there is none
         HttpRequest request = HttpRequest.newBuilder(URI.create(PORTAL + "/api/v1/events?application=" + number)).build();
         for (;; Thread.sleep(1000)) { // a connection may end at any time; the next one tells the present state again
             try (var lines = CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {

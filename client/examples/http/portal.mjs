@@ -50,7 +50,7 @@ async function call(method, path, body, headers = {}, request = randomBytes(16).
     const answer = await fetch(PORTAL + path, { ...options, signal: AbortSignal.timeout(30_000) }).catch(() => undefined);
     if (answer?.ok) return answer.json();
     if (answer && ![502, 503, 504].includes(answer.status)) {
-      const { title, type, detail } = await answer.json();
+      const { title, type, detail = "" } = await answer.json();
       stop(`${title} (${type}: ${detail})`);
     }
     await sleep(1000 * Number(answer?.headers.get("Retry-After") ?? 1));
@@ -92,6 +92,7 @@ async function* readLines(path) {
 }
 
 async function listen(number) {
+  await call("GET", `/api/v1/applications/${number}`); // ends if there is none
   for (;;) { // a connection may end at any time; the next one tells the present state again
     try {
       for await (const line of readLines(`/api/v1/events?application=${number}`)) {

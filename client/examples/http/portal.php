@@ -108,6 +108,7 @@ function show(string $number): void
 
 function listen(string $number): void
 {
+    call('GET', "/api/v1/applications/$number"); // ends if there is none
     $context = stream_context_create(['http' => ['timeout' => 30]]);
     for (;; sleep(1)) { // a connection may end at any time; the next one tells the present state again
         $events = @fopen(portal() . "/api/v1/events?application=$number", 'r', false, $context);

@@ -97,6 +97,7 @@ def show(number: str) -> None:
 
 
 def listen(number: str) -> None:
+    call("GET", f"/api/v1/applications/{number}")  # ends if there is none
     while True:  # a connection may end at any time; the next one tells the present state again
         try:
             with urllib.request.urlopen(f"{PORTAL}/api/v1/events?application={number}", timeout=30) as events:
