@@ -45,7 +45,7 @@ class Copy:
                 if file.is_file() and not {"__pycache__", "node_modules"} & set(file.parts):
                     self.write(file.relative_to(ROOT), file.read_bytes())
         self.run("cmake", "-G", "Ninja", "-S", PLACE / "tree", "-B", PLACE / "build", "-DCMAKE_BUILD_TYPE=Debug",
-                 "-DCMAKE_C_FLAGS_DEBUG=-O1 -g")
+                 "-DCMAKE_C_FLAGS_DEBUG=-O1")
 
     @staticmethod
     def write(path: pathlib.Path, data: bytes) -> None:
