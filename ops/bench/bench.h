@@ -12,6 +12,7 @@ int bench_position(const struct bench_options *options);
 int bench_failover(const struct bench_options *options);
 int bench_replay(const struct bench_options *options);
 int bench_machine(const struct bench_options *options);
+int bench_morning(const struct bench_options *options);
 int bench_rush(const struct bench_options *options);
 int bench_probe(const struct bench_options *options);
 int bench_year(const struct bench_options *options);

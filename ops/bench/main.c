@@ -30,6 +30,8 @@ static const struct benchmark benchmarks[] = {
      bench_probe},
     {"replay", "verify a ledger offline: checksums, rules", BENCH_REPLAY, bench_replay},
     {"machine", "the state machine alone, on one core", BENCH_MACHINE, bench_machine},
+    {"morning", "the state machine alone gives a city's places by wishes", BENCH_MORNING,
+     bench_morning},
     {"year", "what wishes bring to families: a town's year, by the leaflet and by wishes",
      BENCH_YEAR, bench_year},
 };

@@ -60,11 +60,15 @@ static const struct option table[] = {
     {"waiting", NUMBER(waiting, BENCH_MACHINE), 1000, 100000000, "100000",
      "applications that wait meanwhile"},
     {"entries", NUMBER(entries, BENCH_MACHINE), 1000, 1000000000, "5000000", "how many are timed"},
+    {"kindergartens", NUMBER(kindergartens, BENCH_MORNING), KZ_WISHES_MAX, 4000, "420",
+     "of the city"},
     {"towns", NUMBER(towns, BENCH_YEAR), 1, 10000, "20", "whose years are averaged"},
     {"wishes", NUMBER(wishes, BENCH_YEAR), 1, KZ_WISHES_MAX, "5",
      "kindergartens that each family wants"},
-    {"seed", NUMBER(seed, BENCH_LOADS | BENCH_MACHINE | BENCH_PROBE | BENCH_RUSH | BENCH_YEAR), 1,
-     INT64_MAX, "1", "of all that is drawn, request ids excepted"},
+    {"seed",
+     NUMBER(seed,
+            BENCH_LOADS | BENCH_MACHINE | BENCH_MORNING | BENCH_PROBE | BENCH_RUSH | BENCH_YEAR),
+     1, INT64_MAX, "1", "of all that is drawn, request ids excepted"},
 };
 
 #define TABLE_COUNT (sizeof table / sizeof table[0])

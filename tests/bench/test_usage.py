@@ -53,6 +53,9 @@ def main(program: str) -> int:
             faults.append(f"year, {families}: {row} after {leaflet}")
     if len(rows) != 6 or rows["all tell wishes", "wishes"]["places_empty"] != 0:
         faults.append(f"year: {said.stdout}")
+    said = run(program, "morning")
+    if json.loads(said.stdout.splitlines()[-1])["calls"] != 24_297:
+        faults.append(f"morning: {said.stdout}")
     said = run(program, "append", "--help")
     if said.returncode != 0 or "--connections" not in said.stdout:
         faults.append(f"append --help: exit {said.returncode}, {said.stderr!r}")
@@ -60,7 +63,7 @@ def main(program: str) -> int:
         done = subprocess.run([program, "--help"], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60)
         if done.returncode != 1 or "kezek-bench: cannot write to standard output" not in done.stderr:
             faults.append(f"--help to a full disk: exit {done.returncode}, {done.stderr!r}")
-    print("\n".join(faults) or f"{len(WRONG) + 5} command lines")
+    print("\n".join(faults) or f"{len(WRONG) + 6} command lines")
     return 1 if faults else 0
 
 
