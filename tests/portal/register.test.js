@@ -57,6 +57,7 @@ const download = async (page, name) => {
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, name)]);
   return readFileSync(await file.path(), "utf8");
 };
+const textOf = async (page) => (await page.locator("body").innerText()).replace(/\s+/g, " ");
 const isIn = (page, count = COUNT) => page.getByText(`Кезекке енген балалар: ${count}`).waitFor();
 
 test("a register goes from Excel into the queue, with its dates and its order", async () => {
@@ -145,8 +146,8 @@ test("what is not right is a list for Excel, which comes in once it is corrected
     await page.getByText("Алдымен барлық сұраққа жауап беріңіз.").waitFor();
     await page.selectOption('[id="privilege.по списку"]', "general");
     const list = await download(page, "Тізімді сақтау");
-    assert.match(list, /^\ufeff"Не дұрыс емес";"№";/);
-    assert.match(list, /"Өтініш күні дұрыс емес";"2";"[^"]+";"'\d{12}";.*\r\n"ЖСН жоқ";"3";"'=HYPERLINK\(1\)";"";/);
+    assert.match(list, /^\ufeff"Не дұрыс емес";"Тізілімдегі жол";"Кезектегі №";/);
+    assert.match(list, /"Өтініш күні дұрыс емес";"6";"2";"[^"]+";"'\d{12}";.*\r\n"ЖСН жоқ";"7";"3";"'=HYPERLINK\(1\)";"";/);
     await press(page, "Кезекпен салыстыру");
     await press(page, "Кезекке енгізу: 6");
     await isIn(page, 6);
@@ -156,6 +157,41 @@ test("what is not right is a list for Excel, which comes in once it is corrected
     await isIn(page, 1);
   });
   assert.equal(known.length, 7);
+});
+
+test("a date that the queue has otherwise is named, and the letter has the queue's date", async () => {
+  const { answers } = makeQueue();
+  const [row] = makeRegister(1);
+  const dated = (day) => fileOf([[...row.slice(0, 4), day]]);
+  await open(answers, async (page) => {
+    await bring(page, dated("01.04.2025"), 1);
+    await isIn(page, 1);
+    await choose(page, dated("01.04.2022"));
+    await press(page, "Кезекпен салыстыру");
+    await isIn(page, 1);
+    assert.match(await textOf(page), /Бала кезекте басқа күнмен тұр: № 1000 өтініш, .*2025/);
+    await page.evaluate(() => void (window.print = () => {}));
+    await press(page, "Басып шығару: 1");
+    assert.match(await page.locator(".letter").textContent(), /01\.04\.2025/);
+  });
+});
+
+test("the register is not closed while children are missing, and the question counts the rows that stay out", async () => {
+  const { answers } = makeQueue();
+  const rows = makeRegister(6);
+  rows[5][2] = "";
+  await open(answers, async (page) => {
+    await bring(page, fileOf(rows.slice(0, 2)), 2);
+    await isIn(page, 2);
+    await choose(page, fileOf(rows));
+    await press(page, "Кезекпен салыстыру");
+    await isIn(page, 2);
+    assert.equal(await page.getByRole("button", { name: "Тізілімді жабу" }).count(), 0);
+    assert.match(await textOf(page), /әлі енгізілмеген балалар: 3/);
+    await press(page, "Кезекке енгізу: 3");
+    await press(page, "Тізілімді жабу");
+    assert.match(await textOf(page), /кезекте тұрған балалар: 5\. Бұл файлдың қатесі бар жолдары: 1\./);
+  });
 });
 
 test("children of another computer get new codes, after a question, and a family's own application stays", async () => {
@@ -178,8 +214,10 @@ test("children of another computer get new codes, after a question, and a family
     await choose(page, to1251Of(file));
     await press(page, "Кезекпен салыстыру");
     await page.getByText(/Бала кезекте тұр: № 1000 өтініш/).waitFor();
-    assert.deepEqual(secrets, []);
     await press(page, "Жаңа код беру: 2");
+    assert.match(await textOf(page), /Бұрынғы кодтар жойылсын ба\? Балалар: 2/);
+    assert.deepEqual(secrets, []);
+    await press(page, "Жойып, жаңасын беру");
     await isIn(page, 7);
     await page.getByText("Аты-жөнінде қазақ әріптері жоғалған").waitFor();
   });

@@ -55,8 +55,9 @@ export function to1251(text) {
 const escape = (text) => text.replace(/&/g, "&amp;").replace(/</g, "&lt;");
 const serialOf = ([, day, month, year]) => Date.UTC(year, month - 1, day) / 86_400_000 + 25569;
 
-/** As Excel writes a workbook: numbers and days are numbers, texts are in a list of their own. ZIP packs {path: bytes}. */
-export function toXlsx(rows, zip) {
+/** As Excel writes a workbook: numbers and days are numbers, texts are in a list of their own. ZIP packs {path: bytes}.
+ * MERGED are ranges as "F3:F4". */
+export function toXlsx(rows, zip, merged = /** @type {string[]} */ ([])) {
   const texts = new Map();
   const place = (text) => texts.get(text) ?? texts.set(text, texts.size).get(text);
   const cell = (text, column, row) => {
@@ -67,12 +68,13 @@ export function toXlsx(rows, zip) {
     return /^\d+$/.test(text) ? `<c ${at}><v>${text}</v></c>` : `<c ${at} t="s"><v>${place(text)}</v></c>`;
   };
   const lines = rows.map((row, i) => (row.length ? `<row r="${i + 1}">${row.map((text, column) => cell(text, column, i)).join("")}</row>` : ""));
+  const merges = merged.length ? `<mergeCells>${merged.map((range) => `<mergeCell ref="${range}"/>`).join("")}</mergeCells>` : "";
   const main = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"';
   const files = {
     "xl/workbook.xml": `<workbook ${main} xmlns:r="r"><sheets><sheet name="Лист1" sheetId="1" r:id="rId1"/></sheets></workbook>`,
     "xl/_rels/workbook.xml.rels": '<Relationships><Relationship Id="rId1" Target="worksheets/sheet1.xml"/></Relationships>',
     "xl/styles.xml": `<styleSheet ${main}><cellStyleXfs><xf numFmtId="14"/></cellStyleXfs><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/></cellXfs></styleSheet>`,
-    "xl/worksheets/sheet1.xml": `<worksheet ${main}><sheetData>${lines.join("")}</sheetData></worksheet>`,
+    "xl/worksheets/sheet1.xml": `<worksheet ${main}><sheetData>${lines.join("")}</sheetData>${merges}</worksheet>`,
     "xl/sharedStrings.xml": `<sst ${main}>${[...texts.keys()].map((text) => `<si><t>${escape(text)}</t></si>`).join("")}</sst>`,
   };
   return zip(Object.fromEntries(Object.entries(files).map(([path, text]) => [path, new TextEncoder().encode(text)])), { level: 1 });

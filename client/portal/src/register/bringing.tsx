@@ -5,6 +5,7 @@ import { register } from "words/register";
 import type { Territory } from "../data/answers";
 import type { Problem } from "../data/ask";
 import { Button } from "../parts/button";
+import { Confirm } from "../parts/confirm";
 import type { Actor } from "../staff/answers";
 import { Refused } from "../staff/refused";
 import type { Session } from "../staff/session";
@@ -12,17 +13,39 @@ import { t } from "../words/say";
 import type { Checked, Fault } from "./check";
 import type { Table } from "./columns";
 import { Done } from "./done";
-import { Faults } from "./faults";
+import { Faults, rowName } from "./faults";
 import { bring, compare, type Compared, renew } from "./queue";
 import { useWork, Working } from "./working";
 
 /** What the queue says against a child; nothing for those that are in it as the file has them, or can be. */
-function faultOf({ row, place, application, applied_ms }: Compared, now: string): Fault | undefined {
-  const offset_ms = Date.parse(`${now.slice(0, 19)}Z`) - Date.parse(now);
-  const day = new Date(applied_ms + offset_ms).toISOString().slice(0, 10);
+function faultOf({ row, place, application, day: filed, applied_day: day }: Compared): Fault | undefined {
   if (place === "nobody") return { row, wrong: "nobody" };
   if (place === "queued") return { row, wrong: "in_queue", application, day };
-  return place === "ended" ? { row, wrong: "ended", application, day } : undefined;
+  if (place === "ended") return { row, wrong: "ended", application, day };
+  return day === filed ? undefined : { row, wrong: "other_day", application, day };
+}
+
+/** Whether the queue lacks the child of such a row. */
+const isLeftOut = ({ wrong }: Fault) => !["twice", "in_queue", "other_day", "ended"].includes(wrong);
+
+/** New codes end those that families may have on paper, so this asks. The question stands below, where a double click does not
+ * reach its answer. */
+function Renew({ n, onYes }: { n: number; onYes: () => void }) {
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <>
+      <section class="notice">
+        <h2>{t(register.elsewhere, { n })}</h2>
+        <p>{register.elsewhere_how}</p>
+        <Button onClick={() => setAsking(true)}>{t(register.new_codes, { n })}</Button>
+      </section>
+      {isAsking && (
+        <Confirm question={t(register.renew_sure, { n })} act={register.renew_yes} onYes={onYes} onNo={() => setAsking(false)}>
+          {register.renew_ends}
+        </Confirm>
+      )}
+    </>
+  );
 }
 
 interface BringingProps {
@@ -61,15 +84,17 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
 
   const faults = [
     ...checked.faults,
-    ...(compared ?? []).flatMap((child) => faultOf(child, town.now) ?? []),
+    ...(compared ?? []).flatMap((child) => faultOf(child) ?? []),
     ...[...refused].map(([row, { title }]): Fault => ({ row, wrong: "refused", why: title })),
   ].sort((a, b) => a.row - b.row);
   const isBusy = work.sentence !== undefined;
+  const { unnumbered } = checked;
+  const counts = { present: ours.length + elsewhere.length + at("queued").length, missing: missing.length, left: faults.filter(isLeftOut).length };
   return (
     <>
       <section>
         <h2>{t(register.right, { n: checked.children.length })}</h2>
-        {!checked.isNumbered && checked.children.length > 0 && <p>{register.unnumbered}</p>}
+        {unnumbered.length > 0 && <p>{t(register.unnumbered, { n: unnumbered.length, row: rowName(unnumbered[0]) })}</p>}
       </section>
       <Faults faults={faults} table={table} />
       <section>
@@ -92,15 +117,9 @@ export function Bringing({ session, actor, town, table, checked, mark }: Bringin
         <Refused problem={work.problem} better={{ too_many: register.used_up }} />
       </section>
       {elsewhere.length > 0 && !isBusy && (
-        <section class="notice">
-          <h2>{t(register.elsewhere, { n: elsewhere.length })}</h2>
-          <p>{register.elsewhere_how}</p>
-          <Button onClick={() => lookAfter(register.bringing, () => renew(elsewhere, job))}>
-            {t(register.new_codes, { n: elsewhere.length })}
-          </Button>
-        </section>
+        <Renew n={elsewhere.length} onYes={() => lookAfter(register.bringing, () => renew(elsewhere, job))} />
       )}
-      {ours.length > 0 && !isBusy && <Done children={ours} session={session} actor={actor} town={town} />}
+      {ours.length > 0 && !isBusy && <Done children={ours} counts={counts} session={session} actor={actor} town={town} />}
     </>
   );
 }

@@ -4,7 +4,7 @@
 import type { Category, Kind } from "../data/answers";
 import { birthOf, isAdult, readIin } from "../data/iin";
 import { birthYears } from "../data/years";
-import { childrenRows, type Role, type Table } from "./columns";
+import { type Cells, readCells, type Role, type Table } from "./columns";
 import { type Order, orderOf, readDate } from "./days";
 import { guessCategory, guessKind, plainOf } from "./privileges";
 
@@ -37,9 +37,11 @@ export type Wrong =
   | "future"
   | "ancient"
   | "before_birth"
+  | "other_row"
   | "twice"
   | "nobody"
   | "in_queue"
+  | "other_day"
   | "ended"
   | "refused";
 
@@ -54,51 +56,45 @@ export interface Fault {
 }
 
 /** `privilege`, `group`: what a word means. `order`: whether 05/03 is in March or in May. `born`: which year counts when the
- * column and the identity number differ. */
-export type About = "privilege" | "group" | "order" | "born";
+ * column and the identity number differ. `twice`: which category counts when the rows of one child differ. */
+export type About = "privilege" | "group" | "order" | "born" | "twice";
 
 export interface Question {
   about: About;
-  /** The word that is asked about, or an example. */
+  /** The name of its answer. A word means the same in every file; any other answer holds for one file. */
+  key: string;
+  /** The word that is asked about, or an example. For `twice`: the categories with spaces between, the earliest row's first. */
   text: string;
   rows: number;
+  /** For `twice`: a row to look at. */
+  row?: number;
   /** What the page would take; nothing: people have to say. */
   guess?: string;
   /** What counts: what people said, else the guess. */
   answer?: string;
 }
 
-/** By `keyOf`. */
+/** By the question's key. */
 export type Answers = Record<string, string>;
-
-export const keyOf = ({ about, text }: Pick<Question, "about" | "text">) =>
-  about === "privilege" || about === "group" ? `${about}.${text}` : about;
 
 export interface Checked {
   children: Child[];
   faults: Fault[];
   questions: Question[];
-  /** Whether the column № gives the order within a day; else the order of the rows does. */
-  isNumbered: boolean;
+  /** The rows of the children that have no № of their own. */
+  unnumbered: number[];
 }
 
-const MS_A_DAY = 86_400_000;
 const OLDEST = "2000-01-01";
+/** Milliseconds of a day that are behind every №. */
+const UNNUMBERED_MS = 10_000_000;
 
-/** Excel merges the cells of a child that is there twice: its second row has only what differs. */
-function fillMerged(table: Table, rows: number[]): Map<number, string[]> {
-  const { number, name, iin, born, applied } = table.columns;
-  const same = [number, name, iin, born].filter((column): column is number => column !== undefined);
-  const filled = new Map<number, string[]>();
-  let above: string[] | undefined;
-  for (const place of rows) {
-    const row = [...table.rows[place]];
-    const isMerged = above && applied !== undefined && row[applied] && ![number, name, iin].some((column) => column !== undefined && row[column]);
-    if (isMerged) for (const column of same) row[column] = row[column] || above![column];
-    filled.set(place, row);
-    above = row;
-  }
-  return filled;
+/** Tells one file's rows from another's: FNV-1a. */
+function hashOf(rows: string[][]): string {
+  const text = rows.join("\n");
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return (hash >>> 0).toString(16);
 }
 
 class Reader {
@@ -108,22 +104,25 @@ class Reader {
   private readonly oldest: number;
 
   constructor(
-    private readonly cell: (row: number, role: Role) => string,
-    rows: number[],
+    private readonly cells: Map<number, Cells>,
+    private readonly file: string,
     private readonly answers: Answers,
     private readonly today: string,
   ) {
-    const days = rows.flatMap((row) => [cell(row, "born"), cell(row, "applied")]).filter((text) => text.includes("/"));
-    const known = orderOf(days);
-    if (!known) this.questions.set("order", { about: "order", text: days[0], rows: days.length, answer: answers.order });
-    this.order = known ?? (answers.order as Order) ?? "day";
+    const days = [...cells.values()].flatMap(({ born, applied }) => [born, applied]).filter((text) => text.includes("/"));
+    this.order = orderOf(days) ?? (this.ask("order", days[0], { rows: days.length }) as Order) ?? "day";
     this.oldest = birthYears(today)[0];
   }
 
-  private ask(about: About, text: string, guess?: string): string | undefined {
-    const key = keyOf({ about, text });
-    const question = this.questions.get(key) ?? { about, text, guess, answer: this.answers[key] ?? guess, rows: 0 };
-    question.rows++;
+  private cell(row: number, role: Role): string {
+    return this.cells.get(row)![role];
+  }
+
+  private ask(about: About, text: string, { guess, row, rows = 1 }: Partial<Question> = {}): string | undefined {
+    const { file } = this;
+    const key = `${about}.${{ privilege: text, group: text, order: file, born: file, twice: `${file}.${text}` }[about]}`;
+    const question = this.questions.get(key) ?? { about, key, text, row, guess, answer: this.answers[key] ?? guess, rows: 0 };
+    question.rows += rows;
     this.questions.set(key, question);
     return question.answer;
   }
@@ -158,7 +157,7 @@ class Reader {
   }
 
   /** Returns: nothing when the row is not right; then its fault is noted. */
-  read(row: number): Child | undefined {
+  private read(row: number): Child | undefined {
     const iin = this.readIin(row);
     if (!/^\d/.test(iin)) return this.note({ row, wrong: iin as Wrong });
     const born = this.readBorn(row, iin);
@@ -170,8 +169,8 @@ class Reader {
 
     const privilege = plainOf(this.cell(row, "privilege"));
     const group = plainOf(this.cell(row, "group"));
-    const category = privilege ? this.ask("privilege", privilege, guessCategory(privilege)) : "general";
-    const kind = group ? this.ask("group", group, guessKind(group)) : "ordinary";
+    const category = privilege ? this.ask("privilege", privilege, { guess: guessCategory(privilege) }) : "general";
+    const kind = group ? this.ask("group", group, { guess: guessKind(group) }) : "ordinary";
     const [number, name, phone] = (["number", "name", "phone"] as const).map((role) => this.cell(row, role));
     const queue = { birth_year, kind: (kind ?? "ordinary") as Kind, category: (category ?? "general") as Category };
     return { row, number, name, phone, iin, day, order: 0, ...queue };
@@ -180,49 +179,61 @@ class Reader {
   private note(fault: Fault): undefined {
     this.faults.push(fault);
   }
+
+  /** A row that is not right may have the child's earliest date. So the child waits until that row is corrected. */
+  private holdBack(children: Child[]): Child[] {
+    const faulty = new Map(this.faults.map(({ row }) => [readIin(this.cell(row, "iin")), row]));
+    return children.flatMap((child) => {
+      const other = faulty.get(child.iin);
+      return (other === undefined ? child : this.note({ row: child.row, wrong: "other_row", other })) ?? [];
+    });
+  }
+
+  /** Makes one child of its rows: the earliest date counts, and people say which privilege does. */
+  private unite(rows: Child[]): Child {
+    const [first, ...later] = rows.sort((a, b) => a.day.localeCompare(b.day) || a.row - b.row);
+    for (const { row } of later) this.note({ row, wrong: "twice", other: first.row, day: first.day });
+    const categories = [...new Set(rows.map(({ category }) => category))];
+    const answer = categories.length > 1 ? this.ask("twice", categories.join(" "), { row: first.row, rows: rows.length }) : undefined;
+    return answer ? { ...first, category: answer as Category } : first;
+  }
+
+  /** Returns: the children that can come in, in the order of their rows. One may stand in the queues of both kinds. */
+  readAll(): Child[] {
+    const alike = new Map<string, Child[]>();
+    for (const child of this.holdBack([...this.cells.keys()].flatMap((row) => this.read(row) ?? []))) {
+      const key = `${child.iin} ${child.kind}`;
+      if (!alike.has(key)) alike.set(key, []);
+      alike.get(key)!.push(child);
+    }
+    return [...alike.values()].map((rows) => this.unite(rows)).sort((a, b) => a.row - b.row);
+  }
 }
 
 const queueOf = ({ birth_year, kind, category, day }: Child) => `${birth_year} ${kind} ${category} ${day}`;
 
-/** № orders the children of one day, unless it is missing somewhere or two of them share it. */
-function giveOrder(children: Child[]): boolean {
+/** № orders the children of one day. Those without a № of their own come behind, by their rows in the register. One child's
+ * missing № changes nothing for the others, so a row that is corrected later finds its place among them. Returns: the rows
+ * without a №. */
+function giveOrder(children: Child[], cells: Map<number, Cells>): number[] {
   const taken = new Set<string>();
-  const isNumbered = children.every((child) => {
-    const number = /^(\d{1,8})\.?$/.exec(child.number)?.[1];
+  return children.flatMap((child) => {
+    const number = Number(/^(\d+)\.?$/.exec(child.number)?.[1]);
     const place = `${queueOf(child)} ${number}`;
-    if (!number || Number(number) >= MS_A_DAY || taken.has(place)) return false;
+    const isOwn = number < UNNUMBERED_MS && !taken.has(place);
     taken.add(place);
-    child.order = Number(number);
-    return true;
-  });
-  if (!isNumbered) for (const child of children) child.order = child.row;
-  return isNumbered;
-}
-
-/** Of a child that is there twice the earliest date counts. One may stand in both queues. */
-function keepEarliest(children: Child[], faults: Fault[]): Child[] {
-  const first = new Map<string, Child>();
-  const keyOfChild = ({ iin, kind }: Child) => `${iin} ${kind}`;
-  for (const child of children) {
-    const other = first.get(keyOfChild(child));
-    if (!other || child.day < other.day) first.set(keyOfChild(child), child);
-  }
-  return children.filter((child) => {
-    const counts = first.get(keyOfChild(child))!;
-    if (counts !== child) faults.push({ row: child.row, wrong: "twice", other: counts.row, day: counts.day });
-    return counts === child;
+    child.order = isOwn ? number : UNNUMBERED_MS + Number(cells.get(child.row)!.origin);
+    return isOwn ? [] : [child.row];
   });
 }
 
 /** TODAY is the town's time. */
 export function check(table: Table, answers: Answers, today: string): Checked {
-  const rows = childrenRows(table);
-  const filled = fillMerged(table, rows);
-  const cell = (row: number, role: Role) => filled.get(row)?.[table.columns[role] ?? -1] ?? "";
-  const reader = new Reader(cell, rows, answers, today);
-  const read = rows.flatMap((row) => reader.read(row) ?? []);
-  const children = keepEarliest(read, reader.faults);
-  const isNumbered = giveOrder(children);
+  const cells = readCells(table);
+  const reader = new Reader(cells, hashOf(table.rows), answers, today);
+  const children = reader.readAll();
+  const unnumbered = giveOrder(children, cells);
   const faults = reader.faults.sort((a, b) => a.row - b.row);
-  return { children, faults, questions: [...reader.questions.values()].sort((a, b) => b.about.localeCompare(a.about) || b.rows - a.rows), isNumbered };
+  const questions = [...reader.questions.values()].sort((a, b) => b.about.localeCompare(a.about) || b.rows - a.rows);
+  return { children, faults, questions, unnumbered };
 }

@@ -4,7 +4,9 @@ import { readIin } from "../data/iin";
 
 export const ROLES = ["number", "name", "iin", "born", "applied", "privilege", "group", "phone"] as const;
 export type Role = (typeof ROLES)[number];
-export type Columns = Partial<Record<Role, number>>;
+/** Only a list of rows that were left out has `origin`: the row that each had in its register. */
+export type Columns = Partial<Record<Role | "origin", number>>;
+export type Cells = Record<keyof Columns, string>;
 
 export interface Table {
   rows: string[][];
@@ -15,13 +17,14 @@ export interface Table {
 
 /** Headings in Kazakh, Russian and English. A dot stands for a letter that only Kazakh has, as old files have lost it. The first
  * that fits is taken, so what is special comes first. */
-const HEADINGS: [Role | null, RegExp][] = [
+const HEADINGS: [keyof Columns | null, RegExp][] = [
+  ["origin", /^(тізілімдегі жол|строка реестра|row of the register)$/],
   [null, /родител|законн|матер|мать|мам[аы]|отц|отец|пап[аы]|заявител|ата-?\s?ана|анасы|.кесі|parent|mother|father|guardian/],
   [null, /^пол( |$)|жынысы|gender|адрес|мекен|address|возраст/],
   ["phone", /тел|phone|моб|байланыс|.ялы/],
   ["iin", /иин|жсн|\biin\b|identity|индивидуальн.* номер|жеке с.йкест/],
   ["born", /рожд|ту.ан|birth|born/],
-  ["number", /^(№|#|n|no)\.?$|^(№|номер|n|no\.?) *(п\/?п|по порядку|в очереди|очереди)|^п\/п|^р\/[сн]|реттік|кезек.* н.мірі|^(queue )?number$|^очередь$/],
+  ["number", /^(№|#|n|no)\.?$|^(№|номер|n|no\.?) *(п\/?п|по порядку|в очереди|очереди|in the queue)|^п\/п|^р\/[сн]|реттік|кезек.* (н.мірі|№)|^(queue )?number$|^очередь$/],
   ["applied", /(дат|день|к.н|date).*(подач|заявлен|постанов|регистр|учет|.тініш|тірке|кезек|appl|regist|filed)|(подач|постанов|.тініш|applied|applic).*(дат|к.н|date|on)|^(подач|постанов|applied)/],
   ["privilege", /льгот|же.ілді[кг]|привилег|privilege|benefit|priority|категор|санат|categor|первоочеред|внеочеред/],
   ["group", /групп|^топ|тобы|group|вид очереди|kind/],
@@ -31,7 +34,7 @@ const HEADINGS: [Role | null, RegExp][] = [
 /** Rows below the top that may still be titles. */
 const TITLES_MAX = 60;
 
-function roleOf(heading: string): Role | null {
+function roleOf(heading: string): keyof Columns | null {
   const plain = heading.toLowerCase().replace(/ё/g, "е").replace(/\s+/g, " ").trim();
   return HEADINGS.find(([, fits]) => fits.test(plain))?.[0] ?? null;
 }
@@ -52,7 +55,7 @@ function joinRows(above: string[] = [], below: string[] = []): string[] {
   let last = "";
   return Array.from({ length: Math.max(above.length, below.length) }, (_, i) => {
     last = above[i] || (below[i] ? last : "");
-    return `${last} ${below[i] ?? ""}`.trim();
+    return last === below[i] ? last : `${last} ${below[i] ?? ""}`.trim();
   });
 }
 
@@ -110,9 +113,30 @@ const isCount = (row: string[]) => row.length > 2 && row.every((cell, i) => cell
 const hasText = (cell: string) => /[\p{L}\d]/u.test(cell);
 
 /** Returns: the places of the rows that may be a child's. Titles and sums in between have a single cell, which is no day. */
-export function childrenRows({ rows, header, columns: { applied = 0 } }: Table): number[] {
+export function childrenRows({ rows, header, columns: { applied = 0, iin = -1 } }: Table): number[] {
   const isChild = (row: string[]) => row.filter(hasText).length > 1 || (applied > 0 && /\d/.test(row[applied] ?? ""));
-  return rows.flatMap((row, i) => (i > header && isChild(row) && !isCount(row) ? [i] : []));
+  const isHeading = (row: string[]) => Boolean(row[iin]) && row[iin] === rows[header]?.[iin];
+  return rows.flatMap((row, i) => (i > header && isChild(row) && !isCount(row) && !isHeading(row) ? [i] : []));
+}
+
+/** Excel merges the cells of a child that is there twice. Saved as CSV, its second row has only what differs. */
+const isMerged = ({ origin, number, name, iin, born, applied }: Cells, above: Cells) =>
+  Boolean(applied) && !(origin || number || name || iin) && (!born || born === above.born);
+
+/** Returns: what each child's row says, by the row's place. A merged row is whole, so it means the same anywhere. */
+export function readCells(table: Table): Map<number, Cells> {
+  const roles = [...ROLES, "origin"] as const;
+  const all = new Map<number, Cells>();
+  let above: Cells | undefined;
+  for (const row of childrenRows(table)) {
+    const cells = {} as Cells;
+    for (const role of roles) cells[role] = table.rows[row][table.columns[role] ?? -1] ?? "";
+    if (above && isMerged(cells, above)) for (const role of roles) cells[role] = cells[role] || above[role];
+    cells.origin = /^\d{1,7}$/.test(cells.origin) ? cells.origin : String(row + 1);
+    all.set(row, cells);
+    above = cells;
+  }
+  return all;
 }
 
 /** The sheet whose headings say most; the others may be notes. */

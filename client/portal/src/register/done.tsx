@@ -26,12 +26,14 @@ const LETTERS_MAX = 500;
 
 interface DoneProps {
   children: Compared[];
+  /** Of this file: the children that the queue has, those still to be brought in, and the rows that can not come in. */
+  counts: { present: number; missing: number; left: number };
   session: Session;
   actor: Actor;
   town: Territory;
 }
 
-export function Done({ children, session, actor, town }: DoneProps) {
+export function Done({ children, counts, session, actor, town }: DoneProps) {
   return (
     <>
       <section role="status">
@@ -39,7 +41,7 @@ export function Done({ children, session, actor, town }: DoneProps) {
       </section>
       <List children={children} />
       <Letters children={children} town={town} />
-      <Close session={session} actor={actor} town={town} />
+      <Close counts={counts} session={session} actor={actor} town={town} />
       <Forget />
     </>
   );
@@ -95,8 +97,8 @@ function Letters({ children, town }: Pick<DoneProps, "children" | "town">) {
   );
 }
 
-/** A closed register stays closed, so this asks. */
-function Close({ session, actor, town }: Omit<DoneProps, "children">) {
+/** A closed register stays closed, so this waits for the whole file, and asks. */
+function Close({ counts, session, actor, town }: Omit<DoneProps, "children">) {
   const [isAsking, setAsking] = useState(false);
   const [isClosed, setClosed] = useState(town.settings.register_closed);
   const writing = useWriting(session, actor);
@@ -113,9 +115,13 @@ function Close({ session, actor, town }: Omit<DoneProps, "children">) {
       <h2>{register.close}</h2>
       {isClosed ? (
         <p role="status">{t(register.is_closed, { town: town.name })}</p>
+      ) : counts.missing > 0 ? (
+        <p>{t(register.close_later, { n: counts.missing })}</p>
       ) : isAsking ? (
         <Confirm question={t(register.close_sure, { town: town.name })} act={register.close_yes} onYes={close} onNo={() => setAsking(false)}>
-          {register.close_for_ever}
+          <p>{t(register.close_present, { n: counts.present })}</p>
+          {counts.left > 0 && <p class="bold">{t(register.close_left, { n: counts.left })}</p>}
+          <p>{register.close_for_ever}</p>
         </Confirm>
       ) : (
         <>

@@ -7,8 +7,9 @@ import { kindergarten } from "words/staff";
 import { Choice } from "../parts/field";
 import { Select } from "../parts/select";
 import { begin, t } from "../words/say";
-import { type Answers, keyOf, type Question } from "./check";
+import type { Answers, Question } from "./check";
 import { childrenRows, type Columns, letterOf, type Role, ROLES, type Table } from "./columns";
+import { rowName } from "./faults";
 
 const EXAMPLES = 3;
 const NONE = -1;
@@ -54,8 +55,7 @@ interface AskedProps {
 }
 
 function Asked({ question, onAnswer }: AskedProps) {
-  const { about, text, rows, answer } = question;
-  const id = keyOf(question);
+  const { about, text, rows, answer, key: id } = question;
   if (about === "privilege" || about === "group") {
     return (
       <Select
@@ -66,6 +66,11 @@ function Asked({ question, onAnswer }: AskedProps) {
         onChange={onAnswer}
       />
     );
+  }
+  if (about === "twice") {
+    const options = text.split(" ").map((category) => CATEGORIES.find(({ value }) => value === category)!);
+    const label = t(register.twice, { first: options[0].label, row: rowName(question.row!), n: rows });
+    return <Choice id={id} label={label} value={answer} options={options} onChange={onAnswer} rows />;
   }
   const choices =
     about === "order"
@@ -93,7 +98,7 @@ interface QuestionsProps {
 export function Questions({ questions, answers, onChange }: QuestionsProps) {
   const show = (asked: Question[]) =>
     asked.map((question) => {
-      const key = keyOf(question);
+      const { key } = question;
       return <Asked key={key} question={question} onAnswer={(answer) => onChange({ ...answers, [key]: answer })} />;
     });
   const unclear = questions.filter(({ guess }) => !guess);

@@ -15,11 +15,11 @@ import type { Compared } from "./queue";
 const dayOf = (day: string) => day.split("-").reverse().join(".");
 
 const Letter = ({ child, contacts }: { child: Compared; contacts: Contacts }) => {
-  const { name, number, application, code, day } = child;
+  const { name, number, application, code, applied_day } = child;
   const told = (letter: typeof kazakh, lang: string) => (
     <div lang={lang}>
       <h2>{letter.title}</h2>
-      <p>{t(letter.moved, { site: location.host, date: dayOf(day) })}</p>
+      <p>{t(letter.moved, { site: location.host, date: dayOf(applied_day) })}</p>
       <p>{letter.look}</p>
       <p>{letter.choose}</p>
     </div>

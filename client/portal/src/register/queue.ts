@@ -49,6 +49,8 @@ export interface Compared extends Child {
   application: number;
   code: string;
   applied_ms: number;
+  /** The day of `applied_ms`. For a child that is in the queue it is the queue's day, whatever the file has. */
+  applied_day: string;
 }
 
 export interface Progress {
@@ -135,6 +137,11 @@ async function findKnown(children: string[], job: Job): Promise<Map<string, Know
 /** The time that the ledger gets: the old order is in its milliseconds. */
 const timeOf = ({ day, order }: Child, { now }: Town) => Date.parse(`${day}T00:00:00${now.slice(19)}`) + order;
 
+function dayOf(time_ms: number, { now }: Town): string {
+  const offset_ms = Date.parse(`${now.slice(0, 19)}Z`) - Date.parse(now);
+  return new Date(time_ms + offset_ms).toISOString().slice(0, 10);
+}
+
 async function placeOf(known: Known | undefined, code: string | undefined, applied_ms: number): Promise<Place> {
   if (!known) return "new";
   if (known.state === "withdrawn" || known.state === "enrolled") return "ended";
@@ -152,7 +159,8 @@ export async function compare(children: Child[], job: Job): Promise<Compared[]> 
     const child = pseudonyms.get(one.iin)!;
     const found = known.get(keyOf(child, one.kind));
     const applied_ms = timeOf(one, job.town);
-    const whole = { ...one, child, application: found?.application ?? 0, applied_ms: found?.applied_ms ?? applied_ms, code: "" };
+    const kept_ms = found?.applied_ms ?? applied_ms;
+    const whole = { ...one, child, application: found?.application ?? 0, applied_ms: kept_ms, applied_day: dayOf(kept_ms, job.town), code: "" };
     const code = codes.get(codeKey(job, { ...whole, place: "new" }));
     compared.push({ ...whole, code: code ?? "", place: child ? await placeOf(found, code, applied_ms) : "nobody" });
   }

@@ -5,8 +5,12 @@ import { test } from "node:test";
 import { zipSync } from "fflate";
 
 import { makeIin, makeRegister, to1251, toCsv, toXlsx, withTitles } from "../../../../tests/portal/registers.js";
+import english from "../../../words/register/en.json";
+import kazakh from "../../../words/register/kk.json";
+import russian from "../../../words/register/ru.json";
 import { type Answers, check, type Checked } from "./check";
-import { letterOf, readTable } from "./columns";
+import { letterOf, readTable, ROLES } from "./columns";
+import { listOf } from "./faults";
 import { readFile, type Sheet } from "./file";
 
 const TODAY = "2026-11-24T10:00:00+05:00";
@@ -20,6 +24,16 @@ const iins: string[] = [1, 2, 3, 4, 5, 6].map((serial) => makeIin(2022, serial) 
 /** Checks rows below usual headings. */
 const checkRows = (rows: string[], answers?: Answers) => checkFile(bytes([HEADINGS, ...rows].join("\n")), answers);
 const wrongsOf = ({ faults }: Checked) => faults.map(({ row, wrong }) => `${row} ${wrong}`);
+const queueOf = ({ children }: Checked) => children.map(({ name, day, kind, category }) => `${name} ${day} ${kind} ${category}`);
+/** Answers the first question about that. */
+const answerTo = ({ questions }: Checked, about: string, answer: string) => ({ [questions.find((one) => one.about === about)!.key]: answer });
+
+/** Checks a register; then saves its list, corrects each 31st of February to the first, and checks the list. */
+function checkWithList(...lines: string[]): [Checked, Checked] {
+  const table = readTable(rowsOf(bytes(lines.join("\n"))));
+  const checked = check(table, {}, TODAY);
+  return [checked, checkFile(bytes(listOf(checked.faults, table).replace(/31\.02\./g, "01.02.")))];
+}
 
 test("30,000 rows are the same queue from each kind of file", () => {
   const rows = withTitles(makeRegister(30_000));
@@ -28,7 +42,7 @@ test("30,000 rows are the same queue from each kind of file", () => {
   assert.equal(first.children.length, 30_000);
   assert.equal(first.faults.length, 600);
   assert.ok(first.faults.every(({ wrong }) => wrong === "twice"));
-  assert.ok(first.isNumbered);
+  assert.deepEqual(first.unnumbered, []);
   const lossy = checkFile(to1251(text));
   assert.equal(lossy.children[0].name, "Сыды??ызы ?лпан");
   lossy.children.forEach((child, i) => (child.name = first.children[i].name));
@@ -128,7 +142,7 @@ test("what is unclear is asked once for all its rows", () => {
     "order 03/05/2022 8",
     "group логопедическая 2",
   ]);
-  const { children } = checkRows(rows, { order: "month", "group.логопедическая": "correctional", "privilege.по спискам": "out_of_turn" });
+  const { children } = checkRows(rows, { ...answerTo(checkRows(rows), "order", "month"), "group.логопедическая": "correctional", "privilege.по спискам": "out_of_turn" });
   assert.deepEqual(children.map(({ day, kind, category }) => `${day} ${kind} ${category}`), [
     "2023-04-06 correctional first_priority",
     "2023-04-06 correctional out_of_turn",
@@ -142,14 +156,93 @@ test("what is unclear is asked once for all its rows", () => {
 test("a birth year that the identity number has otherwise is asked about", () => {
   const rows = ["1;А;220715500124;15.07.2021;05.03.2023;;"];
   assert.equal(checkRows(rows).questions[0].about, "born");
-  assert.equal(checkRows(rows, { born: "column" }).children[0].birth_year, 2021);
-  assert.equal(checkRows(rows, { born: "iin" }).children[0].birth_year, 2022);
+  assert.equal(checkRows(rows, answerTo(checkRows(rows), "born", "column")).children[0].birth_year, 2021);
+  assert.equal(checkRows(rows, answerTo(checkRows(rows), "born", "iin")).children[0].birth_year, 2022);
 });
 
-test("without a number for each child, the order of the rows counts", () => {
-  const orders = (...numbers: string[]) =>
-    checkRows(numbers.map((number, i) => `${number};А;${iins[i]};1.1.2022;5.3.2023;;`)).children.map(({ order }) => order);
+test("an answer about one file's dates is not taken for another file", () => {
+  const [one, other] = ["05/03/2023", "06/03/2023"].map((day) => [`1;А;220715500124;01/02/2021;${day};по списку;`]);
+  const answers = { ...answerTo(checkRows(one), "order", "month"), ...answerTo(checkRows(one), "born", "iin"), "privilege.по списку": "general" };
+  const open = (rows: string[]) => checkRows(rows, answers).questions.flatMap(({ about, answer }) => (answer ? [] : [about]));
+  assert.deepEqual(open(one), []);
+  assert.deepEqual(open(other), ["order", "born"]);
+});
+
+test("children without a № of their own stand behind the others of their day, in the order of the rows", () => {
+  const checkNumbers = (...numbers: string[]) => checkRows(numbers.map((number, i) => `${number};А;${iins[i]};1.1.2022;5.3.2023;;`));
+  const orders = (...numbers: string[]) => checkNumbers(...numbers).children.map(({ order }) => order);
   assert.deepEqual(orders("7", "3.", "12"), [7, 3, 12]);
-  assert.deepEqual(orders("7", "", "12"), [1, 2, 3]);
-  assert.deepEqual(orders("7", "7", "12"), [1, 2, 3]);
+  assert.deepEqual(orders("7", "", "12", "12а"), [7, 10_000_003, 12, 10_000_005]);
+  assert.deepEqual(orders("7", "7", "9999999", "10000000"), [7, 10_000_003, 9_999_999, 10_000_005]);
+  assert.deepEqual(checkNumbers("7", "", "7").unnumbered, [2, 3]);
+});
+
+test("the merged rows of a child share its privilege and its group", () => {
+  const checked = checkRows([
+    `1;А;${iins[0]};1.1.2022;5.3.2024;многодетная;`,
+    ";;;;5.3.2023;;",
+    `2;Б;${iins[1]};1.1.2022;6.3.2023;;коррекционная`,
+    ";;;;6.3.2024;;",
+    ";;;2.2.2021;7.3.2022;;", // Born on another day: another child.
+  ]);
+  assert.deepEqual(queueOf(checked), ["А 2023-03-05 ordinary first_priority", "Б 2023-03-06 correctional general"]);
+  assert.deepEqual(wrongsOf(checked), ["1 twice", "4 twice", "5 no_iin"]);
+});
+
+test("a workbook's cell that is merged over several rows counts in each, also in the headings", () => {
+  const below = [`1;А;${iins[0]};01.01.2022;05.03.2023;;коррекционная`, `2;Б;${iins[1]};01.01.2022;06.03.2023`, `3;В;${iins[2]};01.01.2022;07.03.2023`];
+  for (const headings of [[HEADINGS, ""], ["№;ФИО;ИИН;Дата;;Льгота;Группа", ";;;рождения;заявления"]]) {
+    const merged = [...(headings[1] ? "ABCFG" : "ABCDEFG")].map((column) => `${column}1:${column}2`);
+    const checked = checkFile(toXlsx([...headings, ...below].map((row) => row.split(";")), zipSync, [...merged, "G3:G4"]));
+    assert.deepEqual(checked.children.map(({ order, kind }) => `${order} ${kind}`), ["1 correctional", "2 correctional", "3 ordinary"]);
+    assert.deepEqual(checked.faults, []);
+  }
+});
+
+test("which privilege counts is asked when the rows of a child differ", () => {
+  const rows = [`1;А;${iins[0]};1.1.2022;1.4.2025;многодетная;`, `2;А;${iins[0]};1.1.2022;1.4.2022;;`];
+  const asked = checkRows(rows).questions.filter(({ answer }) => !answer);
+  assert.deepEqual(asked.map(({ about, text, rows: count }) => `${about} ${text} ${count}`), ["twice general first_priority 2"]);
+  for (const category of ["general", "first_priority"]) {
+    assert.deepEqual(queueOf(checkRows(rows, answerTo(checkRows(rows), "twice", category))), [`А 2022-04-01 ordinary ${category}`]);
+  }
+});
+
+test("the list gives no child another child's date, and brings in no later row of a child", () => {
+  const faulty = `1;А;${iins[0]};1.1.2022;31.02.2025;;`;
+  for (const later of [";;;;1.5.2022;;", `3;Б;${iins[1]};1.1.2022;1.5.2022;;`]) {
+    const [, list] = checkWithList(HEADINGS, faulty, `2;Б;${iins[1]};1.1.2022;1.4.2022;;`, later);
+    assert.deepEqual([queueOf(list), list.faults], [["А 2025-02-01 ordinary general"], []]);
+  }
+});
+
+test("a child with a row that is not right waits, and comes in by the list with its earliest date", () => {
+  const [register, list] = checkWithList(HEADINGS, `1;А;${iins[0]};1.1.2022;1.4.2025;сирота;`, ";;;;31.02.2023;;");
+  assert.deepEqual([register.children, wrongsOf(register)], [[], ["1 other_row", "2 wrong_applied"]]);
+  assert.deepEqual(queueOf(list), ["А 2023-02-01 ordinary first_priority"]);
+});
+
+test("a corrected row takes its own place within its day", () => {
+  for (const numbers of [["10", "20", "30", ""], ["01", "02", "03", "04"], ["", "", "", ""]]) {
+    for (const faulty of ["ВГ", "Б"]) {
+      const rows = [..."АБВГ"].map((name, i) => `${numbers[i]};${name};${iins[i]};1.1.2022;${faulty.includes(name) ? 31 : "01"}.02.2023;;`);
+      const all = checkWithList(HEADINGS, ...rows).flatMap(({ children }) => children);
+      assert.equal(all.sort((a, b) => a.order - b.order).map(({ name }) => name).join(""), "АБВГ");
+      assert.equal(new Set(all.map(({ order }) => order)).size, 4);
+    }
+  }
+});
+
+test("the list keeps a name of three columns, and the columns below headings of two rows", () => {
+  const [, names] = checkWithList("№;Фамилия;Имя;Отчество;ИИН;Дата рождения;Дата подачи", `1;Тестов;Нурлан;Асанович;${iins[0]};1.1.2022;31.02.2025`);
+  assert.equal(names.children[0].name, "Тестов Нурлан Асанович");
+  const [, twoRows] = checkWithList("№;ФИО;ИИН;Дата;;Льгота;Группа", ";;;рождения;подачи;;", `1;А;${iins[0]};1.1.2022;31.02.2025;сирота;коррекционная`);
+  assert.deepEqual(queueOf(twoRows), ["А 2025-02-01 correctional first_priority"]);
+});
+
+test("the list's headings are known in each language", () => {
+  for (const { register } of [kazakh, russian, english]) {
+    const { columns } = readTable([[register.what, register.origin, ...ROLES.map((role) => register[role])]]);
+    assert.deepEqual(columns, { origin: 1, ...Object.fromEntries(ROLES.map((role, i) => [role, i + 2])) });
+  }
 });

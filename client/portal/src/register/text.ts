@@ -34,8 +34,8 @@ function encodingOf(bytes: Uint8Array): string {
   }
 }
 
-/** Some programs write whole numbers with a point: "209999500011.0". */
-const cellOf = (text: string) => text.trim().replace(/^(\d+)[.,]0$/, "$1");
+/** Some programs write whole numbers with a point: "209999500011.0". Our own lists guard text with an apostrophe: "'007". */
+const cellOf = (text: string) => text.trim().replace(/^(\d+)[.,]0$/, "$1").replace(/^'(?=[=+\-@\d])/, "");
 
 const parse = (text: string, delimiter: string, preview = 0): string[][] =>
   Papa.parse<string[]>(text, { delimiter, preview }).data.map((row) => row.map(cellOf));

@@ -102,6 +102,20 @@ interface Common {
   shift: number;
 }
 
+/** A cell that is merged over several rows, as "F3:F4", says the same in each of them. */
+function fillDown(rows: string[][], range: string) {
+  const [first, last = first] = range.split(":");
+  const [top, bottom] = [first, last].map((reference) => Number(reference.replace(/\D/g, "")));
+  const column = columnOf(first);
+  const value = rows[top - 1]?.[column];
+  if (value) for (const row of rows.slice(top, bottom)) setCell(row, column, value);
+}
+
+function setCell(row: string[], column: number, value: string) {
+  while (row.length < column) row.push("");
+  row[column] = value.trim();
+}
+
 function readRows(files: Files, path: string, { shared, areDays, shift }: Common): string[][] {
   const rows: string[][] = [];
   let row: string[] = [];
@@ -127,15 +141,13 @@ function readRows(files: Files, path: string, { shared, areDays, shift }: Common
       kind = t;
       isDay = areDays[Number(s)] ?? false;
       inline = "";
+    } else if (name === "mergeCell") {
+      fillDown(rows, attributes().ref ?? "");
     }
   };
-  const set = (value: string) => {
-    while (row.length < column) row.push("");
-    row[column] = value.trim();
-  };
   readXml(files, path, open, (name, text) => {
-    if (name === "v") set(valueOf(text));
-    else if (name === "t") set((inline += unescape(text)));
+    if (name === "v") setCell(row, column, valueOf(text));
+    else if (name === "t") setCell(row, column, (inline += unescape(text)));
   });
   return rows;
 }
