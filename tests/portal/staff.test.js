@@ -352,6 +352,9 @@ test("an identity number that lacks a digit is not taken for an application's", 
     await page.locator("#find-error", { hasText: "ЖСН-де 12 цифр бар" }).waitFor();
     await find(page, "№ 5");
     await page.locator("#find-error", { hasText: "Мұндай өтініш жоқ" }).waitFor();
+    await find(page, `ЖСН: ${IIN}`); // As it is copied from a message.
+    assert.equal(await page.inputValue("#find"), `ЖСН: ${IIN}`);
+    await page.getByRole("button", { name: "Жаңа өтініш" }).waitFor();
   });
 });
 

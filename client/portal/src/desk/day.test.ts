@@ -6,9 +6,11 @@ import { appliedOn, provenAt, whyNot } from "./applied";
 import { bornOn, readDay, readHour } from "./day";
 
 test("every ordinary spelling of a day is taken", () => {
-  const may = ["5.5.2020", "05.05.2020", " 05/05/2020 ", "05 05 2020", "5-5-2020", "5.5.20", "2020-05-05", "2020.5.5"];
+  const may = ["5.5.2020", "05.05.2020", " 05/05/2020 ", "05 05 2020", "5-5-2020", "5.5.20", "2020-05-05", "2020.5.5", "05052020", "20200505"];
   const named = ["5 мая 2020", "5 мая 2020 г.", "5 Май 2020 года", "5 мамыр 2020", "2020 ж. 5 мамыр", "2020 жылғы 5 мамыр"];
-  for (const text of [...may, ...named, "5 May 2020", "May 5, 2020"]) assert.equal(readDay(text), "2020-05-05", text);
+  for (const text of [...may, ...named, "5 May 2020", "May 5, 2020", "5th May 2020", "5th of May 2020", "May 5th, 2020", "5-го мая 2020", "5го мая 2020г."])
+    assert.equal(readDay(text), "2020-05-05", text);
+  assert.equal(readDay("20122021"), "2021-12-20");
 
   const months = ["қаңтар", "ақпан", "наурыз", "сәуір", "мамыр", "маусым", "шілде", "тамыз", "қыркүйек", "қазан", "қараша", "желтоқсан"];
   const russian = ["января", "февраля", "марта", "апреля", "мая", "июня", "июля", "августа", "сентября", "октября", "ноября", "декабря"];
@@ -19,7 +21,7 @@ test("every ordinary spelling of a day is taken", () => {
 
 test("what is no day is refused", () => {
   const wrong = ["", "2020", "2020 г.", "31.02.2022", "29.02.2021", "00.05.2020", "5.13.2020", "5 5", "5.5.202", "5 мрта 2020"];
-  for (const text of [...wrong, "5.5.2020 5", "5 мая", "мая 2020", "55.2020"]) assert.equal(readDay(text), undefined, text);
+  for (const text of [...wrong, "5.5.2020 5", "5 мая", "мая 2020", "55.2020", "31022022", "5052020"]) assert.equal(readDay(text), undefined, text);
 });
 
 test("a child is born on the day in its number, unless its application has another year", () => {

@@ -12,13 +12,21 @@ const YEAR = /^(ж|жыл.*|г|год.*)$/;
 
 const monthOf = (word: string): number => MONTHS.findIndex((names) => names.split("|").some((name) => word.startsWith(name))) + 1;
 
+/** Parts eight digits into day, month and year, and drops the ending of "5th of" and "5-го". No month is 20, so the year is
+ * found at either end. */
+const separate = (text: string) =>
+  text
+    .replace(/\b(\d\d)(\d\d)(20\d\d)\b/, "$1.$2.$3")
+    .replace(/\b(20\d\d)(\d\d)(\d\d)\b/, "$1.$2.$3")
+    .replace(/(\d)(?:(?:st|nd|rd|th)(?: of)?|-?(?:го|о?е))(?=[\s,]|$)/, "$1");
+
 const two = (number: number) => String(number).padStart(2, "0");
 
-/** Takes "5.5.2020", "05/05/20", "2020-05-05", "5 мая 2020", "2020 ж. 5 мамыр". Returns: "2020-05-05"; nothing when that is
- * no day of the calendar. */
+/** Takes "5.5.2020", "05/05/20", "05052020", "2020-05-05", "5 мая 2020", "5th May 2020", "2020 ж. 5 мамыр". Returns:
+ * "2020-05-05"; nothing when that is no day of the calendar. */
 export function readDay(text: string): string | undefined {
   const plain = text.toLowerCase().replace(/[қғңәі]/g, (letter) => PLAIN[letter]);
-  const parts = (plain.match(/\d+|[^\d\s.,/-]+/g) ?? []).filter((part) => !YEAR.test(part));
+  const parts = (separate(plain).match(/\d+|[^\d\s.,/-]+/g) ?? []).filter((part) => !YEAR.test(part));
   const word = parts.findIndex((part) => !/^\d/.test(part));
   const month = word < 0 ? undefined : parts.splice(word, 1)[0];
   if (parts[0]?.length === 4) parts.reverse(); // The year comes last.

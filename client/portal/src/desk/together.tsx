@@ -97,8 +97,8 @@ export function Together({ application: first, session, town, writing, onDone, o
         {desk.twin}
       </h3>
       <Errors errors={errors} />
-      <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} maxLength={16} digits />
-      <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} maxLength={16} digits />
+      <Field id="twin" label={desk.twin_number} value={typed[0]} onInput={(text) => type(0, text)} error={wrong(0)} digits />
+      <Field id="third" label={desk.third_number} value={typed[1]} onInput={(text) => type(1, text)} error={wrong(1)} digits />
       {isFound && (
         <>
           <Facts facts={others.map(({ application, state }) => [`${desk.number} ${application}`, begin(listed[state])])} />

@@ -117,7 +117,7 @@ function Find({ asked, error }: { asked: number; error?: string }) {
   };
   return (
     <form class="asking" onSubmit={go}>
-      <Field id="number" label={words.find} value={number} onInput={setNumber} error={isWrong ? form.digits : error} maxLength={16} digits />
+      <Field id="number" label={words.find} value={number} onInput={setNumber} error={isWrong ? form.digits : error} digits />
       <Button>{button.find}</Button>
     </form>
   );

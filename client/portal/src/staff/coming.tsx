@@ -92,7 +92,6 @@ function Enrol({ town, writing, onEnrol }: { town?: string; writing: Writing; on
         value={typed}
         onInput={setTyped}
         error={isWrong ? kindergarten.wrong_iin : refusal}
-        maxLength={16}
         digits
         focused
       />

@@ -90,7 +90,7 @@ function Desk({ session, actor }: { session: Session; actor: Actor }) {
           <p class="quiet">{place}</p>
           <h1>{desk.title}</h1>
           <form class="asking" onSubmit={submit}>
-            <Field id="find" label={desk.find} value={typed} onInput={setTyped} error={error} maxLength={16} digits />
+            <Field id="find" label={desk.find} value={typed} onInput={setTyped} error={error} digits />
             <Button filled={!result} disabled={writing.isBusy}>
               {desk.search}
             </Button>
