@@ -116,10 +116,25 @@ test("a number leads to its place in the order", async () => {
   });
 });
 
-test("a checked number leads back to its page", async () => {
+test("a checked number leads back to its page, and a link with # is checked by an open page", async () => {
   await visit("/kk/check/1007", answer(), async (page) => {
     await page.click(".band a");
     await page.waitForURL("**/kk/n/1007");
+    await page.show("/kk/check#5");
+    await page.getByText("Мұндай өтініш жоқ.").waitFor();
+    await page.evaluate(() => (location.hash = "1007"));
+    await page.getByText("Бәрі дұрыс").first().waitFor();
+  });
+});
+
+test("the leaflet says what this town does when a referral runs out", async () => {
+  const answers = town({ max_age: 0 });
+  const [place] = answers.territories.territories;
+  await visit("/en/how", answers, async (page) => {
+    assert.doesNotMatch(await page.innerText("main"), /Days without calls|you then have to press/);
+    answers.territories = { territories: [{ ...place, settings: { ...place.settings, stop_list_days: 30, by_wishes: true } }] };
+    await page.reload();
+    await page.getByText(/Days without calls after that:\s30\. To get a place again, you then have to press “We are ready”/).waitFor();
   });
 });
 

@@ -73,8 +73,13 @@ test("who opens the link of a first message confirms it without the family's cod
     assert.ok(y >= 0 && y + height <= 640, `a phone shows it at once, not at ${y}`);
     assert.equal(new URL(page.url()).hash, "");
     assert.equal(await page.locator(".telling").count(), 0);
+
+    const confirmed = page.waitForResponse(`**/${PATH}/confirm`); // The same in a tab that has the page open.
+    await page.evaluate(() => (location.hash = `confirm=${"cd".repeat(16)}`));
+    await confirmed;
+    await said.waitFor();
   });
-  assert.deepEqual(written, [{ token: "ab".repeat(16), by: undefined }]);
+  assert.deepEqual(written, ["ab", "cd"].map((byte) => ({ token: byte.repeat(16), by: undefined })));
 });
 
 test("a phone subscribes with the server's key, and its worker shows that there is news", async () => {

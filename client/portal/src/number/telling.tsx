@@ -7,6 +7,7 @@ import { telling } from "words/families";
 import type { Address, Addresses, Application, TellingWay } from "../data/answers";
 import { ask, Problem, useAsk } from "../data/ask";
 import type { Child } from "../data/children";
+import { useFragment } from "../data/fragment";
 import { canPush, findOwnAddress, isIphone, subscribe } from "../data/push";
 import { Button, Way } from "../parts/button";
 import { Field } from "../parts/field";
@@ -118,17 +119,21 @@ const IN_ADDRESS = /^#confirm=([0-9a-f]{32})$/;
 const bringIntoView = (element: Element | null) => element?.scrollIntoView({ block: "center" });
 
 /** What the link in a first message leads to: whoever opens it wants the messages. */
-export function Confirmed({ number }: { number: number }) {
+export function Confirmed({ number, onDone }: { number: number; onDone: (token: string) => void }) {
   const [said, say] = useState<string>();
-  useEffect(() => {
+  useFragment(() => {
     const token = IN_ADDRESS.exec(location.hash)?.[1];
     if (!token) return;
     history.replaceState(null, "", location.pathname + location.search);
+    say(undefined);
     ask(`applications/${number}/addresses/confirm`, { body: { token } }).then(
-      () => say(telling.confirmed),
+      () => {
+        say(telling.confirmed);
+        onDone(token);
+      },
       (problem: Problem) => say(problem.status === 404 ? telling.old_link : problem.title),
     );
-  }, []);
+  });
   return said ? (
     <section class="notice" role="status" ref={bringIntoView}>
       <p>{said}</p>

@@ -6,6 +6,7 @@ import { check, network } from "words";
 import type { Application } from "../data/answers";
 import { ask, Problem } from "../data/ask";
 import { childOf } from "../data/children";
+import { useFragment } from "../data/fragment";
 import { readNumber } from "../data/number";
 import { useTyped } from "../data/typed";
 import { Button } from "../parts/button";
@@ -93,10 +94,10 @@ export function Page() {
     }
   }
 
-  useEffect(() => {
-    const asked = /\/check\/(\d+)|#(\d+)$/.exec(location.pathname + location.hash);
-    if (asked) run(() => checkApplication(asked[1] ?? asked[2]));
-  }, []);
+  useFragment(() => {
+    const asked = /^#(\d+)$/.exec(location.hash) ?? /\/check\/(\d+)/.exec(location.pathname);
+    if (asked) run(() => checkApplication(asked[1]));
+  });
 
   function submit(event: Event) {
     event.preventDefault();

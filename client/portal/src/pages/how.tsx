@@ -17,6 +17,7 @@ const USUAL = {
   access_days: 3,
   access_unit: "working" as const,
   referral_days: 5,
+  stop_list_days: 0,
   unused_limit: 3,
   by_wishes: false,
   halted: false,
@@ -25,7 +26,7 @@ const USUAL = {
 export function Page() {
   const town = useTerritory();
   const settings = town?.settings ?? USUAL;
-  const { evening, morning, first_priority: a, general: b, access_days, access_unit, unused_limit } = settings;
+  const { evening, morning, first_priority: a, general: b, access_days, access_unit, stop_list_days, unused_limit } = settings;
   const isByWishes = settings.by_wishes;
   const days = t(how[access_unit], { n: access_days });
   const byTurn = [
@@ -53,6 +54,7 @@ export function Page() {
     [how.back, how.back_how],
     [how.kept, how.kept_how, unused_limit > 0 ? t(how.ready, { n: unused_limit }) : ""],
     [how.papers, t(how.papers_how, { n: settings.referral_days })],
+    [how.lapsed, how.lapsed_how, stop_list_days > 0 ? t(how.stop, { n: stop_list_days }) : "", isByWishes ? how.lapsed_ready : ""],
   ];
   return (
     <Frame

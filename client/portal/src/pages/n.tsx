@@ -120,6 +120,8 @@ function Position() {
   const { number, first } = opened;
   const [from, setFrom] = useState("");
   const [most, setMost] = useState(LINES);
+  /** When an address is confirmed, all are asked for anew. */
+  const [confirmed, setConfirmed] = useState("");
   const changes = useAsk<Changes>(number > 0 ? `applications/${number}/changes${from}` : null, { code: childOf(number)?.code }, first?.changes);
   const { child, application, problem, again } = useApplication(opened, changes.again);
   const sending = useSending(`act.${number}`, again, again);
@@ -160,12 +162,12 @@ function Position() {
           <p>{position.wrong_code_how}</p>
         </section>
       )}
-      <Confirmed number={number} />
+      <Confirmed number={number} onDone={setConfirmed} />
       {child && application.family?.wishes && (state === "waiting" || state === "resting") && (
         <Wanted {...{ application, child, again }} byWishes={town?.settings.by_wishes} />
       )}
       {child && problem?.status !== 401 && state !== "enrolled" && state !== "withdrawn" && (
-        <Telling application={application} child={child} />
+        <Telling key={confirmed} application={application} child={child} />
       )}
       {isCalled && (
         <section>

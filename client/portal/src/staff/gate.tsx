@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import { useCallback, useEffect, useState } from "preact/hooks";
 import { network } from "words";
 import { staff } from "words/staff";
 
 import { Problem } from "../data/ask";
+import { useFragment } from "../data/fragment";
 import { Button } from "../parts/button";
 import { Failed } from "../parts/failed";
 import { Frame } from "../parts/frame";
@@ -50,8 +51,10 @@ function actorOf({ actors }: Session, role: Role): Actor | undefined {
 /** Lets devices in that may do what the role does, and leads others to the page that makes them known. */
 export function Gate({ role, title, children }: GateProps) {
   const { session, problem, again } = useSession();
+  const [, draw] = useState({});
+  useFragment(() => draw({}));
   const actor = session ? actorOf(session, role) : undefined;
-  if (session && actor) return <>{children(session, actor)}</>;
+  if (session && actor) return <Fragment key={actor.number}>{children(session, actor)}</Fragment>;
 
   const isRefused = session !== undefined;
   return (

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For administrators: allows a device whose 16 digits were compared by phone, and removes devices. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { button, network } from "words";
 import { allow, role as roles } from "words/staff";
 
 import type { Kindergarten } from "../../data/answers";
 import { useAsk } from "../../data/ask";
+import { useFragment } from "../../data/fragment";
 import { useTerritories } from "../../data/territories";
 import { Button } from "../../parts/button";
 import { Failed } from "../../parts/failed";
@@ -43,15 +44,10 @@ function Devices({ session, actor }: { session: Session; actor: Actor }) {
   const known = asked.value?.actors.filter(({ role }) => SHOWN.includes(role)) ?? [];
   const isKnown = known.some(({ key_hash, role }) => key_hash === wanted?.key_hash && role === wanted.role);
 
-  useEffect(() => {
-    const read = () => {
-      setWanted(readLink(location.hash));
-      setDone("");
-    };
-    read();
-    addEventListener("hashchange", read); // Another link was pasted into this tab.
-    return () => removeEventListener("hashchange", read);
-  }, []);
+  useFragment(() => {
+    setWanted(readLink(location.hash));
+    setDone("");
+  });
 
   async function change(writing: Writing, next: Actor, said: string) {
     setDone("");
