@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, visit } from "./browser.js";
+import { FAMILY, findBarriers, visit } from "./browser.js";
 import { called, CODE, NUMBER, town, waiting } from "./town.js";
 
 const [FIRST, SECOND] = ["229999500015", "229999500602"];
@@ -109,6 +109,29 @@ test("an application whose page was closed is sent by the next one, and the firs
     answers.applications = answers.busy;
     await home.getByText("Кезекте").waitFor();
     await checkCodes(home, entered, 1);
+  });
+});
+
+test("what waited and is refused is told by every page, until it was read", async () => {
+  const refuse = (type, title) => ({ status: 409, body: { type, title, status: 409 } });
+  const claim = `applications/${NUMBER}/claim`;
+  const answers = town({ applications: refuse("duplicate", "Бұл бала кезекте тұр."), [claim]: refuse("no_place", "Орын жоқ.") });
+  await visit("/kk/how", answers, async (page) => {
+    const sendLater = async (name, written, path) => {
+      await page.evaluate(([kept, text]) => localStorage.setItem(kept, text), [`kezek.sending.${name}`, JSON.stringify({ body: {}, key: "1", ...written })]);
+      await page.show(path);
+    };
+    const told = (text) => page.getByRole("alert").getByText(text).waitFor();
+    await sendLater("apply.1", { path: "applications", drawn: CODE }, "/kk/help");
+    await told("Бұл бала кезекте тұр.");
+    await sendLater(`claim.${NUMBER}`, { path: claim, code: CODE }, "/kk/");
+    for (const text of ["Бұл бала кезекте тұр.", "Орын жоқ.", String(NUMBER)]) await told(text);
+    assert.deepEqual(await findBarriers(page), []);
+    for (let i = 0; i < 2; i++) await page.getByRole("button", { name: "Түсінікті" }).first().click();
+
+    await sendLater("apply.2", { path: "applications", drawn: CODE }, "/kk/apply");
+    await told("Бұл бала кезекте тұр.");
+    assert.equal(await page.getByRole("alert").count(), 1);
   });
 });
 

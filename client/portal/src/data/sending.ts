@@ -31,6 +31,7 @@ type Ended = { answer?: unknown; problem?: Problem };
 /** The call that enters a child. */
 export const APPLY = "applications";
 const KEPT = "sending.";
+const REFUSED = "refused.";
 
 /** Seconds between two tries when nothing says how long to wait, and the longest wait that is kept to. */
 const PAUSE = 5;
@@ -81,6 +82,7 @@ async function attempt(name: string) {
   } else {
     deliveries.delete(name);
     keep(KEPT + name);
+    keep(REFUSED + name, written.path === FIND ? undefined : ended.problem?.title);
     tell(name, ended);
   }
 }
@@ -128,6 +130,11 @@ export function sendKept() {
 export const applicationsSent = (): string[] =>
   [...deliveries.keys()].filter((name) => deliveries.get(name)!.written.path === APPLY);
 
+/** Returns: the refusals that nobody has read: the page that wrote them was not seen when they came. */
+export const refusals = () => namesOf(REFUSED).map((kept) => ({ name: kept.slice(REFUSED.length), why: recall<string>(kept) }));
+
+export const forgetRefusal = (name: string) => keep(REFUSED + name);
+
 /** Calls back whenever something changes on the way. ENDED is there when that is the end. */
 export function useNews(hear: (name: string, ended?: Ended) => void) {
   const latest = useRef(hear);
@@ -151,12 +158,11 @@ const OLD = ["changed", "wrong_state"];
 
 /** Sends writes of that name, one at a time, and tells what becomes of them. ON_OLD shows what is so now. */
 export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?: () => void): Sending {
-  const [, draw] = useState({});
-  const [problem, setProblem] = useState<Problem>();
+  const [last, setLast] = useState<{ name: string; problem?: Problem }>();
   useNews((of, ended) => {
     if (of !== name) return;
-    draw({});
-    setProblem(ended?.problem);
+    setLast({ name, problem: ended?.problem });
+    if (!document.hidden) forgetRefusal(name);
     if (ended && !ended.problem) onDone(ended.answer as T);
     if (OLD.includes(ended?.problem?.type ?? "")) onOld?.();
   });
@@ -167,5 +173,5 @@ export function useSending<T>(name: string, onDone: (answer: T) => void, onOld?:
     },
     [name],
   );
-  return { state: deliveries.get(name)?.state ?? "idle", problem, send };
+  return { state: deliveries.get(name)?.state ?? "idle", problem: last?.name === name ? last.problem : undefined, send };
 }

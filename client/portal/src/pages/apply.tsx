@@ -122,7 +122,7 @@ function Apply() {
       band={
         <>
           <Heading step={step} all={questions.length + 1} title={question ? TITLES[question] : apply.check} onBack={() => goTo(step - 1)} />
-          {!question && sending.problem && <Refused problem={sending.problem} />}
+          {(!question || !typed.iin) && sending.problem && <Refused problem={sending.problem} />}
           {question ? (
             <Ask
               key={question}

@@ -10,6 +10,7 @@ import { keepTyped, leaveFor } from "../data/typed";
 import { address } from "../words/say";
 import { Demo } from "./demo";
 import { Icon } from "./icons";
+import { Refusals } from "./refusals";
 
 const LANGUAGES = { kk: ["ҚАЗ", "Қазақша"], ru: ["РУС", "Русский"], en: ["ENG", "English"] };
 
@@ -64,7 +65,10 @@ export function Frame({ sky, band, territory, children }: FrameProps) {
         </nav>
       </header>
       <main>
-        <div class="band">{band}</div>
+        <div class="band">
+          <Refusals />
+          {band}
+        </div>
         <div class="body">{children}</div>
       </main>
       <Foot town={town} />
