@@ -38,22 +38,34 @@ export function keepChild(child: Child): boolean {
   return keep("children", all);
 }
 
+/** Notes the last answer about a child, unless another tab has forgotten it meanwhile. */
+export function keepSeen(seen: Application) {
+  const child = allChildren().find(({ application }) => application === seen.application);
+  if (child) keepChild({ ...child, seen });
+}
+
 export function forgetChild(application: number) {
   keep("children", allChildren().filter((child) => child.application !== application));
 }
 
-/** Asks for a child of this phone: it is there at once as it was last seen, then as it is. When its code is not valid any
- * more, `isRefused` is set, and the answer is the one for everybody. */
+const AGAIN_MS = 60_000;
+
+/** Asks for a child of this phone: it is there at once as it was last seen, then as it is, and anew each minute while the
+ * page is seen. When its code is not valid any more, `isRefused` is set, and the answer is the one for everybody. */
 export function useChild(child: Child): Asked<Application> & { isRefused: boolean } {
   const [isRefused, refuse] = useState(false);
   const code = isRefused ? undefined : child.code;
   const asked = useAsk<Application>(`applications/${child.application}`, { code }, child.seen);
   useEffect(() => {
-    if (asked.value) keepChild({ application: child.application, code: child.code, seen: asked.value });
+    if (asked.value) keepSeen(asked.value);
   }, [asked.value]);
   useEffect(() => {
     if (asked.problem?.status === 401) refuse(true);
   }, [asked.problem]);
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || asked.again(), AGAIN_MS);
+    return () => clearInterval(timer);
+  }, [asked.again]);
   return { ...asked, isRefused };
 }
 

@@ -15,6 +15,7 @@ import { Find } from "../parts/find";
 import { Frame, NextHour } from "../parts/frame";
 import { Icon } from "../parts/icons";
 import { Select } from "../parts/select";
+import { When } from "../parts/when";
 import { dayWeekday, nearTime } from "../words/dates";
 import { begin, count, rich, t } from "../words/say";
 
@@ -27,7 +28,8 @@ export function Page() {
   const waiting = applicationsSent();
   const [, draw] = useState({});
   useNews(() => draw({}));
-  const lists = useKept<Bulletins>(town ? `bulletins?territory=${town.territory}` : null).value?.lists ?? [];
+  const bulletins = useKept<Bulletins>(town ? `bulletins?territory=${town.territory}` : null);
+  const lists = bulletins.problem ? [] : (bulletins.value?.lists ?? []); // Old places are not "open now".
   const queues = own.flatMap(({ seen }) => (seen && seen.territory === town?.territory ? [seen] : []));
   /** A family's places are those of its children's queues. */
   const isOurs = ({ birth_year, kind }: List) =>
@@ -113,7 +115,7 @@ function Join() {
 
 /** A child is known by the name that the family gave it, or, if there are several, by its application's number. */
 function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; isOne: boolean }) {
-  const { value } = useChild(child);
+  const { value, problem } = useChild(child);
   const town = towns.find(({ territory }) => territory === value?.territory)?.name ?? "";
   const last = value?.family?.last_day ?? value?.last_day;
   return (
@@ -131,6 +133,7 @@ function ChildCard({ child, towns, isOne }: { child: Child; towns: Territory[]; 
         <Icon name="forward" />
       </span>
       {last && <span class="quiet">{t(home.last_day, { date: dayWeekday(last) })}</span>}
+      {value && <When application={value} problem={problem} />}
     </a>
   );
 }

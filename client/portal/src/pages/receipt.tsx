@@ -16,6 +16,7 @@ import { Field } from "../parts/field";
 import { Frame } from "../parts/frame";
 import { Qr } from "../parts/qr";
 import { Share } from "../parts/share";
+import { When } from "../parts/when";
 import { Enter } from "../receipt/enter";
 import { savePicture } from "../receipt/picture";
 import { fullDate, hour } from "../words/dates";
@@ -48,7 +49,7 @@ const Missing = ({ title }: { title: string }) => (
 
 function Receipt({ child }: { child: Child }) {
   const { application: number, code } = child;
-  const { value, isRefused } = useChild(child);
+  const { value, problem, isRefused } = useChild(child);
   const town = useTerritories().value?.territories.find(({ territory }) => territory === value?.territory);
   const [isForgetting, forget] = useState(false);
 
@@ -101,6 +102,7 @@ function Receipt({ child }: { child: Child }) {
       {value && value.position > 0 && (
         <section class="screen">
           <h2>{t(receipt.position, { n: count(value.position) })}</h2>
+          <When application={value} problem={problem} />
           <p>{receipt.position_how}</p>
           <Button href={`/${language}/n/${number}`}>{receipt.follow}</Button>
         </section>
