@@ -192,6 +192,42 @@ test("whatever a called family presses, the question about it comes into view", 
   await visit("/kk/places/1", town({ [`applications/${NUMBER}`]: { ...called, family } }), act, { remembers: FAMILY });
 });
 
+test("each twin chooses for itself, whatever else is on the phone", async () => {
+  const [ended, first, second] = [NUMBER - 1, NUMBER, NUMBER + 1];
+  const answers = callFamily();
+  const claims = [];
+  const kept = [ended, first, second].map((application) => {
+    const seen = { ...called, family, application, ...(application === ended && { state: "withdrawn", sentence: "withdrawn" }) };
+    answers[`applications/${application}`] = seen;
+    answers[`applications/${application}/claim`] = () => claims.push(application) && {};
+    return { application, code: CODE, seen, name: application === second ? "Айша" : undefined };
+  });
+  const act = async (page) => {
+    const choose = async (name, application) => {
+      await page.getByRole("button", { name: "Таңдау" }).first().click();
+      await page.locator(".notice").getByText(name).waitFor();
+      await page.locator(".notice").getByRole("button", { name: "Таңдау" }).click();
+      await page.waitForURL(`**/kk/n/${application}`);
+    };
+    await page.getByRole("link", { name: "Бос орындар" }).click();
+    await page.locator(".places").first().waitFor();
+    assert.deepEqual(await page.locator("#child label").allInnerTexts(), [`Өтініш нөмірі: ${first}`, "Айша"]);
+    await choose(String(first), first);
+
+    await page.getByRole("link", { name: "Бос орындар" }).click();
+    await page.getByRole("button", { name: "Таңдау" }).first().click();
+    await page.getByLabel("Айша").check();
+    assert.equal(await page.locator(".notice").count(), 0); // That question was about the other one.
+    await page.evaluate(() => (location.hash = "2022-ordinary-5")); // Its code is not on this phone.
+    await page.locator("#child :checked").waitFor({ state: "detached" });
+    assert.equal(await page.getByRole("button", { name: "Таңдау" }).count(), 0);
+    await page.getByLabel("Айша").check();
+    await choose("Айша", second);
+    assert.deepEqual(claims, [first, second]);
+  };
+  await visit(`/kk/n/${first}`, answers, act, { remembers: { "kezek.children": kept } });
+});
+
 test("what another tab chose is shown to who chooses once more", async () => {
   const answers = callFamily();
   const place = { kindergarten: 3, referral: 5, last_day: "2026-12-02" };

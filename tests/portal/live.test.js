@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { findBarriers, visit } from "./browser.js";
+import { FAMILY, findBarriers, visit } from "./browser.js";
 import { NUMBER, town, waiting } from "./town.js";
 
 const PATH = `/kk/n/${NUMBER}`;
@@ -120,6 +120,44 @@ test("a browser that can not listen asks", async () => {
     await sees(page, 41);
     assert.deepEqual(page.faults, []);
   });
+});
+
+test("the first page and the receipt say from when their number is, and ask again while they are open", async () => {
+  const answers = moving();
+  await visit("/kk/how", answers, async (page, context) => {
+    await page.clock.install();
+    for (const [path, position] of [["/kk/", 41], [`/kk/receipt/${NUMBER}`, 40]]) {
+      const answered = page.waitForResponse(`**/applications/${NUMBER}`);
+      await page.show(path);
+      await answered;
+      assert.match(await page.innerText("main"), /24\sқараша, 07:02/);
+      answers.move(position, false);
+      await page.clock.fastForward(60_000);
+      await page.locator(".number, h2").getByText(String(position)).waitFor();
+      await context.setOffline(true);
+      await page.clock.fastForward(60_000);
+      await page.getByText("Байланыс жоқ. Соңғы мәлімет: 24 қараша, 07:02.").waitFor();
+      await context.setOffline(false);
+    }
+  }, { remembers: FAMILY });
+});
+
+test("free places ask for the child once, and again when the lists differ", async () => {
+  const answers = moving();
+  const remembers = { ...FAMILY, "kezek.seen.bulletins?territory=1": { path: "bulletins?territory=1", value: { ...answers.bulletins, lists: [] } } };
+  await visit("/kk/places/1", answers, async (page) => {
+    const asked = () => page.requests.filter((request) => request.url().endsWith(`/applications/${NUMBER}`)).length;
+    const tell = (changed) => answers.open.forEach((stream) => stream.write(`event: list\ndata: ${JSON.stringify({ ...answers.bulletins, ...changed })}\n\n`));
+    await page.locator(".places").waitFor();
+    await listeners(answers, 1);
+    tell({ now: "2026-11-24T07:03:00+05:00" });
+    await page.getByText("07:03").waitFor();
+    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 50)))); // Effects have run.
+    assert.equal(asked(), 1);
+    const again = page.waitForRequest(`**/applications/${NUMBER}`);
+    tell({ lists: [] });
+    await again;
+  }, { remembers });
 });
 
 const COUNT = 420;

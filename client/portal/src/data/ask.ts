@@ -80,6 +80,8 @@ export function newKey(): string {
 export interface Asked<T> {
   /** The last answer. It stays while the next one is on its way, or does not come. */
   value?: T;
+  /** It came while this page was open. */
+  isAnswered: boolean;
   problem?: Problem;
   again: () => void;
   /** Takes an answer that came without a question. */
@@ -89,7 +91,8 @@ export interface Asked<T> {
 /** Asks when the page is shown, and again when the path changes. Without a path nothing is asked. FIRST is shown until an
  * answer comes; when it IS_FRESH, only `again` asks. */
 export function useAsk<T>(path: string | null, question: Question = {}, first?: T, isFresh = false): Asked<T> {
-  const [value, setValue] = useState(first);
+  const [kept] = useState(first);
+  const [value, setValue] = useState<T>();
   const [problem, setProblem] = useState<Problem>();
   const last = useRef(0);
   const latest = useRef(question);
@@ -126,5 +129,5 @@ export function useAsk<T>(path: string | null, question: Question = {}, first?: 
       document.removeEventListener("visibilitychange", look);
     };
   }, [again]);
-  return { value, problem, again, take };
+  return { value: value ?? kept, isAnswered: value !== undefined, problem, again, take };
 }

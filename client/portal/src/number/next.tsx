@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { language } from "calendar";
 import { button, listed, position, state } from "words";
 import { wishes } from "words/families";
 
@@ -7,6 +6,7 @@ import type { Application } from "../data/answers";
 import { Button } from "../parts/button";
 import { Countdown } from "../parts/countdown";
 import { NextHour } from "../parts/frame";
+import { placesOf } from "../places/address";
 import { dayWeekday, nearTime } from "../words/dates";
 import { begin, t } from "../words/say";
 
@@ -40,7 +40,7 @@ export function NextStep({ application, byWishes, again }: NextProps) {
         </p>
       )}
       {byWishes && known && <p>{known.length > 0 ? wishes.nothing : wishes.say}</p>}
-      <Button filled={!byWishes} href={`/${language}/places/${application.territory}`}>
+      <Button filled={!byWishes} href={placesOf(application)}>
         {button.places}
       </Button>
       {!byWishes && (

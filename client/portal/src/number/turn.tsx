@@ -10,6 +10,7 @@ import { mayTake } from "../data/lists";
 import type { Sending } from "../data/sending";
 import { Button } from "../parts/button";
 import { Star } from "../parts/star";
+import { placesOf } from "../places/address";
 import { WISHES_MAX, wishesOf } from "../wishes/wished";
 import { dayWeekday } from "../words/dates";
 import { rich, t } from "../words/say";
@@ -39,7 +40,7 @@ export function Choosing({ application, child, claim }: { application: Applicati
   const names = useKept<{ kindergartens: Kindergarten[] }>(child && list[0] ? `territories/${territory}/kindergartens` : null);
   const places = useKept<Bulletins>(child && list[0] ? `bulletins?territory=${territory}` : null);
 
-  const others = `/${language}/places/${territory}#${birth_year}-${kind}`;
+  const others = placesOf(application);
   if (!child) {
     return (
       <section class="card next">

@@ -2,12 +2,12 @@
 /** The free places of a town: to look and star in the evening, to choose from the morning on. */
 import { language } from "calendar";
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { kind as kinds, places, town as queues } from "words";
 
-import type { Application, Bulletins, Kind, Kindergarten, List, Territory } from "../data/answers";
+import type { Application, Bulletins, Kindergarten, List, Territory } from "../data/answers";
 import { type Asked, useAsk } from "../data/ask";
-import { type Child, children } from "../data/children";
+import { type Child, children, keepSeen } from "../data/children";
 import { useKept } from "../data/kept";
 import { mayTake } from "../data/lists";
 import { useLive } from "../data/live";
@@ -23,6 +23,7 @@ import { PlaceList } from "../places/list";
 import { Now } from "../places/now";
 import { Queues } from "../places/queues";
 import { Stars } from "../places/stars";
+import { Children, useWhose } from "../places/whose";
 import { toggle, useWished } from "../wishes/wished";
 import { Wishes } from "../wishes/wishes";
 import { dayMonth, hour } from "../words/dates";
@@ -53,12 +54,18 @@ export function Page() {
   );
 }
 
-/** The queue that the page was opened for (#2022-ordinary), else that of this phone's child, else the first with places. */
-function firstQueue(answer: Bulletins, own: Child[]): { birth_year: number; kind: Kind } {
-  const [, year, kind] = /^#(\d{4})-(ordinary|correctional)$/.exec(location.hash) ?? [];
-  if (year) return { birth_year: Number(year), kind: kind as Kind };
-  const seen = own.find((child) => child.seen?.territory === answer.territory)?.seen;
-  return seen ?? answer.lists[0] ?? { birth_year: Number(answer.now.slice(0, 4)) - 3, kind: "ordinary" };
+/** The child as the phone saw it last, then as it is. Whose turn it is changes with the lists, so it is asked for with the
+ * first ones that the gateway tells, and whenever they differ. */
+function useApplication(child: Child | undefined, bulletins: Asked<Bulletins>) {
+  const { value, again } = useAsk<Application>(child ? `applications/${child.application}` : null, { code: child?.code }, undefined, true);
+  const lists = bulletins.isAnswered ? JSON.stringify(bulletins.value!.lists) : bulletins.problem;
+  useEffect(() => {
+    if (lists) again();
+  }, [again, lists]);
+  useEffect(() => {
+    if (value) keepSeen(value);
+  }, [value]);
+  return { application: value?.application === child?.application ? value : child?.seen, again };
 }
 
 interface PlacesProps {
@@ -71,25 +78,16 @@ interface PlacesProps {
 
 function Places({ town, answer, asked, choice }: PlacesProps) {
   const { territory, now } = answer;
-  const [own] = useState(children);
-  const [first] = useState(() => firstQueue(answer, own));
-  const [year, setYear] = useState(first.birth_year);
-  const [kind, setKind] = useState<Kind>(first.kind);
+  const { whose, change, child, offered } = useWhose(answer);
+  const { birth_year: year, kind } = whose;
   const [chosen, choose] = useState<Kindergarten>();
+  useLayoutEffect(() => choose(undefined), [child]); // It was meant for another one.
 
   const kindergartens = useKept<{ kindergartens: Kindergarten[] }>(`territories/${territory}/kindergartens`).value?.kindergartens ?? [];
-  const child = own.find(({ seen }) => seen?.territory === territory && seen.birth_year === year && seen.kind === kind);
-  const { value: seen, again: askForChild } = useAsk<Application>(
-    child ? `applications/${child.application}` : null,
-    { code: child?.code },
-    child?.seen,
-    true,
-  );
-  useEffect(askForChild, [askForChild, answer]); // Whose turn it is changes with the lists.
-  const application = child && seen;
+  const { application, again: askForChild } = useApplication(child, asked);
   const wished = useWished({ territory, birth_year: year, kind }, child, application, askForChild);
   /** As it was when the queue was opened: then rows do not jump under the finger. */
-  const firstWished = useMemo(() => wished.list, [year, kind]);
+  const firstWished = useMemo(() => wished.list, [year, kind, child]);
   const byWishes = town?.settings.by_wishes;
   const showNumber = () => location.assign(`/${language}/n/${child?.application}`);
   const claim = useSending(`claim.${child?.application ?? 0}`, showNumber, showNumber);
@@ -122,10 +120,15 @@ function Places({ town, answer, asked, choice }: PlacesProps) {
         </>
       }
     >
-      {own.length === 0 && choice}
+      {children().length === 0 && choice}
       <p class="paper">{t(queues.queue, { year: String(year), kind: kinds[kind] })}</p>
-      <Queues answer={answer} year={year} kind={kind} onYear={setYear} onKind={setKind} />
-      {child && <Claim child={child} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
+      <Children {...{ offered, child }} onChange={(application) => change({ ...whose, application })} />
+      <Queues
+        {...{ answer, year, kind }}
+        onYear={(birth_year) => change({ birth_year, kind })}
+        onKind={(kind) => change({ birth_year: year, kind })}
+      />
+      {child && <Claim child={child} isNamed={offered.length > 0} claim={claim} chosen={chosen} onClosed={() => choose(undefined)} />}
       {fields}
       {lists.map((list) => (
         <PlaceList

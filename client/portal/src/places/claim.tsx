@@ -6,9 +6,12 @@ import type { Child } from "../data/children";
 import type { Sending } from "../data/sending";
 import { Confirm } from "../parts/confirm";
 import { t } from "../words/say";
+import { nameOf } from "./whose";
 
 interface ClaimProps {
   child: Child;
+  /** The phone has others too. */
+  isNamed: boolean;
   claim: Sending;
   /** The one that the family pressed "Choose" at. */
   chosen?: Kindergarten;
@@ -16,7 +19,7 @@ interface ClaimProps {
 }
 
 /** Asks once more, sends the choice, and says what became of it. */
-export function Claim({ child, claim, chosen, onClosed }: ClaimProps) {
+export function Claim({ child, isNamed, claim, chosen, onClosed }: ClaimProps) {
   const send = () => {
     claim.send(`applications/${child.application}/claim`, { kindergartens: [chosen!.kindergarten] }, child.code);
     onClosed();
@@ -37,6 +40,7 @@ export function Claim({ child, claim, chosen, onClosed }: ClaimProps) {
           onYes={send}
           onNo={onClosed}
         >
+          {isNamed && <p class="bold">{nameOf(child)}</p>}
           {places.choose_how}
         </Confirm>
       )}
