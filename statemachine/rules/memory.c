@@ -101,9 +101,10 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     return machine;
 }
 
-void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size)
+void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
+                   uint32_t count)
 {
-    if (work->count == work->capacity) {
+    while (work->capacity < count) {
         uint32_t capacity = work->capacity == 0 ? 64 : 2 * work->capacity;
         void *items = allocator->allocate(allocator->context, capacity * item_size);
         if (work->count > 0) memcpy(items, work->items, work->count * item_size);
@@ -111,7 +112,13 @@ void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, s
         work->items = items;
         work->capacity = capacity;
     }
-    return (uint8_t *)work->items + (size_t)work->count++ * item_size;
+    return work->items;
+}
+
+void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size)
+{
+    uint8_t *items = kz_work_room(allocator, work, item_size, work->count + 1);
+    return items + (size_t)work->count++ * item_size;
 }
 
 static void work_finish(struct kz_machine *machine, struct kz_work *work, size_t item_size)

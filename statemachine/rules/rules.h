@@ -9,6 +9,10 @@
 
 /* ---- memory.c ---- */
 
+/* Returns: the items of WORK, with room for COUNT of ITEM_SIZE bytes. */
+void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
+                   uint32_t count);
+
 /* Returns: room for one more item of ITEM_SIZE bytes at the end of WORK. */
 void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size);
 

@@ -27,13 +27,16 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
 
 /* ---- Offers: the places that somebody may choose ---- */
 
-/* Returns: the open place at SLOT, or the bulletin's share. */
-static struct kz_offer offer_at(const struct kz_turns *turns, uint32_t slot)
+/* Fills OUT with the open place at SLOT, or the bulletin's share. */
+static void read_offer(const struct kz_turns *turns, uint32_t slot, struct kz_offer *out)
 {
-    if (turns->bulletin == KZ_NO_SLOT)
-        return (struct kz_offer){kz_place_at(turns->machine, slot)->open, slot, KZ_NO_SLOT, {0}};
-    const struct kz_share *share = kz_share_at(turns->machine, slot);
-    return (struct kz_offer){share->free, share->place, slot, {0}};
+    bool is_open = turns->bulletin == KZ_NO_SLOT;
+    const struct kz_share *share = is_open ? NULL : kz_share_at(turns->machine, slot);
+    out->free = is_open ? kz_place_at(turns->machine, slot)->open : share->free;
+    out->place = is_open ? slot : share->place;
+    out->share = is_open ? KZ_NO_SLOT : slot;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        out->called[set] = 0;
 }
 
 /* Notes what is offered, because the calls that are played change it. */
@@ -43,33 +46,35 @@ static void note_offers(const struct kz_turns *turns)
     const struct kz_ranked *offered = turns->bulletin == KZ_NO_SLOT
                                           ? &turns->queue->sought
                                           : &kz_bulletin_at(machine, turns->bulletin)->shares;
+    struct kz_offer *offers =
+        kz_work_room(&machine->allocator, &machine->room->offers, sizeof *offers, offered->count);
     struct kz_rank_key keys[BATCH];
     uint32_t count = 0;
+    uint32_t noted = 0;
     for (uint32_t rank = 0; rank < offered->count; rank += count) {
         count = kz_ranked_read(machine->ranks, offered, rank, keys, BATCH);
         for (uint32_t i = 0; i < count; i++) {
-            struct kz_offer offer = offer_at(turns, keys[i].slot);
-            if (offer.free == 0) continue;
-            struct kz_offer *noted =
-                kz_work_push(&machine->allocator, &machine->room->offers, sizeof *noted);
-            *noted = offer;
+            read_offer(turns, keys[i].slot, &offers[noted]);
+            noted += offers[noted].free > 0;
         }
     }
+    machine->room->offers.count = noted;
 }
 
 /* Returns: for each offer, the first of SET that wants it and was not called yet. They stand side
  * by side, since each call looks at all of them. */
 static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 {
-    const struct kz_work *offers = &turns->machine->room->offers;
-    struct kz_work *firsts = &turns->machine->room->firsts[set];
-    for (uint32_t i = firsts->count; i < offers->count; i++) {
-        const struct kz_offer *offer = (const struct kz_offer *)offers->items + i;
-        struct kz_rank_key *first = kz_work_push(&turns->machine->allocator, firsts, sizeof *first);
-        *first =
-            offer->free > 0 ? kz_place_at(turns->machine, offer->place)->first[set] : kz_nobody;
-    }
-    return firsts->items;
+    const struct kz_machine *machine = turns->machine;
+    const struct kz_offer *offers = machine->room->offers.items;
+    uint32_t count = machine->room->offers.count;
+    struct kz_work *work = &machine->room->firsts[set];
+    struct kz_rank_key *firsts = kz_work_room(&machine->allocator, work, sizeof *firsts, count);
+    for (uint32_t i = work->count; i < count; i++)
+        firsts[i] =
+            offers[i].free > 0 ? kz_place_at(machine, offers[i].place)->first[set] : kz_nobody;
+    work->count = count;
+    return firsts;
 }
 
 /* ---- Who is next ---- */
