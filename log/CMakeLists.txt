@@ -2,6 +2,7 @@
 add_subdirectory(merkle)
 add_subdirectory(store)
 kz_library(kz_log
-    append.c batch.c blocks.c checkpoint.c damage.c digests.c directory.c entries.c head.c history.c journal.c journal_file.c log.c
-    node_files.c published.c reached.c read.c repair.c small_file.c state_files.c streams.c tail.c terms.c
-    LINKS kz_record kz_merkle kz_store)
+    files/directory.c files/node_files.c files/progress.c files/small_file.c files/state_files.c files/streams.c
+    ledger/head.c ledger/history.c ledger/journal.c ledger/tables.c ledger/tail.c
+    append.c batch.c checkpoint.c digests.c log.c published.c read.c repair.c
+    LINKS kz_image kz_record kz_merkle kz_store)

@@ -1,18 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/batch.h"
 
-#include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/memory.h"
 #include "statemachine/record/record.h"
 
 #include <stdlib.h>
-
-static void *allocate(size_t size)
-{
-    void *memory = malloc(size);
-    if (memory == NULL) kz_panic(__FILE__, __LINE__, "no memory is left for entries");
-    return memory;
-}
 
 /* One allocation: the struct, then the offsets, then the bytes. */
 struct kz_batch *kz_batch_create(uint64_t first_index, uint32_t count_max, size_t capacity)
@@ -21,7 +14,7 @@ struct kz_batch *kz_batch_create(uint64_t first_index, uint32_t count_max, size_
     KZ_ASSERT(capacity <= UINT32_MAX);
 
     size_t offsets_size = (size_t)count_max * sizeof(uint32_t);
-    struct kz_batch *batch = allocate(sizeof *batch + offsets_size + capacity);
+    struct kz_batch *batch = kz_memory_resize(NULL, sizeof *batch + offsets_size + capacity);
     uint32_t *offsets = (uint32_t *)(batch + 1);
     *batch = (struct kz_batch){
         .first_index = first_index,
@@ -67,6 +60,13 @@ uint8_t *kz_batch_add(struct kz_batch *batch, uint64_t term, uint32_t size)
     return entry + KZ_ENTRY_PREFIX_SIZE;
 }
 
+void kz_batch_put(struct kz_batch *batch, uint64_t term, const uint8_t *record, uint32_t size)
+{
+    uint8_t *room = kz_batch_add(batch, term, size);
+    KZ_ASSERT(room != NULL);
+    memcpy(room, record, size);
+}
+
 uint64_t kz_batch_term(const struct kz_batch *batch, uint32_t i)
 {
     KZ_ASSERT(i < batch->count);
@@ -83,10 +83,12 @@ const uint8_t *kz_batch_record(const struct kz_batch *batch, uint32_t i, uint32_
 
 void kz_batch_hash(const struct kz_batch *batch, uint8_t (*out_leaves)[KZ_LEAF_HASH_SIZE])
 {
-    for (uint32_t i = 0; i < batch->count; i++) {
-        uint32_t size;
-        const uint8_t *record = kz_batch_record(batch, i, &size);
-        kz_hash_leaf(record, size, out_leaves[i]);
+    for (uint32_t first = 0; first < batch->count; first += KZ_HASH_GROUP) {
+        struct kz_hash_input inputs[KZ_HASH_GROUP];
+        uint32_t count = 0;
+        for (; count < KZ_HASH_GROUP && first + count < batch->count; count++)
+            inputs[count].bytes = kz_batch_record(batch, first + count, &inputs[count].size);
+        kz_hash_group(KZ_HASH_LEAF, inputs, count, out_leaves + first);
     }
 }
 
@@ -100,9 +102,7 @@ void kz_batch_copy(struct kz_batch *batch, const struct kz_batch *from, uint32_t
     for (; i < end; i++) {
         uint32_t size;
         const uint8_t *record = kz_batch_record(from, i, &size);
-        uint8_t *room = kz_batch_add(batch, kz_batch_term(from, i), size);
-        KZ_ASSERT(room != NULL);
-        memcpy(room, record, size);
+        kz_batch_put(batch, kz_batch_term(from, i), record, size);
     }
 }
 
@@ -123,25 +123,19 @@ uint64_t kz_batch_end(const struct kz_batch *batch)
     return batch->first_index + batch->count;
 }
 
-/* Adds the next entry of READER to BATCH. LAST_TERM: the term of the entry before it. */
-static enum kz_status parse_entry(struct kz_batch *batch, struct kz_reader *reader,
-                                  uint64_t *last_term)
+/* Adds the next entry of READER to BATCH. */
+static enum kz_status parse_entry(struct kz_batch *batch, struct kz_reader *reader)
 {
     uint64_t term = kz_read_u64(reader);
     uint32_t size = kz_read_u32(reader);
     const uint8_t *record = kz_read_bytes(reader, size);
-    if (record == NULL || term == 0 || term < *last_term) return KZ_MALFORMED;
-    if (size > KZ_RECORD_SIZE_MAX) return KZ_MALFORMED;
+    if (record == NULL || term == 0 || size > KZ_RECORD_SIZE_MAX) return KZ_MALFORMED;
+    if (batch->count > 0 && term < kz_batch_term(batch, batch->count - 1)) return KZ_MALFORMED;
 
     struct kz_entry entry;
     enum kz_status status = kz_record_decode(record, size, &entry);
-    if (status != KZ_OK) return status;
-
-    uint8_t *room = kz_batch_add(batch, term, size);
-    KZ_ASSERT(room != NULL);
-    memcpy(room, record, size);
-    *last_term = term;
-    return KZ_OK;
+    if (status == KZ_OK) kz_batch_put(batch, term, record, size);
+    return status;
 }
 
 enum kz_status kz_batch_parse(uint64_t first_index, uint32_t count, const uint8_t *bytes,
@@ -152,11 +146,9 @@ enum kz_status kz_batch_parse(uint64_t first_index, uint32_t count, const uint8_
 
     struct kz_batch *batch = kz_batch_create(first_index, count, size);
     struct kz_reader reader = kz_reader_init(bytes, size);
-    uint64_t last_term = 0;
     enum kz_status status = KZ_OK;
-    for (uint32_t i = 0; i < count && status == KZ_OK; i++) {
-        status = parse_entry(batch, &reader, &last_term);
-    }
+    while (batch->count < count && status == KZ_OK)
+        status = parse_entry(batch, &reader);
     if (status == KZ_OK && !kz_reader_done(&reader)) status = KZ_MALFORMED;
     if (status != KZ_OK) {
         kz_batch_release(batch);

@@ -44,6 +44,9 @@ void kz_batch_release(struct kz_batch *batch); /* NULL is fine */
 /* Adds an entry of TERM. Returns: room for its record of SIZE bytes; NULL if the batch is full. */
 uint8_t *kz_batch_add(struct kz_batch *batch, uint64_t term, uint32_t size);
 
+/* Adds an entry of TERM with a copy of RECORD to BATCH, which has room for it. */
+void kz_batch_put(struct kz_batch *batch, uint64_t term, const uint8_t *record, uint32_t size);
+
 uint64_t kz_batch_term(const struct kz_batch *batch, uint32_t i);
 const uint8_t *kz_batch_record(const struct kz_batch *batch, uint32_t i, uint32_t *out_size);
 

@@ -2,7 +2,7 @@
 #include "log/digests.h"
 
 #include "log/merkle/sha256.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -25,8 +25,8 @@ struct kz_digests {
 struct kz_digests *kz_digests_create(uint32_t interval)
 {
     KZ_ASSERT(interval > 0);
-    struct kz_digests *digests = calloc(1, sizeof *digests);
-    if (digests != NULL) digests->interval = interval;
+    struct kz_digests *digests = kz_memory_zeroed(sizeof *digests);
+    digests->interval = interval;
     return digests;
 }
 
@@ -49,28 +49,25 @@ static const uint8_t *point_at(const struct kz_digests *digests, uint32_t i)
 
 /* ---- Noting ---- */
 
-static bool resize(struct kz_digests *digests, size_t capacity)
+/* Makes room for twice COUNT results. */
+static void resize(struct kz_digests *digests, size_t count)
 {
-    uint8_t *moved = realloc(digests->results, capacity);
-    if (moved == NULL) return false;
-    digests->results = moved;
-    digests->capacity = capacity;
-    return true;
+    digests->capacity = 2 * count + RESULTS_MIN;
+    digests->results = kz_memory_resize(digests->results, digests->capacity);
 }
 
-bool kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
+void kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                      enum kz_result result)
 {
     KZ_ASSERT(index == digests->noted + 1);
     size_t count = result_count(digests);
-    if (count == digests->capacity && !resize(digests, 2 * count + RESULTS_MIN)) return false;
+    if (count == digests->capacity) resize(digests, count);
 
     digests->results[count] = (uint8_t)result;
     digests->noted = index;
     digests->noted_type = type;
     if ((type == KZ_PUBLISH || type == KZ_MORNING) && result == KZ_RESULT_OK)
         digests->moved = index;
-    return true;
 }
 
 bool kz_digests_is_point(const struct kz_digests *digests, uint32_t rules)
@@ -142,8 +139,7 @@ static void move_to(struct kz_digests *digests, uint64_t at)
     size_t left = (size_t)(digests->noted - at);
     memmove(digests->results, digests->results + (at - digests->last), left);
     digests->last = at;
-    size_t needed = 2 * left + RESULTS_MIN;
-    if (needed < digests->capacity / 2) (void)resize(digests, needed);
+    if (2 * left + RESULTS_MIN < digests->capacity / 2) resize(digests, left);
 }
 
 struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry)
@@ -209,62 +205,31 @@ uint32_t kz_digests_points(const struct kz_digests *digests)
     return digests->count;
 }
 
-/* ---- As bytes ---- */
+/* ---- In an image ---- */
 
-void kz_digests_save(const struct kz_digests *digests, struct kz_digests_bytes *out_bytes)
+void kz_digests_save(const struct kz_digests *digests, uint32_t tag, struct kz_image_writer *writer)
 {
-    kz_put_u64(out_bytes->head, digests->last);
-    kz_put_u64(out_bytes->head + 8, digests->noted);
-    kz_put_u32(out_bytes->head + 16, digests->count);
-    kz_put_u32(out_bytes->head + 20, 0);
-    kz_put_u64(out_bytes->head + 24, digests->moved);
-    out_bytes->points = digests->points;
-    out_bytes->points_size = (size_t)digests->count * POINT_SIZE;
-    out_bytes->results = digests->results;
-    out_bytes->results_size = result_count(digests);
+    const uint64_t head[] = {digests->last, digests->noted, digests->count, digests->moved};
+
+    kz_image_write(writer, tag, head, sizeof head);
+    kz_image_write(writer, tag, digests->points, (size_t)digests->count * POINT_SIZE);
+    kz_image_write(writer, tag, digests->results, result_count(digests));
 }
 
-enum kz_status kz_digests_measure(struct kz_digests_bytes *bytes)
+bool kz_digests_open(struct kz_digests *digests, uint32_t tag, struct kz_image_reader *reader)
 {
-    uint64_t last = kz_get_u64(bytes->head);
-    uint64_t noted = kz_get_u64(bytes->head + 8);
-    uint32_t count = kz_get_u32(bytes->head + 16);
-    if (last > noted || noted > INT64_MAX || count > KZ_DIGEST_POINTS_MAX) return KZ_MALFORMED;
-    if (kz_get_u32(bytes->head + 20) != 0) return KZ_MALFORMED;
-    if (kz_get_u64(bytes->head + 24) > noted) return KZ_MALFORMED;
+    const uint64_t *head = kz_image_read(reader, tag, 4 * sizeof *head);
+    if (head == NULL || head[0] > head[1] || head[2] > KZ_DIGEST_POINTS_MAX) return false;
+    digests->last = head[0];
+    digests->noted = head[1];
+    digests->count = (uint32_t)head[2];
+    digests->moved = head[3];
+    const void *points = kz_image_read(reader, tag, (size_t)digests->count * POINT_SIZE);
+    const void *results = kz_image_read(reader, tag, result_count(digests));
+    if (points == NULL || results == NULL) return false;
 
-    bytes->points_size = (size_t)count * POINT_SIZE;
-    bytes->results_size = (size_t)(noted - last);
-    return KZ_OK;
-}
-
-/* Returns: whether the points are in order, and all after the last digest's. */
-static bool are_in_order(const struct kz_digests *digests)
-{
-    uint64_t before = digests->last;
-    for (uint32_t i = 0; i < digests->count; i++) {
-        uint64_t index = kz_get_u64(point_at(digests, i));
-        if (index <= before || index > digests->noted) return false;
-        before = index;
-    }
+    memcpy(digests->points, points, (size_t)digests->count * POINT_SIZE);
+    resize(digests, result_count(digests));
+    memcpy(digests->results, results, result_count(digests));
     return true;
-}
-
-enum kz_status kz_digests_restore(struct kz_digests *digests, const struct kz_digests_bytes *bytes)
-{
-    struct kz_digests_bytes announced = *bytes;
-    enum kz_status status = kz_digests_measure(&announced);
-    if (status != KZ_OK) return status;
-    if (announced.points_size != bytes->points_size) return KZ_MALFORMED;
-    if (announced.results_size != bytes->results_size) return KZ_MALFORMED;
-
-    digests->last = kz_get_u64(bytes->head);
-    digests->noted = kz_get_u64(bytes->head + 8);
-    digests->count = kz_get_u32(bytes->head + 16);
-    digests->moved = kz_get_u64(bytes->head + 24);
-    if (bytes->points_size > 0) memcpy(digests->points, bytes->points, bytes->points_size);
-    if (!are_in_order(digests)) return KZ_MALFORMED;
-    if (!resize(digests, bytes->results_size + RESULTS_MIN)) return KZ_NO_MEMORY;
-    if (bytes->results_size > 0) memcpy(digests->results, bytes->results, bytes->results_size);
-    return KZ_OK;
 }

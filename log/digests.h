@@ -17,6 +17,7 @@
 #define KZ_DIGESTS_H
 
 #include "statemachine/base/bytes.h"
+#include "statemachine/image/image.h"
 #include "statemachine/record/record.h"
 
 #include <stdbool.h>
@@ -49,13 +50,11 @@ enum kz_digest_verdict {
     KZ_DIGEST_UNKNOWN, /* its index is no point, too old, or not after the previous digest's */
 };
 
-/* INTERVAL > 0. Returns: NULL without memory. */
-struct kz_digests *kz_digests_create(uint32_t interval);
-void kz_digests_destroy(struct kz_digests *digests); /* NULL is fine */
+struct kz_digests *kz_digests_create(uint32_t interval); /* > 0 */
+void kz_digests_destroy(struct kz_digests *digests);     /* NULL is fine */
 
-/* Notes entry INDEX, the next one, which is of TYPE and has RESULT. Returns: false without memory.
- * O(1). */
-bool kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
+/* Notes entry INDEX, the next one, which is of TYPE and has RESULT. O(1). */
+void kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                      enum kz_result result);
 
 /* Returns: whether the entry noted last is a point; after it RULES hold. */
@@ -102,34 +101,12 @@ uint64_t kz_digests_noted(const struct kz_digests *digests);  /* index of the en
 uint64_t kz_digests_last(const struct kz_digests *digests);   /* 0: none yet */
 uint32_t kz_digests_points(const struct kz_digests *digests); /* without a digest */
 
-/* ---- As bytes, for a start from an image of the state; the caller checks their checksum ----
- *
- *   head      0    8 last
- *             8    8 index of the entry noted last
- *            16    4 n, number of points
- *            20    4 zero
- *            24    8 index of the last accepted publish or morning, 0: none
- *   points  28·n      each, in order: index 8, version 4, state 16
- *   results  …        a byte for each entry after `last`, up to the one noted last */
+/* Writes the notes to an image, as three blocks of TAG: their counts, the points, the results. */
+void kz_digests_save(const struct kz_digests *digests, uint32_t tag,
+                     struct kz_image_writer *writer);
 
-#define KZ_DIGESTS_HEAD_SIZE 32
-
-struct kz_digests_bytes {
-    uint8_t head[KZ_DIGESTS_HEAD_SIZE];
-    const uint8_t *points;
-    size_t points_size;
-    const uint8_t *results;
-    size_t results_size;
-};
-
-/* Gives the notes as bytes. They are valid until the next change. Allocates nothing. */
-void kz_digests_save(const struct kz_digests *digests, struct kz_digests_bytes *out_bytes);
-
-/* Fills in the sizes that follow from BYTES->head. Returns: KZ_OK or KZ_MALFORMED. */
-enum kz_status kz_digests_measure(struct kz_digests_bytes *bytes);
-
-/* Fills DIGESTS, which is new, from BYTES. Returns: KZ_OK, KZ_MALFORMED or KZ_NO_MEMORY; after an
- * error only destroy DIGESTS. */
-enum kz_status kz_digests_restore(struct kz_digests *digests, const struct kz_digests_bytes *bytes);
+/* Reads saved notes into DIGESTS, which is new. Returns: false when the image is damaged; then only
+ * destroy DIGESTS. */
+bool kz_digests_open(struct kz_digests *digests, uint32_t tag, struct kz_image_reader *reader);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/log.h"
 
-#include "log/append.h"
-#include "log/directory.h"
-#include "log/entries.h"
+#include "log/files/directory.h"
+#include "log/files/progress.h"
 #include "log/log_state.h"
+#include "statemachine/base/memory.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -15,15 +15,12 @@
 
 uint64_t kz_log_last_index(const struct kz_log *log)
 {
-    return kz_tail_is_empty(&log->tail) ? log->head.last_index
-                                        : kz_batch_end(log->tail.entries) - 1;
+    return kz_batch_end(log->tail.entries) - 1;
 }
 
 uint64_t kz_log_last_term(const struct kz_log *log)
 {
-    const struct kz_batch *entries = log->tail.entries;
-    if (entries == NULL || entries->count == 0) return log->head.last_term;
-    return kz_batch_term(entries, entries->count - 1);
+    return kz_history_term(&log->history, kz_log_last_index(log));
 }
 
 uint64_t kz_log_applied_index(const struct kz_log *log)
@@ -68,52 +65,6 @@ struct kz_store *kz_log_store(const struct kz_log *log)
     return log->store;
 }
 
-/* Reads head and history, and compares the head with the ends of all tables. */
-static enum kz_status read_tables(struct kz_log *log, struct kz_transaction *transaction)
-{
-    uint64_t last_index = 0;
-    uint64_t last_result = 0;
-    struct kz_head *head = &log->head;
-    enum kz_status status = kz_head_read(transaction, head);
-    if (status == KZ_OK) status = kz_history_read(transaction, &log->history);
-    if (status == KZ_OK) status = kz_entries_last(transaction, &last_index);
-    if (status == KZ_OK) status = kz_blocks_last(transaction, &last_result);
-    if (status != KZ_OK) return status;
-
-    if (last_index != head->last_index) {
-        return kz_error_set(transaction->error, KZ_CORRUPT,
-                            "the ledger ends at entry %" PRIu64 " and its head says %" PRIu64,
-                            last_index, head->last_index);
-    }
-    if (last_result != head->applied_index - head->applied_index % KZ_RESULTS_PER_BLOCK) {
-        return kz_error_set(transaction->error, KZ_CORRUPT,
-                            "the ledger has results up to %" PRIu64
-                            " in blocks, and its head says %" PRIu64 " in all",
-                            last_result, head->applied_index);
-    }
-    if (log->history.run_count != head->run_count ||
-        log->history.membership_count != head->membership_count ||
-        kz_history_term(&log->history, last_index) != head->last_term) {
-        return kz_error_set(transaction->error, KZ_CORRUPT,
-                            "the ledger's terms or memberships differ from its head");
-    }
-    return KZ_OK;
-}
-
-/* Returns: whether WRITE, a record of the journal, can follow what LOG has. */
-static bool follows(const struct kz_log *log, const struct kz_log_write *write)
-{
-    const struct kz_batch *batch = write->batch_count > 0 ? write->batches[0] : NULL;
-    uint64_t last = kz_log_last_index(log);
-    if (batch != NULL) {
-        if (batch->first_index != last + 1) return false;
-        if (kz_batch_term(batch, 0) < kz_log_last_term(log)) return false;
-        last += batch->count;
-    }
-    return write->result_count <= last - kz_log_applied_index(log) &&
-           kz_tail_fits(&log->tail, write);
-}
-
 /* Who only reads a ledger may have no better one. */
 static enum kz_status lacks_records(const struct kz_log *log, const char *directory,
                                     uint64_t reached, struct kz_error *error)
@@ -127,21 +78,19 @@ static enum kz_status lacks_records(const struct kz_log *log, const char *direct
                                        : "");
 }
 
-/* Reads what the journal has behind the head. */
-static enum kz_status read_journal(struct kz_log *log, const char *directory,
+/* Reads what the journal has behind the head. REACHED: how many records are known to be durable. */
+static enum kz_status read_journal(struct kz_log *log, const char *directory, uint64_t reached,
                                    struct kz_error *error)
 {
     struct kz_journal_record record;
-    uint64_t reached = kz_reached_records(directory, log->transaction);
     enum kz_status status = kz_journal_open(directory, false, &log->journal, error);
     if (status == KZ_NOT_FOUND) {
         return kz_error_set(error, KZ_CORRUPT,
-                            "%s/journal is missing, which may have the ledger's last entries: a "
-                            "copy needs the whole directory",
+                            "%s/journal is missing, which may have the ledger's last entries (put "
+                            "it back, or copy the whole directory)",
                             directory);
     }
     if (status != KZ_OK) return status;
-    kz_tail_begin(&log->tail, &log->head);
     while ((status = kz_journal_next(&log->journal, log->head.checksum, &record, error)) == KZ_OK) {
         const struct kz_batch *batch = record.entries;
         const struct kz_log_write write = {.batches = &batch,
@@ -149,15 +98,11 @@ static enum kz_status read_journal(struct kz_log *log, const char *directory,
                                            .result_first = kz_log_applied_index(log) + 1,
                                            .results = record.results,
                                            .result_count = record.result_count};
-        status =
-            follows(log, &write)
-                ? KZ_OK
-                : kz_error_set(error, KZ_CORRUPT, "%s/journal does not fit the ledger", directory);
-        if (status == KZ_OK && batch != NULL)
-            status = kz_history_append(NULL, &log->history, batch);
-        if (status == KZ_OK) kz_tail_add(&log->tail, &write);
+        bool fits = kz_log_can_take(log, &write);
+        if (fits) kz_log_take(log, &write);
         kz_batch_release(record.entries);
-        if (status != KZ_OK) return status;
+        if (!fits)
+            return kz_error_set(error, KZ_CORRUPT, "%s/journal does not fit the ledger", directory);
     }
     if (status != KZ_NOT_FOUND) return status;
     return log->journal.count >= reached ? KZ_OK : lacks_records(log, directory, reached, error);
@@ -171,10 +116,23 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
     if (status != KZ_OK) return status;
 
     log->transaction = kz_transaction_number(&transaction);
-    status = read_tables(log, &transaction);
-    if (status == KZ_OK && log->head.is_journaled) status = read_journal(log, directory, error);
+    status = kz_head_read(&transaction, &log->head);
+    if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->history);
+    if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->history);
+    kz_tail_begin(&log->tail, &log->head);
+
+    struct kz_reached reached = kz_reached_read(directory);
+    uint64_t records = reached.transaction == log->transaction ? reached.records : 0;
+    if (status == KZ_OK && log->head.is_journaled)
+        status = read_journal(log, directory, records, error);
+    if (status == KZ_OK && !log->read_only && reached.transaction > log->transaction) {
+        status = kz_error_set(error, KZ_MISMATCH,
+                              "%s/ledger is an older copy of this node's ledger: it ends with "
+                              "transaction %" PRIu64 ", but transaction %" PRIu64 " was durable",
+                              directory, log->transaction, reached.transaction);
+    }
     if (status == KZ_OK && !log->read_only)
-        status = kz_reached_open(directory, log->transaction, &log->reached, error);
+        status = kz_reached_open(directory, &log->reached, error);
     kz_journal_close(&log->journal);
     kz_transaction_abort(&transaction);
     return status;
@@ -204,26 +162,6 @@ static enum kz_status try_to_write(struct kz_log *log, struct kz_error *error)
         status = rehearse(&change.transaction, (enum kz_table_id)table);
     status = kz_log_end_change(&change, status);
     return status == KZ_NO_SPACE ? KZ_OK : status;
-}
-
-static enum kz_status open_log(const char *directory, const char *path, enum kz_log_mode mode,
-                               uint64_t map_size, struct kz_log **out_log, struct kz_error *error)
-{
-    struct kz_log *log = calloc(1, sizeof *log);
-    if (log == NULL) return kz_error_set(error, KZ_NO_MEMORY, "ledger %s: no memory", path);
-
-    log->read_only = mode == KZ_LOG_READ_ONLY;
-    log->reached.file = -1;
-    log->journal.file = -1;
-    enum kz_status status = kz_store_open(path, log->read_only, map_size, &log->store, error);
-    if (status == KZ_OK) status = load(log, directory, error);
-    if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
-    if (status != KZ_OK) {
-        kz_log_close(log);
-        return status;
-    }
-    *out_log = log;
-    return KZ_OK;
 }
 
 /* Makes an empty ledger, in another place first, so that PATH is there as a whole or not at all. */
@@ -260,17 +198,29 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     if (status == KZ_OK && mode == KZ_LOG_CREATE && stat(path, &file) != 0 && errno == ENOENT)
         status = create(directory, path, map_size, error);
     if (status != KZ_OK) return status;
-    return open_log(directory, path, mode, map_size, out_log, error);
+
+    struct kz_log *log = kz_memory_zeroed(sizeof *log);
+    log->read_only = mode == KZ_LOG_READ_ONLY;
+    log->reached = -1;
+    log->journal.file = -1;
+    kz_tail_init(&log->tail);
+    status = kz_store_open(path, log->read_only, map_size, &log->store, error);
+    if (status == KZ_OK) status = load(log, directory, error);
+    if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
+    if (status != KZ_OK) {
+        kz_log_close(log);
+        return status;
+    }
+    *out_log = log;
+    return KZ_OK;
 }
 
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     enum kz_status status = kz_log_settle(log, error); /* the journal begins anew */
     if (status == KZ_OK) status = kz_journal_open(directory, true, &log->journal, error);
-    if (status != KZ_OK) return status;
-    kz_tail_begin(&log->tail, &log->head);
-    log->journals = true;
-    return KZ_OK;
+    if (status == KZ_OK) log->journals = true;
+    return status;
 }
 
 /* The last commit says that LMDB has all, so that programs without a journal can go on. */
@@ -290,7 +240,7 @@ void kz_log_close(struct kz_log *log)
     kz_journal_close(&log->journal);
     kz_tail_finish(&log->tail);
     kz_store_close(log->store);
-    kz_reached_close(&log->reached);
+    kz_progress_close(log->reached);
     kz_history_finish(&log->history);
     free(log);
 }

@@ -7,7 +7,6 @@
  * 2. An entry is stored with a checksum. A read that finds it wrong returns KZ_CORRUPT and names
  * the index. Damaged entries are never served, dropped or skipped.
  * 3. After a failed commit the log is poisoned: every later append returns KZ_POISONED.
- *
  * 4. What a log that was not closed had in its journal is there again when it is opened.
  *
  * Threads: one thread appends; any thread reads. The getters are for the appending thread, or for
@@ -16,7 +15,6 @@
 #define KZ_LOG_H
 
 #include "log/batch.h"
-#include "log/terms.h"
 #include "statemachine/record/record.h"
 
 #include <stdbool.h>
@@ -44,6 +42,15 @@ uint64_t kz_log_last_term(const struct kz_log *log);
 /* Returns: the last index with a stored result. The entries up to it are committed and applied;
  * later ones may be too. */
 uint64_t kz_log_applied_index(const struct kz_log *log);
+
+/* Terms never fall, so a term and the first index that carries it say all. */
+struct kz_term_run {
+    uint64_t first_index;
+    uint64_t term;
+};
+
+/* Returns: the term of entry INDEX, by the COUNT RUNS in order; 0 before the first run. */
+uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t index);
 
 /* All term runs in order; valid until the next append. */
 const struct kz_term_run *kz_log_term_runs(const struct kz_log *log, uint32_t *out_count);
@@ -76,9 +83,9 @@ struct kz_log_write {
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error);
 
-/* Has small writes stand in DIRECTORY's journal first (log/journal.h), which takes one sync for
- * each. LMDB gets them with the next large write, with kz_log_settle(), and when the log is closed.
- * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without. */
+/* Has small writes stand in DIRECTORY's journal first (log/ledger/journal.h), which takes one sync
+ * for each. LMDB gets them with the next large write, with kz_log_settle(), and when the log is
+ * closed. Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without. */
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory,
                                   struct kz_error *error);
 
@@ -86,8 +93,8 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory,
 enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error);
 
 /* Reads the entries from FIRST on into one new batch: at least one, at most COUNT_MAX, and at most
- * SIZE_MAX bytes unless the first alone is larger. Checks every checksum. Errors: KZ_NOT_FOUND
- * (FIRST past the last), KZ_CORRUPT (ERROR names the index), KZ_IO, KZ_NO_MEMORY. */
+ * SIZE_MAX bytes (or 64 MiB) unless the first alone is larger. Checks every checksum. Errors:
+ * KZ_NOT_FOUND (FIRST past the last), KZ_CORRUPT (ERROR names the index), KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error);
 
@@ -113,6 +120,41 @@ bool kz_log_has_room(const struct kz_log *log);
 uint64_t kz_log_used_bytes(const struct kz_log *log);
 uint64_t kz_log_sync_count(const struct kz_log *log);
 
-struct kz_store *kz_log_store(const struct kz_log *log); /* for log/store/readers.h */
+struct kz_store *kz_log_store(const struct kz_log *log); /* for log/store/room.h */
+
+/* ---- Damage ---- */
+
+enum kz_damage {
+    KZ_DAMAGE_NONE = 0,
+    KZ_DAMAGE_ENTRY,
+    KZ_DAMAGE_RESULTS,
+    KZ_DAMAGE_PAGES, /* LMDB's own pages, the head, or the table of terms: not to be repaired */
+};
+
+struct kz_fault {
+    enum kz_damage damage;
+    uint64_t index; /* of RESULTS: the first of the block */
+    uint32_t count; /* of RESULTS: how many results the block has; else 1 */
+};
+
+/* Finds the first damage in the entries FIRST … FIRST + COUNT − 1, as far as they exist; with
+ * WITH_RESULTS in their results too. An entry is sound when its row has the right checksum and the
+ * term that `runs` gives. Any thread. Errors: KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_log_examine(struct kz_log *log, uint64_t first, uint32_t count, bool with_results,
+                              struct kz_fault *out_fault, struct kz_error *error);
+
+/* What repairs the entry INDEX, or the block of results that begins there. The caller has proof of
+ * it: nothing here says any more what stood there. */
+struct kz_log_repair {
+    uint64_t index;
+    struct kz_batch *entry; /* the entry, alone */
+    const uint8_t *results; /* or all results of the block */
+};
+
+/* Repairs in one transaction, on the appending thread. What is sound is not changed. Errors that
+ * change nothing: KZ_NOT_FOUND (INDEX was dropped meanwhile), KZ_CORRUPT (not to be repaired),
+ * KZ_NO_SPACE, KZ_NO_MEMORY. Others: KZ_IO (poisons), KZ_POISONED. */
+enum kz_status kz_log_repair(struct kz_log *log, const struct kz_log_repair *repair,
+                             struct kz_error *error);
 
 #endif

@@ -14,35 +14,20 @@ static enum kz_status read_leaves(void *data, uint64_t first, uint32_t count,
     return kz_log_read_leaves(data, first + 1, count, out, NULL);
 }
 
-static enum kz_status add_all(struct kz_log *log, uint64_t size, struct kz_tiles *tiles,
-                              struct kz_error *error)
-{
-    uint8_t leaves[AT_ONCE][KZ_LEAF_HASH_SIZE];
-    uint64_t added = 0;
-
-    while (added < size) {
-        uint32_t count = size - added < AT_ONCE ? (uint32_t)(size - added) : AT_ONCE;
-        enum kz_status status = kz_log_read_leaves(log, added + 1, count, leaves, error);
-        if (status != KZ_OK) return status;
-        for (uint32_t i = 0; i < count; i++) {
-            if (!kz_tiles_add(tiles, leaves[i]))
-                return kz_error_set(error, KZ_NO_MEMORY, "no memory for the Merkle tree");
-        }
-        added += count;
-    }
-    return KZ_OK;
-}
-
 enum kz_status kz_published_tiles(struct kz_log *log, uint64_t size, struct kz_tiles **out_tiles,
                                   struct kz_error *error)
 {
+    uint8_t leaves[AT_ONCE][KZ_LEAF_HASH_SIZE];
     struct kz_tiles *tiles = kz_tiles_create(read_leaves, log);
-    if (tiles == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the Merkle tree");
-
-    enum kz_status status = add_all(log, size, tiles, error);
-    if (status != KZ_OK) {
-        kz_tiles_destroy(tiles);
-        return status;
+    for (uint64_t added = 0; added < size; added += AT_ONCE) {
+        uint32_t count = size - added < AT_ONCE ? (uint32_t)(size - added) : AT_ONCE;
+        enum kz_status status = kz_log_read_leaves(log, added + 1, count, leaves, error);
+        if (status != KZ_OK) {
+            kz_tiles_destroy(tiles);
+            return status;
+        }
+        for (uint32_t i = 0; i < count; i++)
+            kz_tiles_add(tiles, leaves[i]);
     }
     *out_tiles = tiles;
     return KZ_OK;

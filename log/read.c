@@ -1,59 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What any thread may read of the log. */
-#include "log/entries.h"
 #include "log/log_state.h"
 #include "statemachine/base/assert.h"
 
-#include <inttypes.h>
-#include <string.h>
-
 #define HASHED_SIZE ((size_t)256 << 10) /* read at once, to stay in the processor's cache */
-
-/* Begins a transaction and reads its head: what this reader sees of the log. */
-static enum kz_status begin_read(struct kz_log *log, struct kz_error *error,
-                                 struct kz_transaction *out_transaction, struct kz_head *out_head)
-{
-    enum kz_status status = kz_transaction_begin_read(log->store, error, out_transaction);
-    if (status != KZ_OK) return status;
-    status = kz_head_read(out_transaction, out_head);
-    if (status != KZ_OK) kz_transaction_abort(out_transaction);
-    return status;
-}
-
-static enum kz_status past_the_end(struct kz_error *error, uint64_t index, uint64_t end)
-{
-    (void)kz_error_set(error, KZ_NOT_FOUND,
-                       "entry %" PRIu64 " is not there: the last one is %" PRIu64, index, end);
-    return KZ_NOT_FOUND;
-}
 
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error)
 {
     KZ_ASSERT(first > 0 && count_max > 0);
     /* First: what leaves the tail is in LMDB by then. */
-    struct kz_batch *batch = kz_tail_read(&log->tail, first, count_max, size_max);
-    *out_batch = batch;
-    if (batch != NULL) return KZ_OK;
+    *out_batch = kz_tail_read(&log->tail, first, count_max, size_max);
+    if (*out_batch != NULL) return KZ_OK;
 
     struct kz_head head;
     struct kz_transaction transaction;
-    enum kz_status status = begin_read(log, error, &transaction, &head);
+    enum kz_status status = kz_transaction_begin_read(log->store, error, &transaction);
     if (status != KZ_OK) return status;
-
-    if (first > head.last_index) {
-        status = past_the_end(error, first, head.last_index);
-    } else {
-        uint64_t left = head.last_index - first;
-        uint64_t last = first + (left < count_max - 1 ? left : count_max - 1);
-        status = kz_entries_read(&transaction, first, last, size_max, &batch);
-        if (status == KZ_OK) status = kz_history_check(&transaction, batch);
-    }
-    kz_transaction_abort(&transaction);
+    status = kz_head_read(&transaction, &head);
     if (status == KZ_OK)
-        *out_batch = batch;
-    else
-        kz_batch_release(batch);
+        status = kz_entries_read(&transaction, &head, first, count_max, size_max, out_batch);
+    kz_transaction_abort(&transaction);
     return status;
 }
 
@@ -87,14 +54,10 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
 
     struct kz_head head;
     struct kz_transaction transaction;
-    enum kz_status status = begin_read(log, error, &transaction, &head);
+    enum kz_status status = kz_transaction_begin_read(log->store, error, &transaction);
     if (status != KZ_OK) return status;
-
-    if (first - 1 > head.applied_index || count > head.applied_index - (first - 1)) {
-        status = past_the_end(error, first + count - 1, head.applied_index);
-    } else {
-        status = kz_blocks_read(&transaction, &head, first, count, out);
-    }
+    status = kz_head_read(&transaction, &head);
+    if (status == KZ_OK) status = kz_blocks_read(&transaction, &head, first, count, out);
     kz_transaction_abort(&transaction);
     return status;
 }

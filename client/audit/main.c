@@ -3,7 +3,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/question.h"
 #include "client/cli/cli.h"
-#include "log/streams.h"
+#include "log/files/streams.h"
 
 #include <stdio.h>
 #include <string.h>

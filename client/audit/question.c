@@ -4,7 +4,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/point.h"
 #include "client/cli/cli.h"
-#include "client/lib/answering.h"
+#include "client/lib/questions.h"
 #include "client/past/asking.h"
 #include "client/past/state.h"
 

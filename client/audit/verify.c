@@ -15,8 +15,8 @@
 #include "client/audit/replay.h"
 #include "client/audit/signatures.h"
 #include "client/audit/statement.h"
+#include "log/files/node_files.h"
 #include "log/merkle/sha256.h"
-#include "log/node_files.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -143,17 +143,33 @@ static bool list_known(const struct cli *cli, char out[static LIST_SIZE])
     return true;
 }
 
+/* The cluster file may be older than the members, so the cluster is asked first. The library learns
+ * their keys meanwhile. Returns: false when no list came. */
+static bool list_members(struct kezek_connection *connection, char out[static LIST_SIZE])
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS};
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    size_t size = 0;
+
+    for (unsigned i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
+        const char *address = answer->members->members[i].client;
+        if (address[0] == '\0') return false; /* never heard from */
+        size += (size_t)sprintf(out + size, "%s%s", size == 0 ? "" : ",", address);
+    }
+    return size > 0;
+}
+
 static int each_endpoint(const struct cli *cli, bool for_health,
                          json_t *(*make_row)(const struct cli *cli, const char *endpoint,
                                              const struct probe *probe))
 {
-    struct kezek_connection *check =
-        kz_cli_connect(cli, true, TIMEOUT_MS); /* of the list as a whole */
-    if (check == NULL) return EXIT_USAGE;
-    kezek_disconnect(check);
-
     char known[LIST_SIZE] = "";
-    if (cli->endpoints == NULL && !list_known(cli, known)) return EXIT_USAGE;
+    struct kezek_connection *connection = kz_cli_connect(cli, true, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    bool is_listed = cli->cluster_file != NULL && list_members(connection, known);
+    kezek_disconnect(connection);
+
+    if (cli->endpoints == NULL && !is_listed && !list_known(cli, known)) return EXIT_USAGE;
     json_t *rows = json_array();
     bool all = true;
     bool lacks_leader = false;

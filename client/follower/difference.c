@@ -2,7 +2,7 @@
 #include "client/follower/difference.h"
 
 #include "client/lines/lines.h"
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/follower/home.h"
 
-#include "log/directory.h"
-#include "log/node_files.h"
+#include "log/files/directory.h"
+#include "log/files/node_files.h"
 
 #include <inttypes.h>
 

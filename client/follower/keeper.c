@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/follower/keeper.h"
 
-#include "log/store/readers.h"
+#include "log/store/room.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

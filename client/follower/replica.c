@@ -111,8 +111,7 @@ static enum kz_status examine(struct kz_replica *replica, const struct kz_follow
         kz_hash_leaf(entry->record, entry->record_size, hash);
         leaf = hash;
     }
-    bool is_added = kz_tiles_add(replica->tiles, leaf);
-    KZ_ASSERT(is_added);
+    kz_tiles_add(replica->tiles, leaf);
     if (entry->type == KZ_BARRIER) kz_tiles_root(replica->tiles, root);
     const struct kz_examined examined = {
         .index = applied->index,

@@ -2,7 +2,7 @@
 #include "client/follower/saver.h"
 
 #include "client/follower/forked.h"
-#include "log/state_files.h"
+#include "log/files/state_files.h"
 
 #include <signal.h>
 #include <sys/wait.h>

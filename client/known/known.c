@@ -281,14 +281,14 @@ static enum kz_status refuse_key(const struct kz_known *known, const struct kz_m
                                  struct kz_error *error)
 {
     char theirs[KEY_TEXT];
-    char ours[KEY_TEXT] = "none";
+    char ours[KEY_TEXT] = "not known here";
     char advice[ADVICE_SIZE];
     const uint8_t *expected = find_expected(&known->cluster, node);
 
     if (expected != NULL) (void)kz_hex_write(expected, KZ_KEY_SIZE, ours);
     advise(known, advice);
     return kz_error_set(error, KZ_MISMATCH,
-                        "perhaps it is somebody else: it shows the key %s, and known of node "
+                        "perhaps it is somebody else: it shows the key %s, and the key of node "
                         "%" PRIu64 " is %s. If the node has a new key, %s",
                         kz_hex_write(node->key, KZ_KEY_SIZE, theirs), node->id, ours, advice);
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kezek_client
-    asked.c buffer.c calls.c changes.c client.c code.c command.c commands.c connection.c contents.c dial.c endpoints.c error.c
-    identity.c link.c questions.c session.c signing.c state.c told.c watch.c
+    buffer.c calls.c changes.c client.c code.c command.c commands.c connection.c contents.c dial.c endpoints.c error.c
+    link.c questions.c session.c setup.c watch.c
     LINKS kz_wire kz_known kz_tls)
 target_include_directories(kezek_client PUBLIC ${PROJECT_SOURCE_DIR}/client/include)
 

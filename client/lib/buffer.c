@@ -55,8 +55,3 @@ void kz_buffer_take(struct kz_buffer *buffer, size_t size)
     buffer->first += size;
     if (buffer->first == buffer->end) buffer->first = buffer->end = 0;
 }
-
-void kz_buffer_clear(struct kz_buffer *buffer)
-{
-    buffer->first = buffer->end = 0;
-}

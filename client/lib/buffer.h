@@ -25,7 +25,6 @@ void kz_buffer_added(struct kz_buffer *buffer, size_t size);
 bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size);
 
 void kz_buffer_take(struct kz_buffer *buffer, size_t size);
-void kz_buffer_clear(struct kz_buffer *buffer);
 
 static inline size_t kz_buffer_size(const struct kz_buffer *buffer)
 {

@@ -18,7 +18,7 @@ void kz_calls_add(struct kezek_client *client, struct call *call)
 {
     call->next = NULL;
     call->deadline_ms = UINT64_MAX;
-    if (call->timeout_ms == 0) call->timeout_ms = client->timeout_ms;
+    if (call->timeout_ms == 0) call->timeout_ms = client->options.timeout_ms;
     *client->end = call;
     client->end = &call->next;
     if (client->unsent == NULL) client->unsent = call;
@@ -26,8 +26,9 @@ void kz_calls_add(struct kezek_client *client, struct call *call)
     client->waiting++;
 }
 
-void kz_calls_begin(struct kezek_client *client)
+void kz_calls_advance(struct kezek_client *client, uint64_t now_ms)
 {
+    if (now_ms > client->now_ms) client->now_ms = now_ms;
     for (struct call *call = client->unbegun; call != NULL; call = call->next) {
         call->deadline_ms = client->now_ms + call->timeout_ms;
         if (call->deadline_ms < client->earliest_ms) client->earliest_ms = call->deadline_ms;
@@ -89,7 +90,7 @@ void kz_calls_send(struct kezek_client *client)
         bool goes = call->message == KZ_MESSAGE_QUERY ||
                     (call->message == KZ_MESSAGE_CHANGE && kz_link_leads(client));
         if (!goes || call->sent || call->not_before_ms > client->now_ms) continue;
-        if (call->version > client->version) {
+        if (call->version > client->welcome.version) {
             call->is_foreign = true;
             end_at_next_tick(client, call);
             continue;

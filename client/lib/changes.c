@@ -11,7 +11,7 @@
 struct change {
     struct call call;
     kezek_changed_callback callback;
-    char sentence[256]; /* of the node: why it does not hold so far */
+    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1]; /* of the node: why it does not hold so far */
     uint8_t frame[KZ_CHANGE_FRAME_SIZE_MAX];
 };
 
@@ -61,12 +61,6 @@ static enum kezek_code check(const struct kezek_change *wanted, struct kezek_err
     return KEZEK_OK;
 }
 
-static struct kz_text text_of(const struct kezek_change *wanted, const char *address)
-{
-    if (!has_addresses(wanted->what)) return (struct kz_text){"", 0};
-    return (struct kz_text){address, (uint16_t)strlen(address)};
-}
-
 enum kezek_code kezek_client_change(struct kezek_client *client, const struct kezek_change *given,
                                     kezek_changed_callback callback, void *data,
                                     struct kezek_error *error)
@@ -81,12 +75,11 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
 
     struct change *change = calloc(1, sizeof *change);
     if (change == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a change");
-    struct kz_change message = {
-        .what = (uint8_t)wanted.what,
-        .node = wanted.node,
-        .peer = text_of(&wanted, wanted.peer),
-        .client = text_of(&wanted, wanted.client),
-    };
+    struct kz_change message = {.what = (uint8_t)wanted.what, .node = wanted.node};
+    if (has_addresses(wanted.what)) {
+        message.peer = (struct kz_text){wanted.peer, (uint16_t)strlen(wanted.peer)};
+        message.client = (struct kz_text){wanted.client, (uint16_t)strlen(wanted.client)};
+    }
     memcpy(message.key, wanted.key, sizeof message.key);
     struct kz_writer writer = kz_writer_init(change->frame, sizeof change->frame);
     uint64_t tag = client->next_tag++;
@@ -94,7 +87,7 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
     change->callback = callback;
     change->call = (struct call){.message = KZ_MESSAGE_CHANGE,
                                  .tag = tag,
-                                 .version = kz_change_version(message.what),
+                                 .version = message.what >= KZ_CHANGE_UPDATE ? 2 : 1,
                                  .timeout_ms = wanted.timeout_ms,
                                  .bytes = change->frame,
                                  .size = kz_writer_size(&writer),
@@ -102,17 +95,6 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
                                  .fail = fail};
     kz_calls_add(client, &change->call);
     return KEZEK_OK;
-}
-
-/* Writes what stands in the way: the node's sentence, else what its reason means. */
-static void say_why(const struct kz_changed *told, char *out, size_t size)
-{
-    const char *why = kz_why(told->reason);
-    if (told->sentence.size > 0) {
-        (void)snprintf(out, size, "%.*s", (int)told->sentence.size, told->sentence.bytes);
-    } else {
-        (void)snprintf(out, size, "%s", why == NULL ? "" : why);
-    }
 }
 
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame)
@@ -126,20 +108,23 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
     if (at == NULL) return; /* it expired already */
 
     struct change *change = (struct change *)*at;
+    const char *why = kz_why(told.reason);
+    if (told.sentence.size > 0) { /* it says more than the reason */
+        (void)snprintf(change->sentence, sizeof change->sentence, "%.*s", (int)told.sentence.size,
+                       told.sentence.bytes);
+        why = change->sentence;
+    }
     struct kezek_changed changed = {.code = KEZEK_OK, .index = told.index, .leader = told.leader};
     if (told.code == KZ_ANSWER_REFUSED) {
         changed.code = told.reason == KZ_REASON_NO_MEMBER ? KEZEK_NOT_FOUND : KEZEK_REFUSED;
-        say_why(&told, changed.text, sizeof changed.text);
         if (told.result != KZ_RESULT_OK) {
             changed.result = kz_word(&kz_result_words, told.result);
-            (void)snprintf(changed.text, sizeof changed.text, "this actor is no operator");
+            why = "this actor is no operator";
         }
+        if (why != NULL) (void)snprintf(changed.text, sizeof changed.text, "%s", why);
     } else if (told.code != KZ_ANSWER_APPLIED) {
-        say_why(&told, change->sentence, sizeof change->sentence);
-        kz_calls_again(client, *at, told.code,
-                       change->sentence[0] == '\0' ? NULL : change->sentence, told.retry_ms);
+        kz_calls_again(client, *at, told.code, why, told.retry_ms);
         return;
     }
-    (void)kz_calls_take(client, at);
-    give(change, &changed);
+    give((struct change *)kz_calls_take(client, at), &changed);
 }

@@ -3,125 +3,76 @@
  * and wants come out. */
 #include "client/lib/client.h"
 
+#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
-#define TIMEOUT_DEFAULT_MS 10000
+/* ---- What the program is told about the connection ---- */
 
-/* ---- Making and ending a client ---- */
-
-/* Returns: what the environment has under NAME; NULL when that is empty, as when it is not set. */
-static const char *variable(const char *name)
+/* Returns: whether there is something new. While no node can be reached, each endpoint's failure is
+ * told once, and so is the first node that answers and refuses, or is not trusted. */
+static bool is_new(const struct kezek_client *client, const struct kezek_state *state)
 {
-    const char *value = getenv(name);
-    return value != NULL && value[0] != '\0' ? value : NULL;
+    const struct told *told = &client->told;
+
+    if (state->ready != told->ready || state->node != told->node || state->leader != told->leader ||
+        state->actor != told->actor || client->was_refused != told->was_refused)
+        return true;
+    return !state->ready && client->failures != told->failures &&
+           client->failures <= client->endpoint_count;
 }
 
-/* Opens the files that OPTIONS name, and takes the endpoints. */
-static enum kezek_code open_all(struct kezek_client *client, const struct kezek_options *options,
-                                struct kezek_error *error)
+/* Says whom the client speaks with, and who it is there. */
+static void write_welcome(const struct kezek_client *client, const struct kezek_state *state,
+                          char *out, size_t size)
 {
-    const char *endpoints = options->endpoints;
-    const char *cluster_file = options->cluster_file;
+    int written =
+        snprintf(out, size, "%s: connected to node %" PRIu64, client->address, state->node);
 
-    if (endpoints == NULL && cluster_file == NULL) {
-        endpoints = variable("KEZEK_ENDPOINTS");
-        cluster_file = variable("KEZEK_CLUSTER_FILE");
+    if (state->actor != 0) {
+        (void)snprintf(out + written, size - (size_t)written, " as actor %u (%s)", state->actor,
+                       state->role);
+    } else if (client->welcome.has_actors) {
+        (void)snprintf(out + written, size - (size_t)written,
+                       "; no actor has this client's key, so it may only ask for the status");
     }
-    client->knows_endpoints = endpoints == NULL && cluster_file != NULL;
-    enum kezek_code code =
-        client->knows_endpoints ? KEZEK_OK : kz_endpoints_parse(client, endpoints, error);
-    if (code == KEZEK_OK) code = kz_identity_open(client, options->key_file, cluster_file, error);
-    if (code != KEZEK_OK || !client->knows_endpoints) return code;
-
-    kz_endpoints_take_known(client);
-    if (client->endpoint_count > 0) return KEZEK_OK;
-    return kz_fail(error, KEZEK_USAGE, "%s names no node that is still there", cluster_file);
 }
 
-struct kezek_client *kezek_client_create(const struct kezek_options *given,
-                                         struct kezek_error *error)
+/* Tells the program when the state of the connection is another than it was told last. */
+static void tell_state(struct kezek_client *client)
 {
-    struct kezek_options options;
+    char text[sizeof client->trouble + KEZEK_ADDRESS_SIZE];
+    struct kezek_state state = {.address = client->address, .text = client->trouble};
 
-    if (given == NULL) {
-        (void)kz_fail(error, KEZEK_USAGE, "a client needs options: at least endpoints");
-        return NULL;
+    if (client->options.on_state == NULL) return;
+    if (client->phase == PHASE_READY && kz_link_leads(client)) {
+        state.ready = true;
+        state.node = client->welcome.node;
+        state.leader = client->welcome.leader;
+        state.actor = client->welcome.actor;
+        state.role =
+            client->welcome.actor == 0 ? NULL : kz_word(&kz_role_words, client->welcome.role);
+        state.text = text;
+        write_welcome(client, &state, text, sizeof text);
+    } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
+               client->is_looking) {
+        return; /* on its way to one of the others */
+    } else if (client->redirect[0] != '\0') {
+        state.text = text;
+        (void)snprintf(text, sizeof text, "%s: it does not lead; next is %s", client->address,
+                       client->redirect);
     }
-    if (kz_copy_sized(&options, sizeof options, given, error) != KEZEK_OK) return NULL;
-    struct kezek_client *client = calloc(1, sizeof *client);
-    if (client == NULL) {
-        (void)kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a client");
-        return NULL;
-    }
-    client->end = &client->calls;
-    client->earliest_ms = UINT64_MAX;
-    if (open_all(client, &options, error) != KEZEK_OK) {
-        kezek_client_destroy(client);
-        return NULL;
-    }
-    memcpy(client->cluster, options.cluster, KZ_ID_SIZE);
-    client->timeout_ms = options.timeout_ms == 0 ? TIMEOUT_DEFAULT_MS : options.timeout_ms;
-    client->any_node = options.any_node;
-    client->on_state = options.on_state;
-    client->on_state_data = options.data;
-    client->next_tag = 1;
-    return client;
-}
-
-void kezek_client_destroy(struct kezek_client *client)
-{
-    if (client == NULL) return;
-    client->ended = true;
-    kz_calls_end(client, KEZEK_CLOSED, "the client was closed");
-    kz_buffer_finish(&client->input);
-    kz_buffer_finish(&client->output);
-    kz_session_end(client);
-    free(client->travelling.bytes);
-    kz_identity_close(client);
-    kz_contents_finish(&client->contents);
-    free(client);
+    if (!is_new(client, &state)) return;
+    client->told = (struct told){state.ready, state.node,       state.leader,
+                                 state.actor, client->failures, client->was_refused};
+    client->options.on_state(client->options.data, &state);
 }
 
 /* ---- What the I/O does ---- */
 
-static void advance(struct kezek_client *client, uint64_t now_ms)
-{
-    if (now_ms > client->now_ms) client->now_ms = now_ms;
-    kz_calls_begin(client);
-}
-
-void kezek_client_race(struct kezek_client *client)
-{
-    if (client != NULL) client->races = true;
-}
-
-enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[KEZEK_ADDRESS_SIZE])
-{
-    if (client == NULL || out_address == NULL) return KEZEK_WANT_NOTHING;
-    if (client->phase == PHASE_CLOSING) {
-        client->phase = PHASE_CLOSED;
-        return KEZEK_WANT_CLOSE;
-    }
-    if (client->phase == PHASE_IDLE && client->now_ms >= client->until_ms) {
-        kz_endpoints_next(client);
-        client->phase = PHASE_CONNECTING;
-        client->dialing = 0;
-        client->dialed_ms = client->now_ms;
-        client->until_ms = client->now_ms + kz_link_patience(client);
-    } else if (client->phase != PHASE_CONNECTING || !kz_endpoints_also(client)) {
-        return KEZEK_WANT_NOTHING;
-    }
-    client->dialing++;
-    memcpy(out_address, client->address, ADDRESS_TEXT_SIZE);
-    return KEZEK_WANT_CONNECT;
-}
-
 void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms)
 {
     if (client == NULL) return;
-    advance(client, now_ms);
+    kz_calls_advance(client, now_ms);
     if (client->phase == PHASE_CONNECTING) kz_link_open(client);
 }
 
@@ -141,35 +92,21 @@ void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const
         kezek_client_on_closed(client, now_ms, reason);
         return;
     }
-    advance(client, now_ms);
+    kz_calls_advance(client, now_ms);
     kz_link_note_trouble(client, reason == NULL ? "no connection" : reason);
-    kz_state_tell(client);
+    tell_state(client);
 }
 
 void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const char *reason)
 {
     if (client == NULL) return;
-    advance(client, now_ms);
+    kz_calls_advance(client, now_ms);
     kz_link_on_closed(client, reason == NULL ? "the connection was lost" : reason);
     kz_calls_on_closed(client);
     if (client->strangers >= client->endpoint_count)
         kz_calls_end(client, KEZEK_UNTRUSTED, client->trouble);
     client->watch.sent = false;
-    kz_state_tell(client);
-}
-
-/* Counts an answer. Returns: false after giving up a node that owed none. */
-static bool is_owed(struct kezek_client *client, uint8_t message)
-{
-    bool is_results = message == KZ_MESSAGE_RESULTS;
-
-    if (client->unanswered == 0 || (is_results && client->unanswered_submits == 0)) {
-        kz_link_close(client, "it answered what nobody asked");
-        return false;
-    }
-    client->unanswered--;
-    client->unanswered_submits -= is_results;
-    return true;
+    tell_state(client);
 }
 
 static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
@@ -179,6 +116,17 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
         kz_link_close(client, "this is not the port for clients");
         return;
     }
+    bool is_answer = frame->type == KZ_MESSAGE_RESULTS || frame->type == KZ_MESSAGE_ANSWER ||
+                     frame->type == KZ_MESSAGE_CHANGED;
+    if (is_answer) {
+        bool is_results = frame->type == KZ_MESSAGE_RESULTS;
+        if (client->unanswered == 0 || (is_results && client->unanswered_submits == 0)) {
+            kz_link_close(client, "it answered what nobody asked");
+            return;
+        }
+        client->unanswered--;
+        client->unanswered_submits -= is_results;
+    }
     switch (frame->type) {
     case KZ_MESSAGE_WELCOME: kz_link_on_welcome(client, frame); return;
     case KZ_MESSAGE_GOODBYE:
@@ -187,20 +135,15 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
             kz_watch_refuse(client);
         return;
     case KZ_MESSAGE_ENTRIES: kz_watch_on_entries(client, frame); return;
-    case KZ_MESSAGE_RESULTS:
-        if (is_owed(client, frame->type)) kz_commands_on_results(client, frame);
-        return;
+    case KZ_MESSAGE_RESULTS: kz_commands_on_results(client, frame); return;
     case KZ_MESSAGE_ANSWER:
-        if (!is_owed(client, frame->type)) return;
         if (frame->tag == client->members_tag) {
             kz_link_on_members(client, frame);
         } else {
             kz_questions_on_answer(client, frame);
         }
         return;
-    case KZ_MESSAGE_CHANGED:
-        if (is_owed(client, frame->type)) kz_changes_on_changed(client, frame);
-        return;
+    case KZ_MESSAGE_CHANGED: kz_changes_on_changed(client, frame); return;
     default: kz_link_close(client, "it sent a message of an unknown type"); return;
     }
 }
@@ -227,11 +170,11 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
     struct kz_error error;
 
     if (client == NULL || bytes == NULL || client->tls == NULL) return;
-    advance(client, now_ms);
+    kz_calls_advance(client, now_ms);
     client->quiet_since_ms = client->now_ms;
     client->is_pinged = false;
     bool is_greeting = !kz_tls_is_ready(client->tls);
-    if (!kz_session_receive(client, bytes, size, &error)) {
+    if (kz_session_receive(client, bytes, size, &error) != KZ_OK) {
         if (is_greeting && is_text(bytes, size)) client->foreign++;
         kz_link_close(client, error.text);
         return;
@@ -250,7 +193,7 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
         on_frame(client, &frame);
         kz_buffer_take(&client->input, frame_size);
     }
-    kz_state_tell(client);
+    tell_state(client);
 }
 
 size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_bytes)
@@ -282,7 +225,7 @@ uint64_t kezek_client_deadline(const struct kezek_client *client)
 void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms)
 {
     if (client == NULL) return;
-    advance(client, now_ms);
+    kz_calls_advance(client, now_ms);
     kz_link_check(client);
     kz_calls_expire(client);
 }

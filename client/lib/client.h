@@ -18,15 +18,15 @@
 
 #include "client/known/known.h"
 #include "client/lib/buffer.h"
-#include "client/lib/contents.h"
+#include "client/lib/questions.h"
 #include "client/tls/tls.h"
 #include "client/wire/messages.h"
 
 #include <kezek/kezek_client.h>
 
-#define ENDPOINTS_MAX     16
-#define ADDRESS_TEXT_SIZE KEZEK_ADDRESS_SIZE
-#define TROUBLE_SIZE      640
+#define ENDPOINTS_MAX    16
+#define TROUBLE_SIZE     640
+#define SMALL_FRAME_SIZE 128 /* enough for a HELLO, a WATCH, or a QUERY without numbers */
 
 enum phase {
     PHASE_IDLE,       /* no connection; the next one is wanted at `until_ms` */
@@ -84,13 +84,14 @@ struct watch {
 };
 
 struct kezek_client {
+    struct kezek_options options; /* without their texts, which were the caller's */
     struct kz_key *key;
     uint8_t key_hash[KZ_KEY_HASH_SIZE];
     struct kz_tls_context *tls_context;
     struct kz_known known;
 
     bool knows_endpoints; /* they come from the cluster file, and follow it */
-    char endpoints[ENDPOINTS_MAX][ADDRESS_TEXT_SIZE];
+    char endpoints[ENDPOINTS_MAX][KEZEK_ADDRESS_SIZE];
     unsigned endpoint_count;
     unsigned endpoint; /* the next to try */
     uint32_t useless;  /* endpoints that failed since one was of use, a bit for each */
@@ -99,25 +100,15 @@ struct kezek_client {
     bool races;        /* the I/O connects to all of them at once */
     unsigned dialing;  /* addresses that it is connecting to */
     uint64_t dialed_ms;
-    uint8_t cluster[KZ_ID_SIZE];
-    uint32_t timeout_ms;
-    bool any_node;
-    void (*on_state)(void *data, const struct kezek_state *state);
-    void *on_state_data;
     struct told told;
 
     enum phase phase;
-    char address[ADDRESS_TEXT_SIZE];  /* of the present or next connection */
-    char redirect[ADDRESS_TEXT_SIZE]; /* of the leader, when the node named it; else empty */
-    uint64_t node;                    /* who we speak with */
-    uint32_t version;                 /* the newest of the messages that it knows */
-    uint64_t leader;                  /* as that node knows it */
-    uint32_t actor;                   /* who we are by the ledger, as the node said; 0: nobody */
-    uint8_t role;                     /* enum kz_role, of that actor */
-    bool has_actors;                  /* the ledger has some */
-    uint64_t until_ms;                /* the phase lasts so long, until PHASE_READY */
-    unsigned late;        /* connections that were given up as too slow, one after the other */
-    uint32_t distance_ms; /* how long the present connection took to be there */
+    char address[KEZEK_ADDRESS_SIZE];  /* of the present or next connection */
+    char redirect[KEZEK_ADDRESS_SIZE]; /* of the leader, when the node named it; else empty */
+    struct kz_welcome welcome; /* the last one of the node that we speak with; without its text */
+    uint64_t until_ms;         /* the phase lasts so long, until PHASE_READY */
+    unsigned late;             /* connections that were given up as too slow, one after the other */
+    uint32_t distance_ms;      /* how long the present connection took to be there */
     uint32_t leader_distance_ms;  /* the last one to a leader that another node named */
     uint64_t look_at_ms;          /* when a nearer node is looked for; UINT64_MAX: never */
     uint32_t look_after_ms;       /* the last time to wait for that; 0: none yet */
@@ -128,16 +119,16 @@ struct kezek_client {
     uint32_t unanswered;          /* frames of the present connection that the node has to answer */
     uint32_t unanswered_submits;  /* among them */
     bool flowing; /* the node has taken a command, so more than one SUBMIT may be under way */
-    uint64_t redirected_ms;             /* when a redirect was last followed */
-    unsigned failures;                  /* connections that failed one after the other */
-    unsigned foreign;                   /* of them, ends that speak something else */
-    bool was_refused;                   /* of them, one was a GOODBYE, or a stranger */
-    unsigned strangers;                 /* endpoints without a known key, one after the other */
-    bool was_redirected;                /* the present connection is none to an endpoint */
-    uint64_t members_tag;               /* of the question that keeps the cluster file fresh */
-    char trouble[TROUBLE_SIZE];         /* the last connection's end, for people */
-    char closed[KZ_REASON_SIZE_MAX];    /* why a node takes no commands, as it said last */
-    char leaderless[ADDRESS_TEXT_SIZE]; /* the last node that knew no leader, until one is known */
+    uint64_t redirected_ms;              /* when a redirect was last followed */
+    unsigned failures;                   /* connections that failed one after the other */
+    unsigned foreign;                    /* of them, ends that speak something else */
+    bool was_refused;                    /* of them, one was a GOODBYE, or a stranger */
+    unsigned strangers;                  /* endpoints without a known key, one after the other */
+    bool was_redirected;                 /* the present connection is none to an endpoint */
+    uint64_t members_tag;                /* of the question that keeps the cluster file fresh */
+    char trouble[TROUBLE_SIZE];          /* the last connection's end, for people */
+    char closed[KZ_REASON_SIZE_MAX];     /* why a node takes no commands, as it said last */
+    char leaderless[KEZEK_ADDRESS_SIZE]; /* the last node that knew no leader, until one is known */
 
     bool ended;
     uint64_t now_ms; /* the latest time that the client was told */
@@ -173,44 +164,25 @@ enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct 
 /* Returns: what a node's REASON means; NULL when it gave none. */
 const char *kz_why(uint8_t reason);
 
-/* ---- identity.c ---- */
-
-/* Opens the key and the cluster file. KEY_FILE: NULL is the user's own, empty a key in memory.
- * CLUSTER_FILE may be NULL. What was opened is closed by kz_identity_close() in any case. */
-enum kezek_code kz_identity_open(struct kezek_client *client, const char *key_file,
-                                 const char *cluster_file, struct kezek_error *error);
-void kz_identity_close(struct kezek_client *client);
-
 /* ---- session.c ---- */
 
-/* Begins TLS on a new connection. Returns: false with a sentence in ERROR. */
-bool kz_session_begin(struct kezek_client *client, struct kz_error *error);
+/* Begins TLS on a new connection. Errors: those of TLS. */
+enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error);
 void kz_session_end(struct kezek_client *client);
-/* Takes SIZE bytes that came; what they say goes to the input. Returns: as above. */
-bool kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
-                        struct kz_error *error);
+/* Takes SIZE bytes that came; what they say goes to the input. Errors: as above. */
+enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
+                                  struct kz_error *error);
 /* Returns: how many bytes are to be sent, at OUT_BYTES; those of the output are among them. */
 size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes);
 
 /* ---- endpoints.c ---- */
 
-/* Reads "host:port,…" into the client. */
-enum kezek_code kz_endpoints_parse(struct kezek_client *client, const char *text,
-                                   struct kezek_error *error);
 /* Takes the present nodes' addresses of the cluster that is known. */
 void kz_endpoints_take_known(struct kezek_client *client);
-/* Takes the next address to connect to: the leader's when a node named it. */
-void kz_endpoints_next(struct kezek_client *client);
-/* Takes one more for the I/O to connect to at the same time. Returns: false when there is none. */
-bool kz_endpoints_also(struct kezek_client *client);
-/* None of those that were named can be connected to. */
-void kz_endpoints_silent(struct kezek_client *client);
 /* The node at the present address is of no use: the others are tried before it … */
 void kz_endpoints_failed(struct kezek_client *client);
 /* … or is as good as any other: it is tried before them. */
 void kz_endpoints_prefer_present(struct kezek_client *client);
-/* Notes where the leader is. Returns: false when TEXT is no address. */
-bool kz_endpoints_redirect(struct kezek_client *client, struct kz_text text);
 /* Decides when to connect again. */
 void kz_endpoints_schedule(struct kezek_client *client);
 
@@ -218,8 +190,6 @@ void kz_endpoints_schedule(struct kezek_client *client);
 
 /* The I/O connected: greets the node. */
 void kz_link_open(struct kezek_client *client);
-/* Returns: how long the I/O may take from connecting to the node's greeting. */
-uint64_t kz_link_patience(const struct kezek_client *client);
 /* Notes why a connection failed. */
 void kz_link_note_trouble(struct kezek_client *client, const char *reason);
 /* Gives the connection up: the I/O is told to close it. */
@@ -238,19 +208,14 @@ void kz_link_sent(struct kezek_client *client);
 void kz_link_check(struct kezek_client *client);
 uint64_t kz_link_deadline(const struct kezek_client *client);
 
-/* ---- state.c ---- */
-
-/* Tells the program when the state of the connection is another than it was told last. */
-void kz_state_tell(struct kezek_client *client);
-
 /* ---- calls.c ---- */
 
 /* Returns: KEZEK_OK; KEZEK_CLOSED while the client is destroyed, when nothing more may be asked. */
 enum kezek_code kz_calls_check(const struct kezek_client *client, struct kezek_error *error);
 /* Adds CALL. Without a time of its own it gets the client's. */
 void kz_calls_add(struct kezek_client *client, struct call *call);
-/* Begins the time of the calls that were added since the last time. */
-void kz_calls_begin(struct kezek_client *client);
+/* Takes the time, and begins that of the calls that were added since the last one. */
+void kz_calls_advance(struct kezek_client *client, uint64_t now_ms);
 /* Returns: the place in the list of the call that was sent in a MESSAGE with TAG, at or after AT;
  * NULL when there is none: it expired, say. */
 struct call **kz_calls_find(struct call **at, enum kz_message_type message, uint64_t tag);
@@ -271,18 +236,18 @@ uint64_t kz_calls_deadline(const struct kezek_client *client);
  * KEZEK_CLOSED. */
 void kz_calls_end(struct kezek_client *client, enum kezek_code code, const char *text);
 
-/* ---- signing.c ---- */
+/* ---- contents.c ---- */
 
-/* Prepares RECORD of SIZE bytes for the present connection: without an actor it gets the client's
- * own, for good. Returns: RECORD, or if it needs a signature, the signed one in ROOM, which has
- * KZ_TRAILER_SIZE_MAX bytes more. */
-const uint8_t *kz_signing_sign(const struct kezek_client *client, uint8_t *record, uint16_t *size,
-                               uint8_t *room);
+/* Brings FIELD of the struct FROM, an entry or what a node tells, into the member TO of a public
+ * struct, which has SIZE bytes. Words are spelled, settings are true or false, texts end with a
+ * zero. A text that is too long is cut at a character's end. */
+void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size);
 
 /* ---- command.c ---- */
 
-/* Makes the entry that COMMAND asks for. Its texts stay in COMMAND. Returns: KEZEK_OK; KEZEK_USAGE
- * with all fields that are missing or wrong. */
+/* Makes the entry that COMMAND asks for. Its texts stay in COMMAND, and so does its `code` if that
+ * is to be sent beside the entry. Returns: KEZEK_OK; KEZEK_USAGE with all fields that are missing
+ * or wrong. */
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
                                  struct kezek_error *error);
 
@@ -291,9 +256,6 @@ enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry 
 /* Reads a family's code from its digits. Returns: KEZEK_OK or KEZEK_USAGE. */
 enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_SIZE],
                              struct kezek_error *error);
-
-/* Returns: whether an entry of TYPE stores the code's hash. */
-bool kz_code_is_stored(uint8_t type);
 
 /* ---- commands.c ---- */
 

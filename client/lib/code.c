@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A family's code: 16 random bytes, which people see as 40 digits.
+/* Request ids and families' codes. Both are 16 random bytes. People see a code as 40 digits:
  *
  *   digits 1 to 39   the bytes as one number, the first byte the highest
  *   digit 40         Damm's check digit: every single wrong digit and every swap of two neighbours
@@ -54,16 +54,23 @@ static bool add_digit(uint8_t bytes[static KZ_CODE_SIZE], uint8_t digit)
     return carry == 0;
 }
 
+/* Each id is drawn anew from the system, so a process that was forked draws others. */
+enum kezek_code kezek_draw_request(uint8_t out_request[16], struct kezek_error *error)
+{
+    if (out_request == NULL) return kz_fail_null(error);
+    if (getrandom(out_request, KZ_ID_SIZE, 0) == KZ_ID_SIZE) return KEZEK_OK;
+    return kz_fail(error, KEZEK_UNAVAILABLE, "no random numbers from the system: %s",
+                   strerror(errno));
+}
+
 enum kezek_code kezek_draw_code(char out_digits[KEZEK_CODE_SIZE], struct kezek_error *error)
 {
     uint8_t bytes[KZ_CODE_SIZE];
     uint8_t digits[DIGITS];
 
     if (out_digits == NULL) return kz_fail_null(error);
-    if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) {
-        return kz_fail(error, KEZEK_UNAVAILABLE, "no random numbers from the system: %s",
-                       strerror(errno));
-    }
+    enum kezek_code code = kezek_draw_request(bytes, error); /* as many random bytes */
+    if (code != KEZEK_OK) return code;
     for (unsigned i = DIGITS - 1; i-- > 0;)
         digits[i] = take_digit(bytes);
     digits[DIGITS - 1] = (uint8_t)check_digit(digits, DIGITS - 1);
@@ -83,13 +90,11 @@ enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_
 
     for (; *text != '\0'; text++) {
         if (*text == ' ' || *text == '-') continue;
-        if (*text < '0' || *text > '9' || count == DIGITS) {
-            count = DIGITS + 1;
-            break;
-        }
+        if (*text < '0' || *text > '9' || count == DIGITS) break;
         digits[count++] = (uint8_t)(*text - '0');
     }
-    if (count != DIGITS) return kz_fail(error, KEZEK_USAGE, "code: it has 40 digits");
+    if (count != DIGITS || *text != '\0')
+        return kz_fail(error, KEZEK_USAGE, "code: it has 40 digits");
     for (unsigned i = 0; i < DIGITS - 1; i++)
         fits = fits && add_digit(bytes, digits[i]);
     if (!fits || check_digit(digits, DIGITS) != 0) {
@@ -97,11 +102,6 @@ enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_
     }
     memcpy(out_bytes, bytes, KZ_CODE_SIZE);
     return KEZEK_OK;
-}
-
-bool kz_code_is_stored(uint8_t type)
-{
-    return type == KZ_APPLICATION || type == KZ_SECRET;
 }
 
 enum kezek_code kezek_hash_code(const char *digits, uint8_t out_hash[32], struct kezek_error *error)

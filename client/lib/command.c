@@ -2,29 +2,17 @@
 /* A command as the caller has it (struct kezek_command) and as an entry. Both have the same fields
  * by the same names, so one table and the schema bring one into the other. */
 #include "client/lib/client.h"
-#include "client/lib/told.h"
 #include "client/lines/spelling.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/utf8.h"
 #include "statemachine/record/date.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/random.h>
 
 #define STRANGER_SIZE 64
 #define LIST_SIZE     512
-
-/* Each id is drawn anew from the system, so a process that was forked draws others. */
-enum kezek_code kezek_draw_request(uint8_t out_request[16], struct kezek_error *error)
-{
-    if (out_request == NULL) return kz_fail_null(error);
-    if (getrandom(out_request, KZ_ID_SIZE, 0) == KZ_ID_SIZE) return KEZEK_OK;
-    return kz_fail(error, KEZEK_UNAVAILABLE, "no random numbers from the system: %s",
-                   strerror(errno));
-}
 
 /* ---- Members ---- */
 
@@ -106,7 +94,7 @@ static void take(const struct kz_field *field, const struct kz_entry *entry,
                  struct kezek_command *command)
 {
     const struct member *member = member_of(field);
-    kz_told_take(field, entry, (uint8_t *)command + member->offset, member->size);
+    kz_contents_take(field, entry, (uint8_t *)command + member->offset, member->size);
 }
 
 /* ---- What a field may be ---- */
@@ -194,16 +182,13 @@ static void add(struct list *list, const char *name, const char *allowed)
     list->size = (size_t)size < room ? list->size + (size_t)size : LIST_SIZE - 1;
 }
 
-/* What is wrong with a command. */
-struct faults {
-    struct list missing;
-    struct list wrong;  /* out of its range */
-    struct list others; /* set, and no field of the type */
-};
-
-/* Fills OUT with the fields of COMMAND. */
-static void fill(const struct kezek_command *command, struct kz_entry *out, struct faults *faults)
+/* Fills OUT with the fields of COMMAND. Returns: KEZEK_OK; KEZEK_USAGE with all that are wrong. */
+static enum kezek_code fill(const struct kezek_command *command, struct kz_entry *out,
+                            struct kezek_error *error)
 {
+    struct list missing = {.size = 0};
+    struct list wrong = {.size = 0};  /* out of its range */
+    struct list others = {.size = 0}; /* set, and no field of the type */
     const struct kz_schema *schema = kz_schema_of(out->type);
     uint64_t fields = 0; /* bit N: members[N] is one */
 
@@ -213,43 +198,50 @@ static void fill(const struct kezek_command *command, struct kz_entry *out, stru
         char allowed[KZ_ALLOWED_SIZE];
         fields |= UINT64_C(1) << (member - members);
         if ((command->given & 1u << i) == 0 && is_zero(command, member)) {
-            if (!field->optional) add(&faults->missing, field->name, "");
+            if (!field->optional) add(&missing, field->name, "");
         } else if (!put(field, member, command, out) || !kz_field_in_range(field, out)) {
             kz_field_describe(field, allowed);
-            add(&faults->wrong, field->name, allowed);
+            add(&wrong, field->name, allowed);
         }
+    }
+    if (missing.size > 0 || wrong.size > 0) {
+        return kz_fail(error, KEZEK_USAGE, "%s%s%s%s", missing.size > 0 ? "missing: " : "",
+                       missing.text, missing.size > 0 && wrong.size > 0 ? "; " : "", wrong.text);
     }
     for (unsigned i = 0; i < MEMBER_COUNT; i++) {
         bool is_field = (fields & UINT64_C(1) << i) != 0;
-        if (!is_field && !is_zero(command, &members[i])) add(&faults->others, members[i].name, "");
+        if (!is_field && !is_zero(command, &members[i])) add(&others, members[i].name, "");
     }
+    if (others.size == 0) return KEZEK_OK;
+    return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no %s", command->type,
+                   others.text);
 }
 
-/* Looks at fields that are right by themselves and not together. Returns: a sentence; NULL. */
-static const char *trouble_of_actor(const struct kz_actor_fields *actor)
+/* Looks at fields that are right by themselves and not together. */
+static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct kezek_error *error)
 {
-    bool has_kindergarten = actor->kindergarten != 0;
     bool needs_kindergarten = actor->role == KZ_ROLE_KINDERGARTEN;
-    if (needs_kindergarten && !has_kindergarten) {
-        return "kindergarten: the role kindergarten needs the number of one";
+
+    if (needs_kindergarten != (actor->kindergarten != 0)) {
+        return kz_fail(error, KEZEK_USAGE, "kindergarten: %s",
+                       needs_kindergarten
+                           ? "the role kindergarten needs the number of one"
+                           : "it goes with the role kindergarten, and with no other");
     }
-    if (has_kindergarten && !needs_kindergarten) {
-        return "kindergarten: it goes with the role kindergarten, and with no other";
-    }
-    if (kz_actor_lacks_key(actor)) {
-        return "key_hash: every role but none needs a key. `kezek key show` prints the 64 digits "
-               "of "
-               "yours; another person types it and tells you theirs";
-    }
-    return NULL;
+    if (!kz_actor_lacks_key(actor)) return KEZEK_OK;
+    return kz_fail(error, KEZEK_USAGE,
+                   "key_hash: every role but none needs a key. `kezek key show` prints the 64 "
+                   "digits of yours; another person types it and tells you theirs");
 }
 
-/* One of the two may be as it was, so both are told. */
-static enum kezek_code fail_hours(const struct kz_policy_fields *policy, struct kezek_error *error)
+/* One of the two hours may be as it was, so both are told. */
+static enum kezek_code check_policy(const struct kz_policy_fields *policy,
+                                    struct kezek_error *error)
 {
     char morning[KZ_HOUR_TEXT_SIZE];
     char evening[KZ_HOUR_TEXT_SIZE];
 
+    if (policy->morning < policy->evening) return KEZEK_OK;
     kz_hour_format(policy->morning, morning);
     kz_hour_format(policy->evening, evening);
     return kz_fail(error, KEZEK_USAGE,
@@ -262,17 +254,19 @@ static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
                                 struct kezek_error *error)
 {
     uint8_t bytes[KZ_CODE_SIZE];
+    const char *digits = command->code;
 
-    if (kz_code_is_stored(type)) {
-        return kezek_hash_code(command->code, command->secret_hash, error);
-    }
     switch (type) {
+    case KZ_APPLICATION:
+    case KZ_SECRET:
+        command->code = NULL;
+        return kezek_hash_code(digits, command->secret_hash, error);
     case KZ_WITHDRAW:
     case KZ_CLAIM:
     case KZ_DECLINE:
     case KZ_READY:
     case KZ_REST:
-    case KZ_WISH: return kz_code_read(command->code, bytes, error);
+    case KZ_WISH: return kz_code_read(digits, bytes, error);
     default:
         return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no code", command->type);
     }
@@ -282,31 +276,18 @@ enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry 
                                  struct kezek_error *error)
 {
     uint8_t type;
-    struct faults faults;
 
     enum kezek_code code = find_type(command, &type, error);
     if (code == KEZEK_OK && command->code != NULL) code = use_code(command, type, error);
     if (code != KEZEK_OK) return code;
     memset(out, 0, sizeof *out);
-    memset(&faults, 0, sizeof faults);
     out->type = type;
     out->actor = command->actor;
     memcpy(out->request, command->request, KZ_ID_SIZE);
-    fill(command, out, &faults);
-    if (faults.missing.size > 0 || faults.wrong.size > 0) {
-        bool has_both = faults.missing.size > 0 && faults.wrong.size > 0;
-        return kz_fail(error, KEZEK_USAGE, "%s%s%s%s", faults.missing.size > 0 ? "missing: " : "",
-                       faults.missing.text, has_both ? "; " : "", faults.wrong.text);
-    }
-    if (faults.others.size > 0) {
-        return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no %s", command->type,
-                       faults.others.text);
-    }
-    if (type == KZ_POLICY && out->policy.evening <= out->policy.morning) {
-        return fail_hours(&out->policy, error);
-    }
-    const char *trouble = type == KZ_ACTOR ? trouble_of_actor(&out->actor_entry) : NULL;
-    return trouble == NULL ? KEZEK_OK : kz_fail(error, KEZEK_USAGE, "%s", trouble);
+    code = fill(command, out, error);
+    if (code != KEZEK_OK) return code;
+    if (type == KZ_POLICY) return check_policy(&out->policy, error);
+    return type == KZ_ACTOR ? check_actor(&out->actor_entry, error) : KEZEK_OK;
 }
 
 /* ---- From an entry ---- */

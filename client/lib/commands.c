@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commands that wait: sent in SUBMIT frames in the order of asking, and sent again until an answer
- * settles them. */
+/* Commands that wait: signed, sent in SUBMIT frames in the order of asking, and sent again until an
+ * answer settles them. */
 #include "client/lib/client.h"
 #include "statemachine/base/assert.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define OUTPUT_SIZE_MAX (4u * 1024 * 1024) /* above it nothing more is put into the output */
 
@@ -18,7 +19,7 @@ struct command {
     uint8_t code[KZ_CODE_SIZE];
     bool unsigned_once; /* it was refused for that, before we heard of the first actor */
     uint16_t place;     /* in its SUBMIT, from 0 */
-    bool last;          /* there */
+    uint16_t count;     /* of all commands there */
     uint16_t sent_size; /* 0: it was never sent */
     const uint8_t *sent;
     uint8_t record[]; /* and room for a signed one */
@@ -97,7 +98,6 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     struct kezek_command wanted;
     struct kz_entry entry;
     uint8_t record[KZ_RECORD_SIZE_MAX];
-    uint8_t family[KZ_CODE_SIZE] = {0};
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
     enum kezek_code code = kz_calls_check(client, error);
@@ -107,15 +107,13 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
         code = kezek_draw_request(entry.request, error);
     }
     if (code != KEZEK_OK) return code;
-    bool has_code = wanted.code != NULL && !kz_code_is_stored(entry.type);
-    if (has_code) (void)kz_code_read(wanted.code, family, error); /* it was checked */
     size_t size = kz_record_encode(&entry, record, sizeof record);
     KZ_ASSERT(size > 0);
     struct command *command = make(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
     command->independent = wanted.independent;
-    command->has_code = has_code;
-    memcpy(command->code, family, sizeof family);
+    command->has_code = wanted.code != NULL;
+    if (command->has_code) (void)kz_code_read(wanted.code, command->code, error); /* was checked */
     command->call.uncertain = wanted.submitted;
     command->call.timeout_ms = wanted.timeout_ms;
     kz_calls_add(client, &command->call);
@@ -126,18 +124,58 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
 
 /* ---- Sending ---- */
 
-/* Returns: false when the frame is full. */
-static bool add(const struct kezek_client *client, struct kz_submit_writer *submit,
+/* Staff sign. A portal is known by its connection; and before the ledger has actors, nobody needs
+ * to be known. */
+static bool needs_signature(const struct kezek_client *client, const uint8_t *record, size_t size)
+{
+    uint32_t actor = kz_record_actor(record);
+    bool is_portal = actor == client->welcome.actor && client->welcome.role == KZ_PORTAL;
+
+    return client->welcome.has_actors && actor != 0 && !is_portal && !kz_record_is_signed(record) &&
+           size + KZ_TRAILER_SIZE_MAX <= KZ_RECORD_SIZE_MAX;
+}
+
+/* Signs the record of SENT into ROOM, which has KZ_TRAILER_SIZE_MAX bytes more. A signature is good
+ * for minutes, so a command gets a new one each time when it is sent. */
+static void sign(const struct kezek_client *client, struct kz_command *sent, uint8_t *room)
+{
+    uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
+    uint8_t key[KZ_KEY_SPKI_SIZE];
+    uint8_t bytes[KZ_SIGNATURE_SIZE];
+    struct timespec now;
+
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    const struct kz_signature signature = {
+        .signed_at = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000,
+        .key = key,
+        .key_size = sizeof key,
+        .bytes = bytes,
+    };
+    size_t text_size = kz_record_signed_text(sent->record, sent->size, client->known.cluster.id,
+                                             signature.signed_at, text);
+    kz_key_spki(kz_key_public(client->key), key);
+    if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* the node refuses it */
+    memcpy(room, sent->record, sent->size);
+    sent->record = room;
+    sent->size = (uint16_t)kz_record_add_signature(room, sent->size, &signature);
+}
+
+/* A command without an actor gets the client's own, for good. Returns: false when the frame is
+ * full. */
+static bool add(const struct kezek_client *client, struct kz_message_writer *submit,
                 struct command *command)
 {
+    uint8_t *record = command->record;
     struct kz_command sent = {
+        .record = record,
         .size = (uint16_t)command->call.size,
         .independent = command->independent && !command->call.uncertain,
         .code = command->has_code ? command->code : NULL,
     };
-    sent.record =
-        kz_signing_sign(client, command->record, &sent.size, command->record + command->call.size);
+    if (kz_record_actor(record) == 0) kz_record_set_actor(record, client->welcome.actor);
+    if (needs_signature(client, record, sent.size)) sign(client, &sent, record + sent.size);
     if (!kz_submit_add(submit, &sent)) return false;
+    command->place = (uint16_t)(submit->count - 1);
     command->sent = sent.record;
     command->sent_size = sent.size;
     return true;
@@ -146,14 +184,14 @@ static bool add(const struct kezek_client *client, struct kz_submit_writer *subm
 /* Puts the next commands into one SUBMIT. Returns: false when none is to be sent now. */
 static bool send_some(struct kezek_client *client)
 {
-    struct call *call = kz_calls_unsent(client);
-    if (call == NULL || kz_buffer_size(&client->output) > OUTPUT_SIZE_MAX) return false;
+    struct call *first = kz_calls_unsent(client);
+    if (first == NULL || kz_buffer_size(&client->output) > OUTPUT_SIZE_MAX) return false;
 
     uint8_t *room = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
     if (room == NULL) return false;
     struct kz_writer writer = kz_writer_init(room, KZ_CLIENT_FRAME_SIZE_MAX);
-    struct kz_submit_writer submit;
-    struct command *last = NULL;
+    struct kz_message_writer submit;
+    struct call *call = first;
     kz_submit_begin(&submit, &writer);
     for (; call != NULL; call = call->next) {
         if (call->message != KZ_MESSAGE_SUBMIT || call->sent) continue;
@@ -162,16 +200,14 @@ static bool send_some(struct kezek_client *client)
             break;
         }
         if (!add(client, &submit, (struct command *)call)) break;
-        last = (struct command *)call;
-        last->place = (uint16_t)(submit.count - 1);
-        last->last = false;
         call->tag = client->next_tag;
         call->sent = true;
     }
-    if (last == NULL) return false;
+    if (submit.count == 0) return false;
 
-    last->last = true;
-    kz_submit_finish(&submit, client->next_tag++);
+    for (struct call *each = first; each != call; each = each->next)
+        if (each->tag == client->next_tag) ((struct command *)each)->count = (uint16_t)submit.count;
+    kz_message_finish(&submit, client->next_tag++);
     kz_buffer_added(&client->output, kz_writer_size(&writer));
     kz_link_sent(client);
     client->unanswered_submits++;
@@ -212,7 +248,7 @@ static bool is_to_be_signed(struct kezek_client *client, struct command *command
 {
     if (answer->reason != KZ_REASON_NOT_SIGNED || command->unsigned_once) return false;
 
-    client->has_actors = true;
+    client->welcome.has_actors = true;
     command->unsigned_once = true;
     return true;
 }
@@ -237,7 +273,7 @@ static bool ends(const struct kezek_client *client, const struct call *call,
         outcome->time = answer->time;
         if (answer->reason != KZ_REASON_NONE) {
             say_reason(answer, outcome);
-        } else if (answer->result == KZ_RESULT_NOT_ALLOWED && client->role == KZ_PORTAL) {
+        } else if (answer->result == KZ_RESULT_NOT_ALLOWED && client->welcome.role == KZ_PORTAL) {
             (void)snprintf(outcome->text, sizeof outcome->text, "%s",
                            "a portal enters general applications, and acts for a family with its "
                            "code; staff sign all else");
@@ -284,40 +320,23 @@ static void take_answer(struct kezek_client *client, struct call **at,
     }
 }
 
-/* Returns: whether COUNT answers can be those of the SUBMIT with TAG, of which some commands may
- * have expired. */
-static bool fits(struct kezek_client *client, uint64_t tag, uint16_t count)
-{
-    struct call **at = &client->calls;
-
-    while ((at = kz_calls_find(at, KZ_MESSAGE_SUBMIT, tag)) != NULL) {
-        const struct command *command = (const struct command *)*at;
-        if (command->last) return count == command->place + 1;
-        if (count <= command->place) return false;
-        at = &(*at)->next;
-    }
-    return true;
-}
-
 void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *frame)
 {
     struct kz_answer answers[KZ_COMMANDS_MAX];
-    struct call **at = &client->calls;
+    struct call **at = kz_calls_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
     uint16_t count;
 
     if (kz_results_decode(frame, answers, KZ_COMMANDS_MAX, &count) != KZ_OK) {
         kz_link_close(client, "its results are malformed");
         return;
     }
-    if (!fits(client, frame->tag, count)) {
+    if (at != NULL && ((struct command *)*at)->count != count) {
         kz_link_close(client, "it answered another number of commands than were asked");
         return;
     }
-    for (bool last = false; !last;) {
-        at = kz_calls_find(at, KZ_MESSAGE_SUBMIT, frame->tag);
-        if (at == NULL) return;
-        struct command *command = (struct command *)*at;
-        last = command->last;
-        take_answer(client, at, &answers[command->place]);
+    while (at != NULL) { /* some of its commands may have expired */
+        uint16_t place = ((struct command *)*at)->place;
+        take_answer(client, at, &answers[place]);
+        at = place + 1 < count ? kz_calls_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
     }
 }

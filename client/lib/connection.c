@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The blocking wrapper: a client, and a socket in an epoll, whose descriptor stays the same. */
-#include "client/lib/answering.h"
 #include "client/lib/client.h"
 #include "client/lib/dial.h"
 
@@ -15,6 +14,7 @@
 
 #define READ_SIZE (256 * 1024)
 #define TURN_MS   1000
+#define AWAY_MS   50
 
 #define NO_CONNECTION "the connection is NULL"
 #define WAITING       KEZEK_CLOSED /* no call that waits here ends with it */
@@ -101,12 +101,37 @@ static void lost(struct kezek_connection *connection, const char *reason)
     kezek_client_on_closed(connection->client, kezek_now_ms(), reason);
 }
 
+/* Returns: whether anything had come. */
+static bool receive(struct kezek_connection *connection)
+{
+    ssize_t got = recv(connection->socket, connection->input, READ_SIZE, MSG_DONTWAIT);
+
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) return false;
+    if (got > 0) {
+        kezek_client_on_bytes(connection->client, kezek_now_ms(), connection->input, (size_t)got);
+    } else {
+        lost(connection, got == 0 ? "the node closed the connection" : strerror(errno));
+    }
+    return true;
+}
+
+/* Tells the client the time. If the program was busy with other things, what came meanwhile is read
+ * first: an answer that waits in the socket is not late. Returns: whether anything had come. */
+static bool tick(struct kezek_connection *connection)
+{
+    uint64_t now_ms = kezek_now_ms();
+    bool was_away = connection->socket >= 0 && now_ms >= connection->client->now_ms + AWAY_MS;
+    bool has_come = was_away && receive(connection);
+
+    kezek_client_on_tick(connection->client, now_ms);
+    return has_come;
+}
+
 /* Does what the client wants until it wants nothing. */
 static void follow_wants(struct kezek_connection *connection)
 {
     char address[KEZEK_ADDRESS_SIZE];
 
-    kezek_client_on_tick(connection->client, kezek_now_ms());
     for (;;) {
         switch (kezek_client_want(connection->client, address)) {
         case KEZEK_WANT_NOTHING: return;
@@ -136,7 +161,7 @@ static void await(struct kezek_connection *connection, bool is_full)
 /* The first connection that is there is that to the nearest node. */
 static void on_dialed(struct kezek_connection *connection)
 {
-    struct kz_dialed dialed;
+    struct kz_dial dialed;
 
     while (connection->socket < 0 && kz_dials_take(&connection->dials, &dialed)) {
         if (dialed.reason != NULL) {
@@ -171,28 +196,16 @@ static void send_output(struct kezek_connection *connection)
     if (connection->socket >= 0 && connection->is_full) await(connection, false);
 }
 
-static void on_readable(struct kezek_connection *connection)
-{
-    ssize_t got = recv(connection->socket, connection->input, READ_SIZE, MSG_DONTWAIT);
-
-    if (got > 0) {
-        kezek_client_on_bytes(connection->client, kezek_now_ms(), connection->input, (size_t)got);
-    } else if (got == 0) {
-        lost(connection, "the node closed the connection");
-    } else if (errno != EAGAIN && errno != EINTR) {
-        lost(connection, strerror(errno));
-    }
-}
-
 int kezek_connection_pollfd(struct kezek_connection *connection, struct pollfd *out_polled)
 {
     if (connection == NULL || out_polled == NULL) return TURN_MS;
+    bool has_come = tick(connection);
     follow_wants(connection);
     send_output(connection);
     *out_polled = (struct pollfd){.fd = connection->dials.events, .events = POLLIN};
     uint64_t deadline = kezek_client_deadline(connection->client);
     uint64_t now = kezek_now_ms();
-    if (deadline <= now) return 0;
+    if (has_come || deadline <= now) return 0;
     return deadline - now < TURN_MS ? (int)(deadline - now) : TURN_MS;
 }
 
@@ -203,13 +216,13 @@ void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout
 
     int wait_ms = kezek_connection_pollfd(connection, &polled);
     if (timeout_ms < (uint32_t)wait_ms) wait_ms = (int)timeout_ms;
-    if (poll(&polled, 1, wait_ms) > 0) {
+    if (wait_ms == 0 || poll(&polled, 1, wait_ms) > 0) {
         if (connection->socket < 0)
             on_dialed(connection);
         else
-            on_readable(connection);
+            (void)receive(connection);
     }
-    kezek_client_on_tick(connection->client, kezek_now_ms());
+    (void)tick(connection);
 }
 
 uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t waiting_max,
@@ -229,7 +242,19 @@ uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t wait
 
 /* ---- Calls that wait ---- */
 
-/* A call ends at the latest when its time is over, so these loops end. */
+/* Waits until a callback has set CODE. A call ends at the latest when its time is over. If ERROR
+ * says that it was not begun, that goes into CODE and the members beside it. */
+static void await_end(struct kezek_connection *connection, const struct kezek_error *error,
+                      enum kezek_code *code, uint32_t *retry_ms, char *text)
+{
+    if (error->code != KEZEK_OK) {
+        *code = error->code;
+        *retry_ms = error->retry_ms;
+        memcpy(text, error->text, sizeof error->text);
+    }
+    while (*code == WAITING)
+        kezek_connection_turn(connection, TURN_MS);
+}
 
 static void keep_outcome(void *data, const struct kezek_outcome *outcome)
 {
@@ -245,22 +270,14 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
                                          struct kezek_command *command)
 {
     static const struct kezek_outcome none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
-    struct kezek_error error;
+    struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
 
     struct kezek_outcome *outcome = &connection->outcome;
     *outcome = (struct kezek_outcome){.code = WAITING};
-    enum kezek_code code =
-        kezek_client_submit(connection->client, command, keep_outcome, connection, &error);
-    if (code != KEZEK_OK) {
-        outcome->code = code;
-        outcome->retry_ms = error.retry_ms;
-        memcpy(outcome->text, error.text, sizeof outcome->text);
-        return outcome;
-    }
-    while (outcome->code == WAITING)
-        kezek_connection_turn(connection, TURN_MS);
-    command->submitted = outcome->code == KEZEK_UNKNOWN;
+    (void)kezek_client_submit(connection->client, command, keep_outcome, connection, &error);
+    await_end(connection, &error, &outcome->code, &outcome->retry_ms, outcome->text);
+    if (error.code == KEZEK_OK) command->submitted = outcome->code == KEZEK_UNKNOWN;
     return outcome;
 }
 
@@ -273,22 +290,15 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
                                      const struct kezek_question *question)
 {
     static const struct kezek_answer none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
-    struct kezek_error error;
+    struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
     if (connection->answering != NULL)
         return connection->answering(connection->data_of_answering, question);
 
     struct kezek_answer *answer = &connection->answer;
     *answer = (struct kezek_answer){.code = WAITING};
-    enum kezek_code code =
-        kezek_client_ask(connection->client, question, keep_answer, answer, &error);
-    if (code != KEZEK_OK) {
-        answer->code = code;
-        answer->retry_ms = error.retry_ms;
-        memcpy(answer->text, error.text, sizeof answer->text);
-    }
-    while (answer->code == WAITING)
-        kezek_connection_turn(connection, TURN_MS);
+    (void)kezek_client_ask(connection->client, question, keep_answer, answer, &error);
+    await_end(connection, &error, &answer->code, &answer->retry_ms, answer->text);
     return answer;
 }
 
@@ -301,19 +311,12 @@ const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connec
                                                  const struct kezek_change *change)
 {
     static const struct kezek_changed none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
-    struct kezek_error error;
+    struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
 
     struct kezek_changed *changed = &connection->changed;
     *changed = (struct kezek_changed){.code = WAITING};
-    enum kezek_code code =
-        kezek_client_change(connection->client, change, keep_changed, changed, &error);
-    if (code != KEZEK_OK) {
-        changed->code = code;
-        changed->retry_ms = error.retry_ms;
-        memcpy(changed->text, error.text, sizeof changed->text);
-    }
-    while (changed->code == WAITING)
-        kezek_connection_turn(connection, TURN_MS);
+    (void)kezek_client_change(connection->client, change, keep_changed, changed, &error);
+    await_end(connection, &error, &changed->code, &changed->retry_ms, changed->text);
     return changed;
 }

@@ -1,13 +1,55 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What answers hold, from the wire into the public structs. The table of fields
  * (client/wire/items.h) says how; here stands what answers have besides. */
-#include "client/lib/contents.h"
+#include "client/lib/client.h"
 
-#include "client/lib/told.h"
 #include "statemachine/base/utf8.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+/* ---- Fields ---- */
+
+static void take_text(const struct kz_text *text, char *to, size_t room)
+{
+    size_t size = text->size;
+    if (size >= room) {
+        size = room - 1;
+        while (size > 0 && (text->bytes[size] & 0xc0) == 0x80)
+            size--;
+    }
+    if (size > 0) memcpy(to, text->bytes, size);
+    to[size] = '\0';
+}
+
+void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size)
+{
+    const uint8_t *member = (const uint8_t *)from + field->offset;
+
+    switch (field->form) {
+    case KZ_FORM_WORD:
+        *(const char **)to = field->optional && !kz_word_exists(field->words, *member)
+                                 ? NULL
+                                 : kz_word(field->words, *member);
+        break;
+    case KZ_FORM_TEXT:
+    case KZ_FORM_ADDRESS: take_text((const struct kz_text *)(const void *)member, to, size); break;
+    case KZ_FORM_SETTING: *(bool *)to = *member == KZ_SETTING_ON; break;
+    default: memcpy(to, member, size); break;
+    }
+}
+
+/* Brings all fields of VIEW, the node's struct of ITEM, into OUT, libkezek's. */
+static void take_item(enum kz_item item, const void *view, void *out)
+{
+    const struct kz_item_table *table = &kz_items[item];
+    for (unsigned i = 0; i < table->count; i++) {
+        const struct kz_item_field *it = &table->fields[i];
+        if (it->size > 0) kz_contents_take(&it->field, view, (uint8_t *)out + it->offset, it->size);
+    }
+}
+
+/* ---- Answers ---- */
 
 /* How many things an answer has. */
 enum amount {
@@ -89,14 +131,14 @@ static void read_members(struct reading *reading, struct kezek_members *out)
 
     kz_item_read_members(reading->reader, reading->version, &view);
     if (reading->reader->failed) return;
-    kz_told_item(KZ_ITEM_MEMBERS, &view, out);
+    take_item(KZ_ITEM_MEMBERS, &view, out);
     if (view.clock_trouble != KZ_REASON_NONE)
         out->clock_trouble = kz_reason_text(view.clock_trouble);
     out->count = view.count;
     out->members = items;
     memset(items, 0, view.count * sizeof *items);
     for (unsigned i = 0; i < view.count; i++)
-        kz_told_item(KZ_ITEM_MEMBER, &view.members[i], &items[i]);
+        take_item(KZ_ITEM_MEMBER, &view.members[i], &items[i]);
 }
 
 /* Reads one thing into OUT, its public struct. */
@@ -110,7 +152,7 @@ static void read_item(struct reading *reading, enum kz_item item, void *out)
     }
     kz_item_read(reading->reader, item, reading->version, &view);
     if (reading->reader->failed) return;
-    kz_told_item(item, &view, out);
+    take_item(item, &view, out);
     if (item == KZ_ITEM_STATUS) add_health(reading, &view.status.health, out);
     if (item == KZ_ITEM_QUEUE) read_numbers(reading, out);
     if (item == KZ_ITEM_REQUEST && view.request.result != KZ_RESULT_OK)

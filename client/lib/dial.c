@@ -26,35 +26,27 @@ struct found {
 struct lookup {
     int handle; /* where it is said */
     unsigned turn;
-    char host[KEZEK_ADDRESS_SIZE];
-    char port[KEZEK_ADDRESS_SIZE];
+    char address[KEZEK_ADDRESS_SIZE];
 };
 
 /* ---- Looking names up ---- */
 
-/* Splits ADDRESS, "host:port" or "[host]:port", of at most KEZEK_ADDRESS_SIZE bytes. Returns: the
- * port's text, inside ADDRESS. */
-static const char *split(const char *address, char out_host[static KEZEK_ADDRESS_SIZE])
+/* Finds ADDRESS, "host:port" or "[host]:port". TURN: which of several is wanted (localhost has ::1
+ * and 127.0.0.1). */
+static void find(const char *address, unsigned turn, int flags, struct found *out)
 {
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags};
+    struct addrinfo *all = NULL;
+    char host[KEZEK_ADDRESS_SIZE];
     const char *colon = strrchr(address, ':');
-    size_t size = (size_t)(colon - address);
+    int size = (int)(colon - address);
 
     if (size >= 2 && address[0] == '[' && colon[-1] == ']') { /* [::1]:7000 */
         address++;
         size -= 2;
     }
-    memcpy(out_host, address, size);
-    out_host[size] = '\0';
-    return colon + 1;
-}
-
-/* TURN: which of several addresses is wanted (localhost has ::1 and 127.0.0.1). */
-static void find(const char *host, const char *port, unsigned turn, int flags, struct found *out)
-{
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags};
-    struct addrinfo *all = NULL;
-
-    *out = (struct found){.failure = getaddrinfo(host, port, &hints, &all)};
+    (void)snprintf(host, sizeof host, "%.*s", size, address);
+    *out = (struct found){.failure = getaddrinfo(host, colon + 1, &hints, &all)};
     if (out->failure != 0) return;
     const struct addrinfo *chosen = all;
     for (; turn > 0; turn--)
@@ -69,156 +61,137 @@ static void *run(void *context)
     struct lookup *lookup = context;
     struct found found;
 
-    find(lookup->host, lookup->port, lookup->turn, 0, &found);
+    find(lookup->address, lookup->turn, 0, &found);
     (void)send(lookup->handle, &found, sizeof found, MSG_NOSIGNAL);
     (void)close(lookup->handle);
     free(lookup);
     return NULL;
 }
 
-/* Starts a thread that takes none of the program's signals. */
-static int start(struct lookup *lookup)
+/* Starts a thread that takes none of the program's signals, and says to HANDLE what it found.
+ * Returns: 0 or an errno. */
+static int start(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsigned turn)
 {
     pthread_t thread;
     sigset_t all;
     sigset_t before;
+    struct lookup *lookup = malloc(sizeof *lookup);
+    if (lookup == NULL) return ENOMEM;
 
+    *lookup = (struct lookup){.handle = handle, .turn = turn};
+    memcpy(lookup->address, address, sizeof lookup->address);
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);
     int failure = pthread_create(&thread, NULL, run, lookup);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (failure == 0) (void)pthread_detach(thread);
+    if (failure == 0)
+        (void)pthread_detach(thread);
+    else
+        free(lookup);
     return failure;
 }
 
-/* Returns: a socket that is readable when the name was looked up; -1 with errno. */
-static int look_up(const char *host, const char *port, unsigned turn)
+/* ---- The steps of a dial. Each returns NULL, or why it failed; then the caller drops it ---- */
+
+static const char *await(const struct kz_dials *dials, struct kz_dial *dial, uint32_t events)
+{
+    struct epoll_event event = {.events = events, .data.ptr = dial};
+    return epoll_ctl(dials->events, EPOLL_CTL_ADD, dial->handle, &event) == 0 ? NULL
+                                                                              : strerror(errno);
+}
+
+/* Its handle is readable when the name was looked up. */
+static const char *look_up(const struct kz_dials *dials, struct kz_dial *dial)
 {
     int pair[2];
-    struct lookup *lookup = malloc(sizeof *lookup);
-    if (lookup == NULL) return -1;
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) {
-        free(lookup);
-        return -1;
-    }
-    lookup->handle = pair[1];
-    lookup->turn = turn;
-    memcpy(lookup->host, host, sizeof lookup->host);
-    (void)snprintf(lookup->port, sizeof lookup->port, "%s", port);
-    int failure = start(lookup);
-    if (failure == 0) return pair[0];
-    (void)close(pair[0]);
+    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) return strerror(errno);
+
+    dial->handle = pair[0];
+    int failure = start(pair[1], dial->address, dials->turn);
+    if (failure == 0) return await(dials, dial, EPOLLIN);
     (void)close(pair[1]);
-    free(lookup);
-    errno = failure;
-    return -1;
+    return strerror(failure);
 }
 
-/* ---- Connecting ---- */
-
-/* Returns: a socket that is writable when it is connected, or has failed; -1 with errno. */
-static int connect_to(const struct found *found)
+/* Its handle is writable when it is connected, or has failed. */
+static const char *connect_to(const struct kz_dials *dials, struct kz_dial *dial,
+                              const struct found *found)
 {
     int on = 1;
-    int handle = socket(found->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (handle < 0) return -1;
-    (void)setsockopt(handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    if (connect(handle, (const struct sockaddr *)&found->address, found->size) == 0 ||
-        errno == EINPROGRESS)
-        return handle;
-    int trouble = errno;
-    (void)close(handle);
-    errno = trouble;
-    return -1;
+
+    dial->is_looked_up = true;
+    dial->handle = socket(found->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (dial->handle < 0) return strerror(errno);
+    (void)setsockopt(dial->handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    if (connect(dial->handle, (const struct sockaddr *)&found->address, found->size) != 0 &&
+        errno != EINPROGRESS)
+        return strerror(errno);
+    return await(dials, dial, EPOLLOUT);
 }
 
-/* Waits for DIAL, whose handle is new. Returns: false with errno. */
-static bool await(const struct kz_dials *dials, struct kz_dial *dial)
+/* Its name was looked up: connects. */
+static const char *go_on(const struct kz_dials *dials, struct kz_dial *dial)
 {
-    struct epoll_event event = {.events = dial->is_looked_up ? EPOLLOUT : EPOLLIN,
-                                .data.ptr = dial};
-    return dial->handle >= 0 && epoll_ctl(dials->events, EPOLL_CTL_ADD, dial->handle, &event) == 0;
+    struct found found;
+
+    if (recv(dial->handle, &found, sizeof found, MSG_DONTWAIT) != sizeof found)
+        return "the name could not be looked up";
+    if (found.failure != 0) return gai_strerror(found.failure);
+    (void)close(dial->handle);
+    return connect_to(dials, dial, &found);
 }
 
-/* Takes DIAL out, whose handle is closed or somebody else's. */
-static void forget(struct kz_dials *dials, struct kz_dial *dial)
+/* Its connecting has ended. */
+static const char *trouble_of(const struct kz_dial *dial)
 {
+    int trouble = 0;
+    socklen_t size = sizeof trouble;
+
+    if (getsockopt(dial->handle, SOL_SOCKET, SO_ERROR, &trouble, &size) != 0) trouble = errno;
+    return trouble == 0 ? NULL : strerror(trouble);
+}
+
+/* ---- All dials ---- */
+
+static void drop(struct kz_dials *dials, struct kz_dial *dial)
+{
+    if (dial->handle >= 0) (void)close(dial->handle);
     dial->address[0] = '\0';
     dials->count--;
-}
-
-static struct kz_dial *find_free(struct kz_dials *dials)
-{
-    struct kz_dial *dial = dials->dials;
-    while (dial->address[0] != '\0')
-        dial++;
-    return dial;
 }
 
 const char *kz_dials_begin(struct kz_dials *dials, const char *address)
 {
     struct found found;
-    char host[KEZEK_ADDRESS_SIZE];
-    const char *port = split(address, host);
+    struct kz_dial *dial = dials->dials;
 
-    struct kz_dial *dial = find_free(dials);
+    while (dial->address[0] != '\0')
+        dial++;
+    *dial = (struct kz_dial){.handle = -1};
     (void)snprintf(dial->address, sizeof dial->address, "%s", address);
     dials->count++;
-    find(host, port, 0, AI_NUMERICHOST | AI_NUMERICSERV, &found);
-    dial->is_looked_up = found.failure == 0;
-    dial->handle = dial->is_looked_up ? connect_to(&found) : look_up(host, port, dials->turn);
-    if (await(dials, dial)) return NULL;
-    const char *reason = strerror(errno);
-    if (dial->handle >= 0) (void)close(dial->handle);
-    forget(dials, dial);
+    find(address, 0, AI_NUMERICHOST | AI_NUMERICSERV, &found);
+    const char *reason =
+        found.failure == 0 ? connect_to(dials, dial, &found) : look_up(dials, dial);
+    if (reason != NULL) drop(dials, dial);
     return reason;
 }
 
-/* The name of DIAL was looked up: connects. Returns: NULL, or why it can not be. */
-static const char *go_on(const struct kz_dials *dials, struct kz_dial *dial)
-{
-    struct found found;
-    ssize_t size = recv(dial->handle, &found, sizeof found, MSG_DONTWAIT);
-
-    (void)close(dial->handle);
-    dial->handle = -1;
-    dial->is_looked_up = true;
-    if (size != sizeof found) return "the name could not be looked up";
-    if (found.failure != 0) return gai_strerror(found.failure);
-    dial->handle = connect_to(&found);
-    return await(dials, dial) ? NULL : strerror(errno);
-}
-
-/* Returns: how the connecting ended: 0 or an errno. */
-static int trouble_of(int handle)
-{
-    int trouble = 0;
-    socklen_t size = sizeof trouble;
-    return getsockopt(handle, SOL_SOCKET, SO_ERROR, &trouble, &size) == 0 ? trouble : errno;
-}
-
-bool kz_dials_take(struct kz_dials *dials, struct kz_dialed *out_dialed)
+bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial)
 {
     struct epoll_event event;
 
     while (dials->count > 0 && epoll_wait(dials->events, &event, 1, 0) == 1) {
         struct kz_dial *dial = event.data.ptr;
-        struct kz_dialed dialed = {.handle = -1};
-        if (dial->is_looked_up) {
-            int trouble = trouble_of(dial->handle);
-            dialed.reason = trouble == 0 ? NULL : strerror(trouble);
-        } else {
-            dialed.reason = go_on(dials, dial);
-            if (dialed.reason == NULL) continue;
-        }
-        memcpy(dialed.address, dial->address, sizeof dialed.address);
-        if (dialed.reason == NULL)
-            dialed.handle = dial->handle;
-        else if (dial->handle >= 0)
-            (void)close(dial->handle);
-        forget(dials, dial);
-        dials->turn += dialed.reason != NULL && dials->count == 0;
-        *out_dialed = dialed;
+        bool was_connecting = dial->is_looked_up;
+        dial->reason = was_connecting ? trouble_of(dial) : go_on(dials, dial);
+        if (dial->reason == NULL && !was_connecting) continue;
+
+        *out_dial = *dial;
+        if (dial->reason == NULL) dial->handle = -1; /* it is the caller's */
+        drop(dials, dial);
+        if (dial->reason != NULL) out_dial->handle = -1;
+        dials->turn += dial->reason != NULL && dials->count == 0;
         return true;
     }
     return false;
@@ -226,9 +199,6 @@ bool kz_dials_take(struct kz_dials *dials, struct kz_dialed *out_dialed)
 
 void kz_dials_end(struct kz_dials *dials)
 {
-    for (unsigned i = 0; i < ENDPOINTS_MAX; i++) {
-        if (dials->dials[i].address[0] == '\0') continue;
-        (void)close(dials->dials[i].handle);
-        forget(dials, &dials->dials[i]);
-    }
+    for (unsigned i = 0; i < ENDPOINTS_MAX; i++)
+        if (dials->dials[i].address[0] != '\0') drop(dials, &dials->dials[i]);
 }

@@ -10,6 +10,7 @@ struct kz_dial {
     int handle;
     bool is_looked_up;
     char address[KEZEK_ADDRESS_SIZE];
+    const char *reason; /* why it failed, static; NULL: it has not */
 };
 
 struct kz_dials {
@@ -19,19 +20,12 @@ struct kz_dials {
     struct kz_dial dials[ENDPOINTS_MAX];
 };
 
-/* What became of one. */
-struct kz_dialed {
-    char address[KEZEK_ADDRESS_SIZE];
-    int handle;         /* a socket, the caller's from now on, which stays in `events`; -1: it
-                           failed */
-    const char *reason; /* why; static */
-};
-
 /* Begins to connect to ADDRESS, "host:port". Returns: NULL, or why it can not be (static). */
 const char *kz_dials_begin(struct kz_dials *dials, const char *address);
 
-/* Takes the next one that has come to an end. Returns: false when none has. */
-bool kz_dials_take(struct kz_dials *dials, struct kz_dialed *out_dialed);
+/* Takes the next one that has come to an end. Its handle is -1 if it failed, else a socket, the
+ * caller's from now on, which stays in `events`. Returns: false when none has. */
+bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial);
 
 /* Gives up all that are left. */
 void kz_dials_end(struct kz_dials *dials);

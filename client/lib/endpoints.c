@@ -4,33 +4,11 @@
 
 #include <string.h>
 
+#define PATIENCE_MS      2000 /* for the first connection, from the dialing to the greeting */
 #define BACKOFF_FIRST_MS 20
 #define BACKOFF_MAX_MS   500
 #define DOUBLINGS_MAX    5
 #define REDIRECT_MS      50 /* from one redirect to the next */
-
-enum kezek_code kz_endpoints_parse(struct kezek_client *client, const char *text,
-                                   struct kezek_error *error)
-{
-    const char *next = text == NULL ? "" : text;
-
-    while (*next != '\0') {
-        size_t size = strcspn(next, ",");
-        if (!kz_cluster_file_is_address(next, size)) {
-            return kz_fail(error, KEZEK_USAGE, "endpoint \"%.*s\" is not HOST:PORT", (int)size,
-                           next);
-        }
-        if (client->endpoint_count == ENDPOINTS_MAX) {
-            return kz_fail(error, KEZEK_USAGE, "more than %d endpoints", ENDPOINTS_MAX);
-        }
-        memcpy(client->endpoints[client->endpoint_count++], next, size);
-        next += size + (next[size] == ',');
-    }
-    if (client->endpoint_count == 0) {
-        return kz_fail(error, KEZEK_USAGE, "no endpoint: give HOST:PORT, several with commas");
-    }
-    return KEZEK_OK;
-}
 
 void kz_endpoints_take_known(struct kezek_client *client)
 {
@@ -54,7 +32,7 @@ static bool take(struct kezek_client *client)
     for (unsigned i = 0; i < client->endpoint_count; i++) {
         unsigned at = (client->endpoint + i) % client->endpoint_count;
         if (((client->useless | client->named) >> at & 1) != 0) continue;
-        memcpy(client->address, client->endpoints[at], ADDRESS_TEXT_SIZE);
+        memcpy(client->address, client->endpoints[at], KEZEK_ADDRESS_SIZE);
         client->endpoint = (at + 1) % client->endpoint_count;
         client->named |= 1U << at;
         return true;
@@ -62,12 +40,13 @@ static bool take(struct kezek_client *client)
     return false;
 }
 
-void kz_endpoints_next(struct kezek_client *client)
+/* Takes the first address of a new attempt: the leader's when a node named it. */
+static void take_first(struct kezek_client *client)
 {
     client->was_redirected = client->redirect[0] != '\0';
     client->named = 0;
     if (client->was_redirected) {
-        memcpy(client->address, client->redirect, ADDRESS_TEXT_SIZE);
+        memcpy(client->address, client->redirect, KEZEK_ADDRESS_SIZE);
         client->redirect[0] = '\0';
     } else if (!take(client)) {
         client->settles = true;
@@ -77,14 +56,43 @@ void kz_endpoints_next(struct kezek_client *client)
     }
 }
 
-bool kz_endpoints_also(struct kezek_client *client)
+/* Returns: how long the I/O may take from connecting to the node's greeting. */
+static uint64_t patience_ms(const struct kezek_client *client)
 {
-    return client->races && !client->was_redirected && take(client);
+    uint64_t half = client->options.timeout_ms / 2; /* a silent node leaves time for another one */
+    uint64_t patience = half < PATIENCE_MS ? half : PATIENCE_MS;
+
+    /* Perhaps the way is long: then each connection gets twice the time of the one before. */
+    for (unsigned i = 0; i < client->late && patience < client->options.timeout_ms; i++)
+        patience *= 2;
+    return patience < client->options.timeout_ms ? patience : client->options.timeout_ms;
 }
 
-void kz_endpoints_silent(struct kezek_client *client)
+void kezek_client_race(struct kezek_client *client)
 {
-    client->useless |= client->named;
+    if (client != NULL) client->races = true;
+}
+
+enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[KEZEK_ADDRESS_SIZE])
+{
+    if (client == NULL || out_address == NULL) return KEZEK_WANT_NOTHING;
+    if (client->phase == PHASE_CLOSING) {
+        client->phase = PHASE_CLOSED;
+        return KEZEK_WANT_CLOSE;
+    }
+    bool takes_more = client->phase == PHASE_CONNECTING && client->races && !client->was_redirected;
+    if (client->phase == PHASE_IDLE && client->now_ms >= client->until_ms) {
+        take_first(client);
+        client->phase = PHASE_CONNECTING;
+        client->dialing = 0;
+        client->dialed_ms = client->now_ms;
+        client->until_ms = client->now_ms + patience_ms(client);
+    } else if (!takes_more || !take(client)) {
+        return KEZEK_WANT_NOTHING;
+    }
+    client->dialing++;
+    memcpy(out_address, client->address, KEZEK_ADDRESS_SIZE);
+    return KEZEK_WANT_CONNECT;
 }
 
 /* Returns: which endpoint has the present address; their count if none has. */
@@ -106,15 +114,6 @@ void kz_endpoints_prefer_present(struct kezek_client *client)
 {
     unsigned at = find_present(client);
     if (at < client->endpoint_count) client->endpoint = at;
-}
-
-bool kz_endpoints_redirect(struct kezek_client *client, struct kz_text text)
-{
-    if (!kz_cluster_file_is_address(text.bytes, text.size)) return false;
-
-    memset(client->redirect, 0, ADDRESS_TEXT_SIZE);
-    memcpy(client->redirect, text.bytes, text.size);
-    return true;
 }
 
 static uint64_t backoff_ms(const struct kezek_client *client)

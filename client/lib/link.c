@@ -2,12 +2,10 @@
 /* The connection to a node: greeting it, finding out who leads, and giving it up when it is of no
  * use. The same commands may be sent to another node without harm, so the times are short. */
 #include "client/lib/client.h"
-#include "client/wire/members.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define PATIENCE_MS   2000 /* for the first connection, from the dialing to the greeting */
 #define STALL_MS      3000 /* without a byte while an answer is owed */
 #define PING_MS       1500 /* of such a silence, before the node is asked whether it lives … */
 #define WATCH_PING_MS 5000 /* … and while only a watch is on */
@@ -23,40 +21,25 @@
 
 #define GOODBYE_TEXT_SIZE 256
 
-uint64_t kz_link_patience(const struct kezek_client *client)
-{
-    uint64_t half = client->timeout_ms / 2; /* a silent node leaves time for another one */
-    uint64_t patience = half < PATIENCE_MS ? half : PATIENCE_MS;
-
-    /* Perhaps the way is long: then each connection gets twice the time of the one before. */
-    for (unsigned i = 0; i < client->late && patience < client->timeout_ms; i++)
-        patience *= 2;
-    return patience < client->timeout_ms ? patience : client->timeout_ms;
-}
-
 void kz_link_open(struct kezek_client *client)
 {
     struct kz_hello hello;
     struct kz_error error;
+    uint8_t frame[SMALL_FRAME_SIZE];
+    struct kz_writer writer = kz_writer_init(frame, sizeof frame);
 
     client->phase = PHASE_GREETING;
+    client->quiet_since_ms = client->now_ms;
     client->distance_ms = (uint32_t)(client->now_ms - client->dialed_ms);
     if (client->was_redirected) client->leader_distance_ms = client->distance_ms;
     client->look_at_ms = UINT64_MAX;
-    if (!kz_session_begin(client, &error)) {
-        kz_link_close(client, error.text);
-        return;
-    }
-    memcpy(hello.cluster, client->cluster, KZ_ID_SIZE);
-    uint8_t *room = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
-    if (room == NULL) {
-        kz_link_close(client, "out of memory");
-        return;
-    }
-    struct kz_writer writer = kz_writer_init(room, KZ_CLIENT_FRAME_SIZE_MAX);
+    memcpy(hello.cluster, client->options.cluster, KZ_ID_SIZE);
     kz_hello_encode(&writer, client->next_tag++, &hello);
-    kz_buffer_added(&client->output, kz_writer_size(&writer));
-    client->quiet_since_ms = client->now_ms;
+    if (kz_session_begin(client, &error) != KZ_OK) {
+        kz_link_close(client, error.text);
+    } else if (!kz_buffer_add(&client->output, frame, kz_writer_size(&writer))) {
+        kz_link_close(client, "out of memory");
+    }
 }
 
 /* If another node is up but knows no leader, that says more than
@@ -86,32 +69,25 @@ void kz_link_on_closed(struct kezek_client *client, const char *reason)
 {
     if (client->phase < PHASE_CLOSING) kz_link_note_trouble(client, reason);
     client->phase = PHASE_IDLE;
-    client->node = 0;
-    client->leader = 0;
+    client->welcome = (struct kz_welcome){0};
     client->unanswered = 0;
     client->unanswered_submits = 0;
     client->flowing = false;
     kz_session_end(client);
-    kz_buffer_clear(&client->input);
-    kz_buffer_clear(&client->output);
+    kz_buffer_take(&client->input, kz_buffer_size(&client->input));
+    kz_buffer_take(&client->output, kz_buffer_size(&client->output));
     kz_endpoints_schedule(client);
 }
 
 bool kz_link_leads(const struct kezek_client *client)
 {
-    return client->any_node || client->leader == client->node;
-}
-
-static bool is_own_cluster(const struct kezek_client *client, const struct kz_welcome *welcome)
-{
-    return !kz_has_request(client->cluster) ||
-           memcmp(client->cluster, welcome->cluster, KZ_ID_SIZE) == 0;
+    return client->options.any_node || client->welcome.leader == client->welcome.node;
 }
 
 /* Asks a question of our own, which has no content. Returns: false without memory. */
 static bool ask(struct kezek_client *client, const struct kz_query *query)
 {
-    uint8_t frame[KZ_FRAME_HEADER_SIZE + 8];
+    uint8_t frame[SMALL_FRAME_SIZE];
     struct kz_writer writer = kz_writer_init(frame, sizeof frame);
 
     kz_query_encode(&writer, client->next_tag++, query);
@@ -140,12 +116,15 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
 /* Follows the leader that the node names. Its key comes from a known node, so it is known too. */
 static void follow(struct kezek_client *client, const struct kz_welcome *welcome)
 {
-    if (!kz_endpoints_redirect(client, welcome->leader_client)) {
+    const struct kz_text *address = &welcome->leader_client;
+    struct kz_known_node leader = {.id = welcome->leader};
+
+    if (!kz_cluster_file_is_address(address->bytes, address->size)) {
         kz_link_close(client, "it does not lead, and does not know the leader's address");
         return;
     }
-    struct kz_known_node leader = {.id = welcome->leader};
-    memcpy(leader.client, client->redirect, sizeof leader.client);
+    memcpy(leader.client, address->bytes, address->size);
+    memcpy(client->redirect, leader.client, sizeof leader.client);
     memcpy(leader.key, welcome->leader_key, KZ_KEY_SIZE);
     kz_known_add(&client->known, &leader);
     kz_link_close(client, "it does not lead");
@@ -166,7 +145,7 @@ static void ask_members(struct kezek_client *client)
  * the same time. */
 static void plan_look(struct kezek_client *client)
 {
-    if (!client->any_node || !client->races || client->endpoint_count == 1 ||
+    if (!client->options.any_node || !client->races || client->endpoint_count == 1 ||
         client->distance_ms <= NEAR_MS)
         return;
     uint32_t after = client->look_after_ms == 0 ? LOOK_FIRST_MS : 2 * client->look_after_ms;
@@ -190,26 +169,24 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
         kz_link_close(client, "its welcome is malformed");
         return;
     }
-    if (!is_own_cluster(client, &welcome)) {
+    if (kz_has_request(client->options.cluster) &&
+        memcmp(client->options.cluster, welcome.cluster, KZ_ID_SIZE) != 0) {
         kz_link_close(client, "it belongs to another cluster");
         return;
     }
     bool is_first = client->phase == PHASE_GREETING;
     if (is_first && !is_trusted(client, &welcome)) return;
-    if (welcome.is_behind && client->any_node && !client->settles && client->endpoint_count > 1) {
+    if (welcome.is_behind && client->options.any_node && !client->settles &&
+        client->endpoint_count > 1) {
         kz_link_close(client, "it is behind the others");
         return;
     }
-    if (is_first || client->leader != 0) {
+    if (is_first || client->welcome.leader != 0) {
         client->leaderless_since_ms = client->now_ms; /* if it knows none */
     }
     client->phase = PHASE_READY;
-    client->node = welcome.node;
-    client->version = welcome.version;
-    client->leader = welcome.leader;
-    client->actor = welcome.actor;
-    client->role = welcome.role;
-    client->has_actors = welcome.has_actors;
+    client->welcome = welcome;
+    client->welcome.leader_client = (struct kz_text){NULL, 0}; /* it is in the frame */
     if (welcome.leader != 0) client->leaderless[0] = '\0';
     if (kz_link_leads(client)) {
         client->failures = 0;
@@ -237,7 +214,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
 
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.code != KZ_ANSWER_APPLIED)
         return; /* the next connection asks again */
-    kz_item_read_members(&reader, client->version, &view);
+    kz_item_read_members(&reader, client->welcome.version, &view);
     if (!kz_reader_done(&reader)) return;
     const uint8_t *key = kz_tls_other_key(client->tls);
     bool is_member = false;
@@ -270,18 +247,16 @@ void kz_link_sent(struct kezek_client *client)
     if (client->unanswered++ == 0) client->quiet_since_ms = client->now_ms;
 }
 
-/* Who watches hears nothing new from a node without a leader, even if any node will do. Who reads
- * locally stays with it if the others are no better. */
-static bool is_leaderless(const struct kezek_client *client)
-{
-    return client->phase == PHASE_READY && client->leader == 0 &&
-           (!client->any_node || client->watch.on || !client->settles) &&
-           client->endpoint_count > 1;
-}
-
-/* Returns: when a node that knows no leader is left. It tells at once who was elected. */
+/* Returns: when a node that knows no leader is left. It tells at once who was elected. Who watches
+ * hears nothing new from it, even if any node will do. Who reads locally stays with it if the
+ * others are no better. */
 static uint64_t leaderless_until(const struct kezek_client *client)
 {
+    bool stays = client->options.any_node && !client->watch.on && client->settles;
+    if (client->phase != PHASE_READY || client->welcome.leader != 0 || stays ||
+        client->endpoint_count == 1)
+        return UINT64_MAX;
+
     uint64_t election_ms = (uint64_t)ELECTION * client->leader_distance_ms;
     return client->leaderless_since_ms + LEADERLESS_MS +
            (election_ms < ELECTION_MS ? election_ms : ELECTION_MS);
@@ -301,15 +276,15 @@ void kz_link_check(struct kezek_client *client)
     if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_GREETING) &&
         client->now_ms >= client->until_ms) {
         client->late++;
-        if (client->phase == PHASE_CONNECTING) kz_endpoints_silent(client);
+        if (client->phase == PHASE_CONNECTING) client->useless |= client->named;
         kz_link_close(client, "no answer in time");
     }
     if (client->phase != PHASE_READY) return;
 
     if (client->unanswered > 0 && client->now_ms >= client->quiet_since_ms + STALL_MS) {
         kz_link_close(client, "it does not answer");
-    } else if (is_leaderless(client) && client->now_ms >= leaderless_until(client)) {
-        memcpy(client->leaderless, client->address, ADDRESS_TEXT_SIZE);
+    } else if (client->now_ms >= leaderless_until(client)) {
+        memcpy(client->leaderless, client->address, KEZEK_ADDRESS_SIZE);
         kz_link_close(client, "it knows no leader");
     } else if (client->now_ms >= ping_at(client)) {
         client->is_pinged = ask(client, &(struct kz_query){.what = KZ_QUERY_STATUS, .local = true});
@@ -321,13 +296,11 @@ void kz_link_check(struct kezek_client *client)
 
 uint64_t kz_link_deadline(const struct kezek_client *client)
 {
-    uint64_t deadline;
-
     if (client->phase < PHASE_READY) return client->until_ms;
-    deadline = client->unanswered > 0 ? client->quiet_since_ms + STALL_MS : client->look_at_ms;
+
+    uint64_t deadline =
+        client->unanswered > 0 ? client->quiet_since_ms + STALL_MS : client->look_at_ms;
     if (ping_at(client) < deadline) deadline = ping_at(client);
-    if (is_leaderless(client) && leaderless_until(client) < deadline) {
-        deadline = leaderless_until(client);
-    }
+    if (leaderless_until(client) < deadline) deadline = leaderless_until(client);
     return deadline;
 }

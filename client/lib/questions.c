@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Questions that wait. A question changes nothing, so it may be sent again at any time; its answer
  * is as fresh as the moment of the last sending. */
-#include "client/lib/asked.h"
 #include "client/lib/client.h"
 
 #include <stdio.h>
@@ -19,7 +18,7 @@ struct question {
 /* Gives the answer to QUESTION, which is in no list, and frees it. */
 static void give(struct question *question, struct kezek_answer *answer)
 {
-    if (answer->retry_ms == 0) answer->retry_ms = kz_retry_ms(answer->code);
+    answer->retry_ms = kz_retry_ms(answer->code);
     if (!question->call.cancelled) question->callback(question->call.data, answer);
     free(question);
 }
@@ -31,40 +30,95 @@ static void fail(struct call *call, enum kezek_code code, const char *text)
     give((struct question *)call, &answer);
 }
 
+/* ---- Asking ---- */
+
+static enum kezek_code check(const struct kezek_question *question, struct kezek_error *error)
+{
+    if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_ACTORS) {
+        return kz_fail(error, KEZEK_USAGE, "no question has the number %d", (int)question->what);
+    }
+    bool is_list = question->what >= KEZEK_ASK_TERRITORIES;
+    bool counted =
+        is_list || question->what == KEZEK_ASK_POSITIONS || question->what == KEZEK_ASK_QUEUE;
+    uint32_t max = is_list ? KZ_PAGE_MAX : KZ_NUMBERS_MAX;
+    if (counted && (question->count == 0 || question->count > max)) {
+        return kz_fail(error, KEZEK_USAGE, "a count of %u: 1 to %u are answered at once",
+                       question->count, max);
+    }
+    if (question->what == KEZEK_ASK_POSITIONS && question->numbers == NULL) {
+        return kz_fail(error, KEZEK_USAGE, "no numbers of applications");
+    }
+    if ((is_list || question->what == KEZEK_ASK_QUEUE) && question->first == 0) {
+        return kz_fail(error, KEZEK_USAGE, "`first` is 0: it is counted from 1");
+    }
+    return KEZEK_OK;
+}
+
+enum kezek_code kz_asked_read(const struct kezek_question *given, struct kz_asked *out,
+                              struct kezek_error *error)
+{
+    struct kezek_question question;
+    enum kezek_code code = kz_copy_sized(&question, sizeof question, given, error);
+    if (code == KEZEK_OK) code = check(&question, error);
+    if (code != KEZEK_OK) return code;
+
+    out->timeout_ms = question.timeout_ms;
+    out->query = (struct kz_query){
+        .what = (uint8_t)question.what,
+        .local = question.freshness == KEZEK_LOCAL,
+        .number = question.number,
+        .territory = question.territory,
+        .birth_year = question.birth_year,
+        .first = question.first,
+        .count = question.count,
+        .numbers = out->numbers,
+    };
+    memcpy(out->query.request, question.request, KZ_ID_SIZE);
+    for (uint32_t i = 0; question.what == KEZEK_ASK_POSITIONS && i < question.count; i++)
+        kz_put_u64(out->numbers + 8 * (size_t)i, question.numbers[i]);
+    const char *kind = question.kind;
+    if (question.what == KEZEK_ASK_QUEUE &&
+        (kind == NULL || !kz_word_find(&kz_kind_words, kind, strlen(kind), &out->query.kind))) {
+        struct kezek_command command = {sizeof command, .type = "application"};
+        return kezek_command_set(&command, "kind", kind, error); /* says what is wrong */
+    }
+    return KEZEK_OK;
+}
+
 enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek_question *given,
                                  kezek_answer_callback callback, void *data,
                                  struct kezek_error *error)
 {
     struct kz_asked asked;
-    uint8_t frame[KZ_CLIENT_FRAME_SIZE_MAX];
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
     enum kezek_code code = kz_calls_check(client, error);
     if (code == KEZEK_OK) code = kz_asked_read(given, &asked, error);
     if (code != KEZEK_OK) return code;
-    struct kz_writer writer = kz_writer_init(frame, sizeof frame);
-    uint64_t tag = client->next_tag++;
-    kz_query_encode(&writer, tag, &asked.query);
-    size_t size = kz_writer_size(&writer);
 
-    struct question *question = malloc(sizeof *question + size);
+    size_t room = SMALL_FRAME_SIZE;
+    if (asked.query.what == KZ_QUERY_POSITIONS) room += 8 * (size_t)asked.query.count;
+    struct question *question = malloc(sizeof *question + room);
     if (question == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a question");
     *question = (struct question){
         .call = {.message = KZ_MESSAGE_QUERY,
-                 .tag = tag,
+                 .tag = client->next_tag++,
                  .timeout_ms = asked.timeout_ms,
                  .bytes = question->frame,
-                 .size = size,
                  .data = data,
                  .fail = fail},
         .callback = callback,
         .what = asked.query.what,
         .count = asked.query.count,
     };
-    memcpy(question->frame, frame, size);
+    struct kz_writer writer = kz_writer_init(question->frame, room);
+    kz_query_encode(&writer, question->call.tag, &asked.query);
+    question->call.size = kz_writer_size(&writer);
     kz_calls_add(client, &question->call);
     return KEZEK_OK;
 }
+
+/* ---- Answers ---- */
 
 static const char *not_found(uint8_t what)
 {
@@ -81,18 +135,15 @@ static void take_answer(struct kezek_client *client, struct question *question,
 {
     struct kezek_answer answer = {.applied = header->applied, .time = header->time};
 
-    if (header->code == KZ_ANSWER_MALFORMED) {
-        fail(&question->call, KEZEK_PROTOCOL, "the node does not know this question");
-        return;
-    }
     if (!header->found) {
         answer.code = KEZEK_NOT_FOUND;
         (void)snprintf(answer.text, sizeof answer.text, "%s", not_found(question->what));
         give(question, &answer);
         return;
     }
-    enum kezek_code code = kz_contents_read(question->what, question->count, client->version,
-                                            reader, &client->contents, &answer);
+    enum kezek_code code =
+        kz_contents_read(question->what, question->count, client->welcome.version, reader,
+                         &client->contents, &answer);
     if (code == KEZEK_OK) {
         give(question, &answer);
     } else if (code == KEZEK_NO_MEMORY) {
@@ -113,14 +164,12 @@ void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *
     struct question *question = (struct question *)*at;
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.what != question->what) {
         kz_link_close(client, "its answer is malformed");
-        return;
-    }
-    if (header.code == KZ_ANSWER_APPLIED || header.code == KZ_ANSWER_MALFORMED) {
-        (void)kz_calls_take(client, at);
-        take_answer(client, question, &header, &reader);
+    } else if (header.code == KZ_ANSWER_APPLIED) {
+        take_answer(client, (struct question *)kz_calls_take(client, at), &header, &reader);
+    } else if (header.code == KZ_ANSWER_MALFORMED) {
+        fail(kz_calls_take(client, at), KEZEK_PROTOCOL, "the node does not know this question");
     } else if (header.code == KZ_ANSWER_REFUSED) {
-        (void)kz_calls_take(client, at);
-        fail(&question->call, KEZEK_REFUSED, kz_reason_text(header.reason));
+        fail(kz_calls_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
     } else {
         kz_calls_again(client, *at, header.code, kz_why(header.reason), header.retry_ms);
     }

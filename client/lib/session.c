@@ -6,24 +6,13 @@
 #define RECORD_SIZE     (16 * 1024)  /* of plaintext in a record of TLS */
 #define ENCRYPT_AT_ONCE (256 * 1024) /* so little is encrypted that may never be sent */
 
-/* ---- In ---- */
-
-/* Goes on with the handshake. Returns: false when it failed. */
-static bool shake_hands(struct kezek_client *client, struct kz_tls_input *input,
-                        struct kz_error *error)
-{
-    return kz_tls_is_ready(client->tls) ||
-           kz_tls_handshake(client->tls, input, &client->travelling, error) == KZ_OK;
-}
-
-bool kz_session_begin(struct kezek_client *client, struct kz_error *error)
+enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error)
 {
     struct kz_tls_input nothing = {NULL, 0};
 
     client->tls = kz_tls_create(client->tls_context, KZ_TLS_CLIENT);
-    if (client->tls != NULL) return shake_hands(client, &nothing, error);
-    (void)kz_error_set(error, KZ_NO_MEMORY, "out of memory");
-    return false;
+    if (client->tls == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
+    return kz_tls_handshake(client->tls, &nothing, &client->travelling, error);
 }
 
 void kz_session_end(struct kezek_client *client)
@@ -34,28 +23,23 @@ void kz_session_end(struct kezek_client *client)
     client->travelled = 0;
 }
 
-bool kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
-                        struct kz_error *error)
+enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
+                                  struct kz_error *error)
 {
+    struct kz_tls *tls = client->tls;
     struct kz_tls_input input = {bytes, size};
     size_t got = RECORD_SIZE;
+    enum kz_status status = KZ_OK;
 
-    if (!shake_hands(client, &input, error)) return false;
-    while (kz_tls_is_ready(client->tls) && got == RECORD_SIZE) {
+    if (!kz_tls_is_ready(tls)) status = kz_tls_handshake(tls, &input, &client->travelling, error);
+    while (status == KZ_OK && kz_tls_is_ready(tls) && got == RECORD_SIZE) {
         uint8_t *room = kz_buffer_room(&client->input, RECORD_SIZE);
-        if (room == NULL) {
-            (void)kz_error_set(error, KZ_NO_MEMORY, "out of memory");
-            return false;
-        }
-        if (kz_tls_read(client->tls, &input, &client->travelling, room, RECORD_SIZE, &got, error) !=
-            KZ_OK)
-            return false;
-        kz_buffer_added(&client->input, got);
+        if (room == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
+        status = kz_tls_read(tls, &input, &client->travelling, room, RECORD_SIZE, &got, error);
+        if (status == KZ_OK) kz_buffer_added(&client->input, got);
     }
-    return true;
+    return status;
 }
-
-/* ---- Out ---- */
 
 size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 {

@@ -17,8 +17,7 @@ struct kezek_uv {
     uv_poll_t poll;
     uv_timer_t timer;
     uv_prepare_t prepare;
-    uint64_t deadline; /* that the timer is set to */
-    bool is_watched;   /* `poll` is */
+    bool is_watched; /* `poll` is */
     bool ended;
     unsigned closing; /* handles that still close */
     void (*closed)(void *data);
@@ -44,8 +43,7 @@ static void watch(struct kezek_uv *handle, int descriptor)
 /* It only wakes the loop up. */
 static void on_timer(uv_timer_t *timer)
 {
-    struct kezek_uv *handle = timer->data;
-    handle->deadline = UINT64_MAX;
+    (void)timer;
 }
 
 static void on_prepare(uv_prepare_t *prepare)
@@ -53,18 +51,10 @@ static void on_prepare(uv_prepare_t *prepare)
     struct kezek_uv *handle = prepare->data;
     struct pollfd polled;
 
-    (void)kezek_connection_pollfd(handle->connection, &polled);
+    int wait_ms = kezek_connection_pollfd(handle->connection, &polled);
     if (handle->ended) return; /* in a callback */
     if (!handle->is_watched) watch(handle, polled.fd);
-    uint64_t deadline = kezek_client_deadline(kezek_uv_client(handle));
-    if (deadline == handle->deadline) return;
-    handle->deadline = deadline;
-    if (deadline == UINT64_MAX) {
-        (void)uv_timer_stop(&handle->timer);
-    } else {
-        uint64_t now = kezek_now_ms();
-        (void)uv_timer_start(&handle->timer, on_timer, deadline > now ? deadline - now : 0, 0);
-    }
+    (void)uv_timer_start(&handle->timer, on_timer, (uint64_t)wait_ms, 0);
 }
 
 /* ---- Public ---- */
@@ -92,7 +82,6 @@ struct kezek_uv *kezek_uv_open(struct uv_loop_s *loop, const struct kezek_option
     (void)uv_timer_init(loop, &handle->timer);
     (void)uv_prepare_init(loop, &handle->prepare);
     handle->timer.data = handle->prepare.data = handle;
-    handle->deadline = UINT64_MAX;
     (void)uv_prepare_start(&handle->prepare, on_prepare);
     return handle;
 }

@@ -59,15 +59,13 @@ void kz_watch_send(struct kezek_client *client)
     struct watch *watch = &client->watch;
     if (!watch->on || watch->sent) return;
 
-    uint8_t *room = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
-    if (room == NULL) return;
-    struct kz_writer writer = kz_writer_init(room, KZ_CLIENT_FRAME_SIZE_MAX);
-    bool is_told = watch->has_last && client->version >= VERSION_OF_LAST;
+    uint8_t frame[SMALL_FRAME_SIZE];
+    struct kz_writer writer = kz_writer_init(frame, sizeof frame);
+    bool is_told = watch->has_last && client->welcome.version >= VERSION_OF_LAST;
     watch->tag = client->next_tag++;
     watch->asked = watch->next_index - (watch->next_index > 1 && !is_told);
     kz_watch_encode(&writer, watch->tag, watch->asked, is_told ? watch->last : NULL);
-    kz_buffer_added(&client->output, kz_writer_size(&writer));
-    watch->sent = true;
+    watch->sent = kz_buffer_add(&client->output, frame, kz_writer_size(&writer));
 }
 
 /* ---- The end of a watch ---- */
@@ -77,16 +75,14 @@ static void end(struct kezek_client *client, const struct kezek_watch_end *why)
     struct watch *watch = &client->watch;
     watch->on = false;
     watch->end = *why;
-    watch->end.text = watch->text;
     watch->callback(watch->data, NULL, 0);
     watch->end.other = NULL;
 }
 
 void kz_watch_refuse(struct kezek_client *client)
 {
-    (void)snprintf(client->watch.text, sizeof client->watch.text,
-                   "the cluster does not let this key watch its entries");
-    end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED});
+    const char *text = "the cluster does not let this key watch its entries";
+    end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED, .text = text});
 }
 
 /* The nodes do not have the last entry: OTHER is in its place, or their ledger ends at LEDGER_END.
@@ -107,9 +103,12 @@ static void end_apart(struct kezek_client *client, const struct kezek_entry *oth
                        ledger_end, index);
     }
     kz_link_close(client, watch->text);
-    end(client,
-        &(struct kezek_watch_end){
-            .code = KEZEK_OTHER_LEDGER, .index = index, .other = other, .ledger_end = ledger_end});
+    const struct kezek_watch_end why = {.code = KEZEK_OTHER_LEDGER,
+                                        .text = watch->text,
+                                        .index = index,
+                                        .other = other,
+                                        .ledger_end = ledger_end};
+    end(client, &why);
 }
 
 /* ---- Entries ---- */

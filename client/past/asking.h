@@ -3,8 +3,7 @@
 #ifndef KZ_ASKING_H
 #define KZ_ASKING_H
 
-#include "client/lib/asked.h"
-#include "client/lib/contents.h"
+#include "client/lib/questions.h"
 #include "statemachine/rules/machine.h"
 
 struct kz_asking {
@@ -20,7 +19,7 @@ void kz_asking_init(struct kz_asking *asking, const struct kz_machine *machine);
 void kz_asking_finish(struct kz_asking *asking);
 
 /* Answers QUESTION as of the last entry of the state. KEZEK_USAGE for KEZEK_ASK_STATUS and
- * KEZEK_ASK_MEMBERS, which are about a node. DATA is the struct kz_asking (client/lib/answering.h).
+ * KEZEK_ASK_MEMBERS, which are about a node. DATA is the struct kz_asking (client/lib/questions.h).
  * Returns: never NULL, valid until the next question. */
 const struct kezek_answer *kz_asking_answer(void *data, const struct kezek_question *question);
 

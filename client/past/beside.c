@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/past/beside.h"
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/past/image.h"
 
+#include "log/files/state_files.h"
 #include "log/published.h"
-#include "log/state_files.h"
 
 #include <string.h>
 
@@ -83,10 +83,9 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
     for (uint64_t first = 0; first < full; first += KZ_TILE_WIDTH) {
         uint64_t count = full - first < KZ_TILE_WIDTH ? full - first : KZ_TILE_WIDTH;
         const uint8_t *hashes = kz_image_read(reader, TAG_TILES, count * KZ_LEAF_HASH_SIZE);
-        for (uint64_t i = 0; hashes != NULL && i < count; i++) {
-            if (!kz_tiles_add_full(tiles, hashes + i * KZ_LEAF_HASH_SIZE)) return false;
-        }
         if (hashes == NULL) return false;
+        for (uint64_t i = 0; i < count; i++)
+            kz_tiles_add_full(tiles, hashes + i * KZ_LEAF_HASH_SIZE);
     }
     uint8_t leaves[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     uint32_t rest = (uint32_t)(size % KZ_TILE_WIDTH);
@@ -94,9 +93,8 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
     if (rest > 0 &&
         kz_log_read_leaves(log, full * KZ_TILE_WIDTH + 1, rest, leaves, &error) != KZ_OK)
         return false;
-    for (uint32_t i = 0; i < rest; i++) {
-        if (!kz_tiles_add(tiles, leaves[i])) return false;
-    }
+    for (uint32_t i = 0; i < rest; i++)
+        kz_tiles_add(tiles, leaves[i]);
     return true;
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Images of the state beside a follower's ledger (log/state_files.h): one for every so many
+/* Images of the state beside a follower's ledger (log/files/state_files.h): one for every so many
  * entries. So an earlier state is an image and a short replay, and a follower starts from the
  * newest.
  *

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/past/trail.h"
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"
 

@@ -50,10 +50,6 @@ struct kz_examiner *kz_examiner_create(const struct kz_known_cluster *known)
 
     examiner->known = known;
     examiner->digests = kz_digests_create(KZ_DIGEST_INTERVAL);
-    if (examiner->digests == NULL) {
-        kz_examiner_destroy(examiner);
-        return NULL;
-    }
     return examiner;
 }
 
@@ -354,8 +350,7 @@ enum kz_status kz_examiner_take(struct kz_examiner *examiner, const struct kz_ex
     if (status != KZ_OK) return status;
 
     if (entry->entry->type == KZ_MEMBERSHIP) note_members(examiner, &entry->entry->membership);
-    if (!kz_digests_note(examiner->digests, entry->index, entry->entry->type, entry->result))
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the results");
+    kz_digests_note(examiner->digests, entry->index, entry->entry->type, entry->result);
     if (kz_digests_is_point(examiner->digests, kz_machine_rules(entry->machine)))
         note_point(examiner, entry);
     return KZ_OK;
@@ -379,7 +374,6 @@ struct saved {
 
 void kz_examiner_save(const struct kz_examiner *examiner, struct kz_image_writer *writer)
 {
-    struct kz_digests_bytes digests;
     struct saved saved;
     memset(&saved, 0, sizeof saved);
     for (unsigned i = 0; i < POINTS_KEPT; i++) {
@@ -393,22 +387,7 @@ void kz_examiner_save(const struct kz_examiner *examiner, struct kz_image_writer
     saved.vouched = examiner->vouched;
     saved.placed = examiner->placed;
     kz_image_write(writer, TAG_EXAMINER, &saved, sizeof saved);
-    kz_digests_save(examiner->digests, &digests);
-    kz_image_write(writer, TAG_EXAMINER, digests.head, sizeof digests.head);
-    kz_image_write(writer, TAG_EXAMINER, digests.points, digests.points_size);
-    kz_image_write(writer, TAG_EXAMINER, digests.results, digests.results_size);
-}
-
-static bool restore_digests(struct kz_examiner *examiner, struct kz_image_reader *reader)
-{
-    struct kz_digests_bytes digests;
-    const uint8_t *head = kz_image_read(reader, TAG_EXAMINER, KZ_DIGESTS_HEAD_SIZE);
-    if (head == NULL) return false;
-    memcpy(digests.head, head, KZ_DIGESTS_HEAD_SIZE);
-    if (kz_digests_measure(&digests) != KZ_OK) return false;
-    digests.points = kz_image_read(reader, TAG_EXAMINER, digests.points_size);
-    digests.results = kz_image_read(reader, TAG_EXAMINER, digests.results_size);
-    return reader->status == KZ_OK && kz_digests_restore(examiner->digests, &digests) == KZ_OK;
+    kz_digests_save(examiner->digests, TAG_EXAMINER, writer);
 }
 
 bool kz_examiner_restore(struct kz_examiner *examiner, struct kz_image_reader *reader)
@@ -426,5 +405,5 @@ bool kz_examiner_restore(struct kz_examiner *examiner, struct kz_image_reader *r
     examiner->last = saved->last;
     examiner->vouched = saved->vouched;
     examiner->placed = saved->placed;
-    return restore_digests(examiner, reader);
+    return kz_digests_open(examiner->digests, TAG_EXAMINER, reader);
 }

@@ -139,7 +139,7 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     positions->allocator = allocator;
     positions->kept = kz_kept_positions_create(state->queues, state->count);
     positions->places = sort(state);
-    if (positions->kept == NULL || positions->places == NULL) {
+    if (positions->places == NULL) {
         kz_proved_positions_destroy(positions);
         return no_memory(error);
     }

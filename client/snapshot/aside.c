@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/snapshot/aside.h"
 
-#include "log/node_files.h"
+#include "log/files/node_files.h"
 
 #include <errno.h>
 #include <stdio.h>

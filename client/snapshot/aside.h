@@ -4,7 +4,7 @@
 #ifndef KZ_ASIDE_H
 #define KZ_ASIDE_H
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 /* Returns: whether the file NAME tells that its directory is a node's, or a follower's. */
 bool kz_aside_is_own(const char *name);

@@ -4,7 +4,7 @@
 #ifndef KZ_CONFIGURATION_H
 #define KZ_CONFIGURATION_H
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 #include "statemachine/record/record.h"
 
 struct kz_configuration {

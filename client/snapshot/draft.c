@@ -2,9 +2,9 @@
 #include "client/snapshot/draft.h"
 
 #include "client/snapshot/aside.h"
-#include "log/directory.h"
-#include "log/node_files.h"
-#include "log/reached.h"
+#include "log/files/directory.h"
+#include "log/files/node_files.h"
+#include "log/files/progress.h"
 
 #include <dirent.h>
 #include <errno.h>

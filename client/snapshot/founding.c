@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/snapshot/founding.h"
 
+#include "log/files/node_files.h"
 #include "log/merkle/hash.h"
-#include "log/node_files.h"
 #include "statemachine/base/bytes.h"
 
 #include <inttypes.h>

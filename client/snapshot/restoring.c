@@ -6,8 +6,8 @@
 #include "client/snapshot/owner.h"
 #include "client/snapshot/parting.h"
 #include "client/snapshot/source.h"
-#include "log/node_files.h"
-#include "log/reached.h"
+#include "log/files/node_files.h"
+#include "log/files/progress.h"
 
 #include <inttypes.h>
 #include <string.h>

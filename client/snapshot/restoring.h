@@ -18,7 +18,7 @@
 #include "client/snapshot/founding.h"
 #include "client/snapshot/source.h"
 #include "client/snapshot/survey.h"
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 struct kz_restoring {
     const char *source;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/snapshot/source.h"
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 #include <errno.h>
 #include <unistd.h>

@@ -17,11 +17,6 @@ static bool has_key(const struct kz_change *change)
     return memcmp(change->key, none, KZ_PUBLIC_KEY_SIZE) != 0;
 }
 
-uint32_t kz_change_version(uint8_t what)
-{
-    return what >= KZ_CHANGE_UPDATE ? 2 : 1;
-}
-
 void kz_change_encode(struct kz_writer *writer, uint64_t tag, const struct kz_change *change)
 {
     uint8_t *frame = kz_parts_begin(writer);
@@ -40,10 +35,10 @@ enum kz_status kz_change_decode(const struct kz_frame *frame, struct kz_change *
     struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_CHANGE);
     struct kz_change change = {0};
     change.what = kz_parts_read_below(&reader, KZ_CHANGE_END);
-    uint8_t zero = kz_parts_read_below(&reader, 1);
+    uint8_t zero = kz_read_u8(&reader);
     uint16_t zeros = kz_read_u16(&reader);
     change.node = kz_read_u64(&reader);
-    kz_parts_read_array(&reader, change.key, KZ_PUBLIC_KEY_SIZE);
+    kz_read_array(&reader, change.key, KZ_PUBLIC_KEY_SIZE);
     change.peer = kz_parts_read_address(&reader);
     change.client = kz_parts_read_address(&reader);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
@@ -83,7 +78,7 @@ enum kz_status kz_changed_decode(const struct kz_frame *frame, struct kz_changed
     changed.code = kz_parts_read_below(&reader, KZ_ANSWER_CODE_END);
     changed.result = kz_parts_read_below(&reader, KZ_RESULT_END);
     changed.reason = kz_parts_read_below(&reader, KZ_REASON_END);
-    uint8_t zero = kz_parts_read_below(&reader, 1);
+    uint8_t zero = kz_read_u8(&reader);
     changed.retry_ms = kz_read_u32(&reader);
     changed.index = kz_read_u64(&reader);
     changed.leader = kz_read_u64(&reader);

@@ -43,8 +43,6 @@ struct kz_changed {
 #define KZ_CHANGE_SENTENCE_SIZE_MAX 256
 #define KZ_CHANGE_FRAME_SIZE_MAX    512
 
-/* Returns: the first version of the messages that has WHAT. */
-uint32_t kz_change_version(uint8_t what);
 void kz_change_encode(struct kz_writer *writer, uint64_t tag, const struct kz_change *change);
 enum kz_status kz_change_decode(const struct kz_frame *frame, struct kz_change *out_change);
 void kz_changed_encode(struct kz_writer *writer, uint64_t tag, const struct kz_changed *changed);

@@ -22,13 +22,17 @@
 static_assert(KZ_FRAME_HEADER_SIZE + 4 + KZ_COMMANDS_MAX * RESULT_SIZE <= KZ_NODE_FRAME_SIZE_MAX,
               "the answers to the largest SUBMIT are one frame");
 
-/* Returns: whether SIZE more bytes fit into the frame that began at FRAME, and into the writer. */
-static bool has_room(const struct kz_writer *writer, const uint8_t *frame, size_t bound,
-                     size_t size)
+/* Returns: whether SIZE more bytes fit into MESSAGE's frame, and into its writer. */
+static bool has_room(const struct kz_message_writer *message, size_t bound, size_t size)
 {
-    if (writer->failed) return false;
-    return (size_t)(writer->next - frame) + size <= bound &&
+    const struct kz_writer *writer = message->writer;
+    return !writer->failed && (size_t)(writer->next - message->frame) + size <= bound &&
            (size_t)(writer->end - writer->next) >= size;
+}
+
+void kz_message_finish(struct kz_message_writer *message, uint64_t tag)
+{
+    kz_parts_seal(message->writer, message->frame, message->type, tag);
 }
 
 void kz_hello_encode(struct kz_writer *writer, uint64_t tag, const struct kz_hello *hello)
@@ -43,7 +47,7 @@ enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *ou
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_HELLO);
     struct kz_hello hello;
-    kz_parts_read_array(&reader, hello.cluster, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.cluster, KZ_ID_SIZE);
     hello.version = kz_read_u32(&reader);
     if (reader.failed) return KZ_MALFORMED;
 
@@ -73,7 +77,7 @@ enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_WELCOME);
     struct kz_welcome welcome = {0};
-    kz_parts_read_array(&reader, welcome.cluster, KZ_ID_SIZE);
+    kz_read_array(&reader, welcome.cluster, KZ_ID_SIZE);
     welcome.node = kz_read_u64(&reader);
     welcome.leader = kz_read_u64(&reader);
     welcome.leader_client = kz_parts_read_address(&reader);
@@ -82,7 +86,7 @@ enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome
     welcome.actors = kz_read_u32(&reader);
     welcome.role = kz_parts_read_below(&reader, KZ_ROLE_END);
     uint8_t flags = kz_read_u8(&reader);
-    kz_parts_read_array(&reader, welcome.leader_key, KZ_PUBLIC_KEY_SIZE);
+    kz_read_array(&reader, welcome.leader_key, KZ_PUBLIC_KEY_SIZE);
     welcome.has_actors = (flags & FLAG_HAS_ACTORS) != 0;
     welcome.is_local = (flags & FLAG_IS_LOCAL) != 0;
     welcome.is_behind = (flags & FLAG_IS_BEHIND) != 0;
@@ -111,20 +115,18 @@ enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *o
     return KZ_OK;
 }
 
-void kz_submit_begin(struct kz_submit_writer *submit, struct kz_writer *writer)
+void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer)
 {
-    *submit = (struct kz_submit_writer){writer, kz_parts_begin(writer), 0};
+    *submit = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_SUBMIT, 0};
     kz_write_u32(writer, 0);
 }
 
-bool kz_submit_add(struct kz_submit_writer *submit, const struct kz_command *command)
+bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command)
 {
     if (submit->count == KZ_COMMANDS_MAX || command->size > KZ_RECORD_SIZE_MAX) return false;
     size_t code_size = command->code == NULL ? 0 : KZ_CODE_SIZE;
-    if (!has_room(submit->writer, submit->frame, KZ_CLIENT_FRAME_SIZE_MAX,
-                  COMMAND_PREFIX_SIZE + (size_t)command->size + code_size)) {
-        return false;
-    }
+    size_t size = COMMAND_PREFIX_SIZE + (size_t)command->size + code_size;
+    if (!has_room(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
     kz_write_u16(submit->writer, command->size);
     kz_write_u8(submit->writer, (uint8_t)((command->independent ? FLAG_INDEPENDENT : 0) |
                                           (command->code != NULL ? FLAG_CODE : 0)));
@@ -132,14 +134,8 @@ bool kz_submit_add(struct kz_submit_writer *submit, const struct kz_command *com
     kz_write_bytes(submit->writer, command->record, command->size);
     kz_write_bytes(submit->writer, command->code, code_size);
     submit->count++;
+    kz_put_u16(submit->frame + KZ_FRAME_HEADER_SIZE, (uint16_t)submit->count);
     return true;
-}
-
-void kz_submit_finish(struct kz_submit_writer *submit, uint64_t tag)
-{
-    if (submit->writer->failed) return;
-    kz_put_u16(submit->frame + KZ_FRAME_HEADER_SIZE, submit->count);
-    kz_parts_seal(submit->writer, submit->frame, KZ_MESSAGE_SUBMIT, tag);
 }
 
 static bool read_command(struct kz_reader *reader, struct kz_command *out_command)
@@ -199,22 +195,6 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
     kz_parts_seal(writer, frame, KZ_MESSAGE_RESULTS, tag);
 }
 
-static bool read_result(struct kz_reader *reader, struct kz_answer *out_answer)
-{
-    const uint8_t *bytes = kz_read_bytes(reader, RESULT_SIZE);
-    if (bytes == NULL || bytes[0] >= KZ_ANSWER_CODE_END || bytes[1] >= KZ_RESULT_END ||
-        bytes[2] >= KZ_REASON_END || bytes[3] != 0) {
-        return false;
-    }
-    *out_answer = (struct kz_answer){bytes[0],
-                                     bytes[1],
-                                     bytes[2],
-                                     kz_get_u32(bytes + 4),
-                                     kz_get_u64(bytes + 8),
-                                     (int64_t)kz_get_u64(bytes + 16)};
-    return true;
-}
-
 enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
                                  uint16_t capacity, uint16_t *out_count)
 {
@@ -225,7 +205,16 @@ enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer 
     if (kz_reader_left(&reader) != (size_t)count * RESULT_SIZE) return KZ_MALFORMED;
 
     for (unsigned i = 0; i < count; i++) {
-        if (!read_result(&reader, &out_answers[i])) return KZ_MALFORMED;
+        const uint8_t *bytes = reader.next + (size_t)i * RESULT_SIZE;
+        if (bytes[0] >= KZ_ANSWER_CODE_END || bytes[1] >= KZ_RESULT_END ||
+            bytes[2] >= KZ_REASON_END || bytes[3] != 0)
+            return KZ_MALFORMED;
+        out_answers[i] = (struct kz_answer){.code = bytes[0],
+                                            .result = bytes[1],
+                                            .reason = bytes[2],
+                                            .retry_ms = kz_get_u32(bytes + 4),
+                                            .index = kz_get_u64(bytes + 8),
+                                            .time = (int64_t)kz_get_u64(bytes + 16)};
     }
     *out_count = count;
     return KZ_OK;
@@ -254,36 +243,27 @@ enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first
     return KZ_OK;
 }
 
-void kz_entries_begin(struct kz_entries_writer *entries, struct kz_writer *writer,
+void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index)
 {
-    *entries = (struct kz_entries_writer){writer, kz_parts_begin(writer), 0};
+    *entries = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_ENTRIES, 0};
     kz_write_u64(writer, first_index);
     kz_write_u64(writer, 0);
 }
 
-bool kz_entries_add(struct kz_entries_writer *entries, uint64_t term, uint8_t result,
+bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t result,
                     const uint8_t *record, size_t size)
 {
     KZ_ASSERT(size <= KZ_RECORD_SIZE_MAX);
-    if (!has_room(entries->writer, entries->frame, KZ_NODE_FRAME_SIZE_MAX,
-                  ENTRY_PREFIX_SIZE + size)) {
-        return false;
-    }
+    if (!has_room(entries, KZ_NODE_FRAME_SIZE_MAX, ENTRY_PREFIX_SIZE + size)) return false;
     kz_write_u64(entries->writer, term);
     kz_write_u8(entries->writer, result);
     kz_write_u8(entries->writer, 0);
     kz_write_u16(entries->writer, (uint16_t)size);
     kz_write_bytes(entries->writer, record, size);
     entries->count++;
-    return true;
-}
-
-void kz_entries_finish(struct kz_entries_writer *entries, uint64_t tag)
-{
-    if (entries->writer->failed) return;
     kz_put_u32(entries->frame + KZ_FRAME_HEADER_SIZE + 8, entries->count);
-    kz_parts_seal(entries->writer, entries->frame, KZ_MESSAGE_ENTRIES, tag);
+    return true;
 }
 
 enum kz_status kz_entries_decode(const struct kz_frame *frame, struct kz_entries_reader *out_reader)

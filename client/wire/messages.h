@@ -129,6 +129,16 @@ const char *kz_result_text(uint8_t result);
 /* Writes the same sentence with the number of the NODE that it is about; 0: no single one. */
 void kz_reason_write(uint8_t reason, uint64_t node, char out[static KZ_REASON_SIZE_MAX]);
 
+/* SUBMIT, ANSWER and ENTRIES are begun, filled, and finished. One at a time on a writer. */
+struct kz_message_writer {
+    struct kz_writer *writer;
+    uint8_t *frame;
+    uint8_t type;
+    uint32_t count; /* of the commands or entries so far */
+};
+
+void kz_message_finish(struct kz_message_writer *message, uint64_t tag);
+
 /* HELLO, WELCOME, GOODBYE */
 void kz_hello_encode(struct kz_writer *writer, uint64_t tag, const struct kz_hello *hello);
 enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *out_hello);
@@ -154,17 +164,9 @@ struct kz_command_reader {
     uint16_t taken;
 };
 
-/* Starts a frame; add commands; finish. One SUBMIT at a time on a writer. */
-struct kz_submit_writer {
-    struct kz_writer *writer;
-    uint8_t *frame;
-    uint16_t count;
-};
-
-void kz_submit_begin(struct kz_submit_writer *submit, struct kz_writer *writer);
+void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer);
 /* Returns: false if the frame is full (KZ_COMMANDS_MAX, or its bound) and COMMAND was not added. */
-bool kz_submit_add(struct kz_submit_writer *submit, const struct kz_command *command);
-void kz_submit_finish(struct kz_submit_writer *submit, uint64_t tag);
+bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command);
 
 /* Checks the counts, the flags, and that the sizes fill the body; records are not decoded. */
 enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_reader *out_reader);
@@ -226,14 +228,8 @@ struct kz_answer_header {
 
 /* An ANSWER is begun, its content written (items.h), then finished; it is read the same way: the
  * header, then the content until the reader is done. */
-struct kz_answer_writer {
-    struct kz_writer *writer;
-    uint8_t *frame;
-};
-
-void kz_answer_begin(struct kz_answer_writer *answer, struct kz_writer *writer,
+void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
                      const struct kz_answer_header *header);
-void kz_answer_finish(struct kz_answer_writer *answer, uint64_t tag);
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,
                                 struct kz_reader *out_content);
 
@@ -247,22 +243,15 @@ struct kz_entries_reader {
     uint32_t taken;
 };
 
-struct kz_entries_writer {
-    struct kz_writer *writer;
-    uint8_t *frame;
-    uint32_t count;
-};
-
 void kz_watch_encode(struct kz_writer *writer, uint64_t tag, uint64_t first_index,
                      const uint8_t *last);
 enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first_index,
                                const uint8_t **out_last);
-void kz_entries_begin(struct kz_entries_writer *entries, struct kz_writer *writer,
+void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index);
 /* Returns: false when the frame is full and the entry was not added. */
-bool kz_entries_add(struct kz_entries_writer *entries, uint64_t term, uint8_t result,
+bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t result,
                     const uint8_t *record, size_t size);
-void kz_entries_finish(struct kz_entries_writer *entries, uint64_t tag);
 enum kz_status kz_entries_decode(const struct kz_frame *frame,
                                  struct kz_entries_reader *out_reader);
 /* Returns: the next record, NULL at the end or (then the reader has failed) on malformed bytes. */

@@ -31,13 +31,6 @@ static inline struct kz_reader kz_parts_open(const struct kz_frame *frame, uint8
     return reader;
 }
 
-/* Copies the next SIZE bytes to OUT, if they are there. */
-static inline void kz_parts_read_array(struct kz_reader *reader, uint8_t *out, size_t size)
-{
-    const uint8_t *bytes = kz_read_bytes(reader, size);
-    if (bytes != NULL) memcpy(out, bytes, size);
-}
-
 /* Reads a byte below END; else the reader has failed. */
 static inline uint8_t kz_parts_read_below(struct kz_reader *reader, unsigned end)
 {

@@ -90,10 +90,10 @@ enum kz_status kz_query_decode(const struct kz_frame *frame, struct kz_query *ou
 
 /* ---- ANSWER ---- */
 
-void kz_answer_begin(struct kz_answer_writer *answer, struct kz_writer *writer,
+void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
                      const struct kz_answer_header *header)
 {
-    *answer = (struct kz_answer_writer){writer, kz_parts_begin(writer)};
+    *answer = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_ANSWER, 0};
     kz_write_u8(writer, header->code);
     kz_write_u8(writer, header->what);
     kz_write_u8(writer, header->reason);
@@ -101,11 +101,6 @@ void kz_answer_begin(struct kz_answer_writer *answer, struct kz_writer *writer,
     kz_write_u32(writer, header->retry_ms);
     kz_write_u64(writer, header->applied);
     kz_write_u64(writer, (uint64_t)header->time);
-}
-
-void kz_answer_finish(struct kz_answer_writer *answer, uint64_t tag)
-{
-    kz_parts_seal(answer->writer, answer->frame, KZ_MESSAGE_ANSWER, tag);
 }
 
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,

@@ -22,7 +22,9 @@ const char *kz_reason_text(uint8_t reason)
         [KZ_REASON_REFUSALS] = "too many entries of this actor were refused in this minute; "
                                "look at why before trying again",
         [KZ_REASON_PENDING] = "too many commands are in flight; try again shortly",
-        [KZ_REASON_RECORD] = "the command is not exactly one record of this format version",
+        [KZ_REASON_RECORD] =
+            "the node can not read the command as exactly one record; if the node is older "
+            "than this program, upgrade the nodes first",
         [KZ_REASON_TYPE] = "only the clock or the cluster itself writes entries of this type",
         [KZ_REASON_STOPPING] = "the node is stopping; ask another one",
         [KZ_REASON_MEMBERS] = "the members can not be changed so",

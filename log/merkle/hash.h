@@ -8,6 +8,15 @@
 #include <stdint.h>
 
 #define KZ_LEAF_HASH_SIZE 32
+#define KZ_HASH_GROUP     8
+
+enum kz_hash_prefix { KZ_HASH_LEAF, KZ_HASH_NODE };
+
+/* A record, or the two hashes below a node. */
+struct kz_hash_input {
+    const uint8_t *bytes;
+    uint32_t size;
+};
 
 void kz_hash_leaf(const uint8_t *record, size_t size, uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
@@ -15,5 +24,10 @@ void kz_hash_leaf(const uint8_t *record, size_t size, uint8_t out_hash[static KZ
 void kz_hash_node(const uint8_t left[static KZ_LEAF_HASH_SIZE],
                   const uint8_t right[static KZ_LEAF_HASH_SIZE],
                   uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
+
+/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or nodes; a whole group is quicker than each alone.
+ * OUT_HASHES may be where the inputs are. */
+void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *inputs, uint32_t count,
+                   uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE]);
 
 #endif

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/merkle/positions.h"
 
-#include "log/merkle/kept_tree.h"
 #include "log/merkle/tree.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -106,8 +105,7 @@ static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
     return KZ_OK;
 }
 
-/* Returns: false without memory. */
-static bool keep(struct kz_kept_positions *kept, struct list *list)
+static void keep(struct kz_kept_positions *kept, struct list *list)
 {
     const struct kz_positions_queue *queue = list->queue;
     const struct kz_subtrees subtrees = {read_list, list};
@@ -115,29 +113,25 @@ static bool keep(struct kz_kept_positions *kept, struct list *list)
 
     for (uint64_t i = 0; i < queue->count >> PIECE_LEVEL; i++) {
         hash_list(queue->applications + (i << PIECE_LEVEL), PIECE, hash);
-        if (!kz_kept_tree_add(&list->pieces, hash)) return false;
+        kz_kept_tree_add(&list->pieces, hash);
     }
     enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
     KZ_ASSERT(status == KZ_OK);
     hash_queue(queue, hash, list->leaf, hash);
-    return kz_kept_tree_add(&kept->queues, hash);
+    kz_kept_tree_add(&kept->queues, hash);
 }
 
 struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_queue *queues,
                                                    uint32_t count)
 {
-    struct kz_kept_positions *kept = calloc(1, sizeof *kept + count * sizeof kept->lists[0]);
-    if (kept == NULL) return NULL;
+    struct kz_kept_positions *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
 
     kept->count = count;
-    bool is_kept = true;
-    for (uint32_t i = 0; i < count && is_kept; i++) {
+    for (uint32_t i = 0; i < count; i++) {
         kept->lists[i].queue = &queues[i];
-        is_kept = keep(kept, &kept->lists[i]);
+        keep(kept, &kept->lists[i]);
     }
-    if (is_kept) return kept;
-    kz_kept_positions_destroy(kept);
-    return NULL;
+    return kept;
 }
 
 void kz_kept_positions_destroy(struct kz_kept_positions *kept)

@@ -57,7 +57,7 @@ struct kz_position_proof {
 struct kz_kept_positions;
 
 /* Hashes COUNT > 0 QUEUES in the same order. They must outlive the result. As much work as the
- * root. Returns: NULL without memory. */
+ * root. */
 struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_queue *queues,
                                                    uint32_t count);
 void kz_kept_positions_destroy(struct kz_kept_positions *kept); /* NULL is fine */

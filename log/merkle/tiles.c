@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/merkle/tiles.h"
 
-#include "log/merkle/kept_tree.h"
 #include "log/merkle/tree.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,8 +18,7 @@ struct kz_tiles {
 
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data)
 {
-    struct kz_tiles *tiles = calloc(1, sizeof *tiles);
-    if (tiles == NULL) return NULL;
+    struct kz_tiles *tiles = kz_memory_zeroed(sizeof *tiles);
 
     tiles->read_leaves = read_leaves;
     tiles->data = data;
@@ -41,25 +39,21 @@ uint64_t kz_tiles_size(const struct kz_tiles *tiles)
 
 /* ---- Growing ---- */
 
-bool kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
+void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
 {
     uint8_t root[KZ_LEAF_HASH_SIZE];
 
     kz_tree_add(&tiles->last, leaf);
-    if (tiles->last.size < KZ_TILE_WIDTH) return true;
+    if (tiles->last.size < KZ_TILE_WIDTH) return;
     kz_tree_root(&tiles->last, root);
-    if (!kz_kept_tree_add(&tiles->full, root)) {
-        tiles->last.size--; /* the nodes of the smaller tree are still there */
-        return false;
-    }
+    kz_kept_tree_add(&tiles->full, root);
     tiles->last.size = 0;
-    return true;
 }
 
-bool kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE])
+void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE])
 {
     KZ_ASSERT(tiles->last.size == 0);
-    return kz_kept_tree_add(&tiles->full, root);
+    kz_kept_tree_add(&tiles->full, root);
 }
 
 void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE])

@@ -24,17 +24,16 @@ struct kz_tiles;
 typedef enum kz_status kz_tiles_read_leaves(void *data, uint64_t first, uint32_t count,
                                             uint8_t (*out)[KZ_LEAF_HASH_SIZE]);
 
-/* Returns: an empty tree; NULL without memory. DATA is passed to READ_LEAVES. */
+/* Returns: an empty tree. DATA is passed to READ_LEAVES. */
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data);
 void kz_tiles_destroy(struct kz_tiles *tiles); /* NULL is fine */
 
-/* Adds the next leaf, which is stored already or will be before it is asked for. Returns: false
- * without memory; TILES is then as before. */
-bool kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
+/* Adds the next leaf, which is stored already or will be before it is asked for. */
+void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
 /* Adds 256 leaves of which only the ROOT is at hand, to a tree of full tiles: what kz_tiles_read()
- * gave for tile level 1. Returns: as above. */
-bool kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE]);
+ * gave for tile level 1. */
+void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE]);
 
 uint64_t kz_tiles_size(const struct kz_tiles *tiles); /* in leaves */
 

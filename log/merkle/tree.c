@@ -5,16 +5,47 @@
 
 #include <string.h>
 
-/* As a binary counter carries: two subtrees of one size become one of the next. */
-void kz_tree_add(struct kz_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
+/* Adds the ROOT of 2^LEVEL leaves, of which the tree has a multiple. As a binary counter carries:
+ * two subtrees of one size become one of the next. */
+static void add_subtree(struct kz_tree *tree, unsigned level, const uint8_t *root)
 {
-    unsigned level = 0;
+    uint64_t size = tree->size + (UINT64_C(1) << level);
     uint8_t node[KZ_LEAF_HASH_SIZE];
-    memcpy(node, leaf, sizeof node);
+    memcpy(node, root, sizeof node);
     for (; (tree->size >> level & 1) != 0; level++)
         kz_hash_node(tree->nodes[level], node, node);
     memcpy(tree->nodes[level], node, sizeof node);
-    tree->size++;
+    tree->size = size;
+}
+
+void kz_tree_add(struct kz_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
+{
+    add_subtree(tree, 0, leaf);
+}
+
+/* Puts the COUNT nodes above pairs of HASHES in the place of their first half. */
+static void join_pairs(uint8_t (*hashes)[KZ_LEAF_HASH_SIZE], size_t count)
+{
+    for (size_t first = 0; first < count; first += KZ_HASH_GROUP) {
+        struct kz_hash_input pairs[KZ_HASH_GROUP];
+        uint32_t i = 0;
+        for (; i < KZ_HASH_GROUP && first + i < count; i++)
+            pairs[i] = (struct kz_hash_input){(const uint8_t *)&hashes[2 * (first + i)],
+                                              2 * KZ_LEAF_HASH_SIZE};
+        kz_hash_group(KZ_HASH_NODE, pairs, i, hashes + first);
+    }
+}
+
+void kz_tree_add_all(struct kz_tree *tree, uint8_t (*leaves)[KZ_LEAF_HASH_SIZE], size_t count)
+{
+    for (size_t first = 0, size; first < count; first += size) {
+        unsigned level = 0;
+        for (size = 1; 2 * size <= count - first && (tree->size & size) == 0; size *= 2)
+            level++;
+        for (size_t nodes = size / 2; nodes > 0; nodes /= 2)
+            join_pairs(leaves + first, nodes);
+        add_subtree(tree, level, leaves[first]);
+    }
 }
 
 void kz_tree_root(const struct kz_tree *tree, uint8_t out_root[static KZ_LEAF_HASH_SIZE])

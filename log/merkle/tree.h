@@ -22,6 +22,9 @@ struct kz_tree {
 /* Adds LEAF, the hash of a record. Two hashes on average. */
 void kz_tree_add(struct kz_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
+/* Adds COUNT LEAVES, and overwrites them. It is quicker than one after the other. */
+void kz_tree_add_all(struct kz_tree *tree, uint8_t (*leaves)[KZ_LEAF_HASH_SIZE], size_t count);
+
 /* Works the root out. That of an empty tree is the SHA-256 of nothing. O(log size). */
 void kz_tree_root(const struct kz_tree *tree, uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 

@@ -66,32 +66,28 @@ static uint32_t page_size_of(const uint8_t *even)
     return is_ours && is_power && size >= PAGE_SIZE_MIN && size <= PAGE_SIZE_MAX ? size : 0;
 }
 
-/* Reads both pages as they were at one moment, though another process may write them: it reads
+/* Checks both pages as they were at one moment, though another process may write them: it reads
  * until two reads in a row give the same. */
-static enum kz_status read_pages(int file, const char *path, struct pages *out_pages,
-                                 struct kz_error *error)
+static enum kz_status check(int file, const char *path, struct kz_error *error)
 {
     struct pages before;
+    struct pages pages = {.even = {0}};
+    uint32_t page_size = 0;
     do {
-        before = *out_pages;
-        if (!read_meta(file, 0, out_pages->even))
+        before = pages;
+        if (!read_meta(file, 0, pages.even))
             return kz_error_set(error, KZ_CORRUPT, "%s is cut or can not be read", path);
-        uint32_t page_size = page_size_of(out_pages->even);
+        page_size = page_size_of(pages.even);
         if (page_size == 0) {
             return kz_error_set(error, KZ_MALFORMED,
                                 "%s is no ledger, or its first page is damaged", path);
         }
-        if (!read_meta(file, (off_t)page_size, out_pages->odd))
+        if (!read_meta(file, (off_t)page_size, pages.odd))
             return kz_error_set(error, KZ_CORRUPT, "%s is cut or can not be read", path);
-    } while (memcmp(&before, out_pages, sizeof before) != 0);
-    return KZ_OK;
-}
+    } while (memcmp(&before, &pages, sizeof before) != 0);
 
-static enum kz_status check(const struct pages *pages, const char *path, struct kz_error *error)
-{
-    uint32_t page_size = page_size_of(pages->even);
-    const uint8_t *last = last_of(pages->even, pages->odd);
-    if (!meta_is_sound(pages->even, 0, page_size) || !meta_is_sound(pages->odd, 1, page_size) ||
+    const uint8_t *last = last_of(pages.even, pages.odd);
+    if (!meta_is_sound(pages.even, 0, page_size) || !meta_is_sound(pages.odd, 1, page_size) ||
         last == NULL || !tree_is_sound(last, 46, 80) || !tree_is_sound(last, 94, 128)) {
         return kz_error_set(error, KZ_CORRUPT, "%s is damaged in its first two pages", path);
     }
@@ -100,11 +96,9 @@ static enum kz_status check(const struct pages *pages, const char *path, struct 
 
 enum kz_status kz_meta_pages_check(const char *path, struct kz_error *error)
 {
-    struct pages pages = {.even = {0}};
     int file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0) return kz_error_set(error, KZ_IO, "cannot open %s: %s", path, strerror(errno));
-    enum kz_status status = read_pages(file, path, &pages, error);
-    if (status == KZ_OK) status = check(&pages, path, error);
+    enum kz_status status = check(file, path, error);
     (void)close(file);
     return status;
 }

@@ -1,16 +1,148 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/store/room.h"
 
-#include "log/store/free_pages.h"
-#include "log/store/readers.h"
+#include "log/store/guard.h"
+#include "log/store/lmdb.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define TABLE_OF_FREE 0 /* LMDB's own table, which its tool mdb_stat reads too */
+#define FIRST_PAGE    2 /* the two before it are LMDB's meta pages */
 #define FILE_STEP_MIN (UINT64_C(256) << 10)
 #define FILE_STEP_MAX (UINT64_C(64) << 20)
+
+/* ---- Free pages ---- */
+
+/* A row holds the count of its pages, then their numbers, the highest first. Returns: false when
+ * ROW has another size. */
+static bool read_count(const MDB_val *row, size_t *out_count)
+{
+    if (row->mv_size < sizeof *out_count) return false;
+    memcpy(out_count, row->mv_data, sizeof *out_count);
+    return *out_count == row->mv_size / sizeof *out_count - 1;
+}
+
+/* Marks the pages of ROW in MARKS, one bit each. Returns: false when ROW is damaged. */
+static bool mark(const MDB_val *row, uint64_t last_page, uint8_t *marks)
+{
+    const uint8_t *bytes = row->mv_data;
+    size_t count = 0;
+    size_t above = (size_t)last_page + 1;
+    if (!read_count(row, &count)) return false;
+    for (size_t i = 1; i <= count; i++) {
+        size_t page = 0;
+        memcpy(&page, bytes + i * sizeof page, sizeof page);
+        if (page < FIRST_PAGE || page >= above) return false;
+        if ((marks[page / 8] >> page % 8 & 1) != 0) return false;
+        marks[page / 8] |= (uint8_t)(1U << page % 8);
+        above = page;
+    }
+    return true;
+}
+
+int kz_free_pages_check(const struct kz_store *store, MDB_txn *txn)
+{
+    MDB_val key;
+    MDB_val row;
+    MDB_cursor *cursor = NULL;
+    uint64_t last_page = kz_store_used_bytes(store) / store->page_size - 1;
+    uint8_t *marks = calloc(1, last_page / 8 + 1);
+    int code = marks == NULL ? ENOMEM : mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    while (code == MDB_SUCCESS) {
+        code = kz_guarded_get(cursor, &key, &row, MDB_NEXT);
+        if (code == MDB_SUCCESS && !mark(&row, last_page, marks)) code = MDB_CORRUPTED;
+    }
+    if (cursor != NULL) mdb_cursor_close(cursor);
+    free(marks);
+    return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
+}
+
+/* Counts the pages that the transactions FIRST … END − 1 freed, and stops at COUNT_MAX or more.
+ * Returns: an LMDB code. */
+static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_max,
+                      uint64_t *out_count)
+{
+    size_t number = first;
+    MDB_val key = {sizeof number, &number};
+    MDB_val row;
+    MDB_cursor *cursor = NULL;
+    int code = mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    if (code != MDB_SUCCESS) return code;
+
+    *out_count = 0;
+    code = kz_guarded_get(cursor, &key, &row, MDB_SET_RANGE);
+    while (code == MDB_SUCCESS && *out_count < count_max) {
+        size_t pages = 0;
+        if (key.mv_size != sizeof number || !read_count(&row, &pages)) {
+            code = MDB_CORRUPTED;
+            break;
+        }
+        memcpy(&number, key.mv_data, sizeof number);
+        if (number >= end) break;
+        *out_count += pages;
+        code = kz_guarded_get(cursor, &key, &row, MDB_NEXT);
+    }
+    mdb_cursor_close(cursor);
+    return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
+}
+
+/* ---- Readers ---- */
+
+struct oldest {
+    int64_t process;
+    uint64_t transaction; /* the last one that it sees; UINT64_MAX: nobody reads */
+};
+
+/* LINE is "process thread transaction", the thread in hexadecimal. The heading has no numbers, and
+ * a place that nobody uses has a dash for the transaction: both are skipped. */
+static int compare_line(const char *line, void *context)
+{
+    struct oldest *oldest = context;
+    char *process_end = NULL;
+    char *thread_end = NULL;
+    char *end = NULL;
+    int64_t process = strtoll(line, &process_end, 10);
+    (void)strtoull(process_end, &thread_end, 16);
+    uint64_t transaction = strtoull(thread_end, &end, 10);
+    if (process_end == line || thread_end == process_end || end == thread_end) return 0;
+    if (transaction < oldest->transaction) *oldest = (struct oldest){process, transaction};
+    return 0;
+}
+
+static struct oldest oldest_reader(const struct kz_store *store)
+{
+    struct oldest oldest = {.process = 0, .transaction = UINT64_MAX};
+    (void)mdb_reader_list(store->environment, compare_line, &oldest);
+    return oldest;
+}
+
+enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_readers,
+                               struct kz_error *error)
+{
+    int dead_count = 0;
+    uint64_t count = 0;
+    MDB_txn *txn = NULL;
+    int code = mdb_reader_check(store->environment, &dead_count);
+    if (code == MDB_SUCCESS) code = kz_lmdb_begin_read(store, &txn);
+    if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
+
+    struct oldest oldest = oldest_reader(store);
+    uint64_t last = mdb_txn_id(txn);
+    uint64_t count_max = KZ_HELD_BYTES_MAX / store->page_size;
+    bool holds = oldest.transaction < last;
+    if (holds) code = count_free(txn, oldest.transaction, last, count_max, &count);
+    mdb_txn_abort(txn);
+    if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
+    *out_readers = (struct kz_readers){holds ? oldest.process : 0, count * store->page_size};
+    return KZ_OK;
+}
+
+/* ---- Reserving ---- */
 
 static uint64_t smaller(uint64_t a, uint64_t b)
 {
@@ -41,11 +173,10 @@ static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint
 static uint64_t free_bytes(const struct kz_store *store, uint64_t size)
 {
     MDB_txn *txn = NULL;
-    int64_t process = 0;
     uint64_t count = 0;
     if (kz_lmdb_begin_read(store, &txn) != MDB_SUCCESS) return 0;
-    uint64_t end = kz_readers_oldest(store, &process); /* TXN, unless there is an older one */
-    if (kz_free_pages_count(txn, 0, end, size / store->page_size + 1, &count) != 0) count = 0;
+    uint64_t end = oldest_reader(store).transaction; /* TXN, unless there is an older one */
+    if (count_free(txn, 0, end, size / store->page_size + 1, &count) != 0) count = 0;
     mdb_txn_abort(txn);
     return count * store->page_size;
 }

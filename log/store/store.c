@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/store/store.h"
 
-#include "log/store/free_pages.h"
 #include "log/store/guard.h"
 #include "log/store/lmdb.h"
 #include "log/store/meta_pages.h"
 #include "log/store/room.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -265,40 +264,32 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
     return code;
 }
 
-static void *allocate(size_t size)
+static struct kz_store *allocate(const char *path)
 {
-    void *memory = calloc(1, size);
-    if (memory == NULL) kz_panic(__FILE__, __LINE__, "no memory is left for the ledger");
-    return memory;
+    struct kz_store *store = kz_memory_zeroed(sizeof *store + strlen(path) + 1);
+    memcpy(store->path, path, strlen(path) + 1);
+    store->has_room = true;
+    return store;
 }
 
-static enum kz_status open_environment(const char *path, unsigned flags, uint64_t map_size,
-                                       struct kz_store **out_store, struct kz_error *error)
+static enum kz_status open_environment(struct kz_store *store, unsigned flags, uint64_t map_size,
+                                       struct kz_error *error)
 {
-    struct kz_store *store = allocate(sizeof *store + strlen(path) + 1);
-    memcpy(store->path, path, strlen(path) + 1);
-
     int code = open_with_map(store, flags, map_size == 0 ? MAP_SIZE_DEFAULT : map_size);
     while (code == ENOMEM && map_size == 0 && store->map_size > MAP_SIZE_LEAST) {
         code = open_with_map(store, flags, store->map_size / 4);
     }
-    if (code != 0) {
-        enum kz_status status = kz_lmdb_fail(store, code, error);
-        KZ_ASSERT(status != KZ_OK);
-        if (code == ENOMEM) {
-            kz_error_set(error, status,
-                         "ledger %s: the system gives this process no address space of %llu MiB: "
-                         "raise `ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
-                         path, (unsigned long long)(store->map_size >> 20));
-        }
-        kz_store_close(store);
-        return status;
+    if (code == ENOMEM) {
+        return kz_error_set(
+            error, KZ_NO_MEMORY,
+            "ledger %s: the system gives this process no address space of %llu "
+            "MiB: raise `ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
+            store->path, (unsigned long long)(store->map_size >> 20));
     }
+    if (code != 0) return kz_lmdb_fail(store, code, error);
     MDB_stat stat;
     (void)mdb_env_stat(store->environment, &stat);
     store->page_size = stat.ms_psize;
-    store->has_room = true;
-    *out_store = store;
     return KZ_OK;
 }
 
@@ -380,14 +371,11 @@ static enum kz_status prepare_to_write(const struct kz_store *store, struct kz_e
 enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error)
 {
+    struct kz_store *store = allocate(path);
     enum kz_status status = check_file(path, error);
-    if (status != KZ_OK) return status;
-
-    struct kz_store *store = NULL;
-    status = open_environment(path, read_only ? MDB_RDONLY : 0, map_size, &store, error);
-    if (status != KZ_OK) return status;
-
-    status = check_length(store, error);
+    if (status == KZ_OK)
+        status = open_environment(store, read_only ? MDB_RDONLY : 0, map_size, error);
+    if (status == KZ_OK) status = check_length(store, error);
     if (status == KZ_OK && !read_only) status = prepare_to_write(store, error);
     if (status == KZ_OK) {
         int code = open_tables(store, MDB_RDONLY, 0);
@@ -406,11 +394,9 @@ enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size
 enum kz_status kz_store_create(const char *path, uint64_t map_size, struct kz_store **out_store,
                                struct kz_error *error)
 {
-    struct kz_store *store = NULL;
-    enum kz_status status = open_environment(path, 0, map_size, &store, error);
-    if (status != KZ_OK) return status;
-
-    status = kz_room_reserve(store, 0, error);
+    struct kz_store *store = allocate(path);
+    enum kz_status status = open_environment(store, 0, map_size, error);
+    if (status == KZ_OK) status = kz_room_reserve(store, 0, error);
     if (status == KZ_OK) {
         int code = open_tables(store, 0, MDB_CREATE);
         if (code != MDB_SUCCESS) status = kz_lmdb_fail(store, code, error);

@@ -41,7 +41,9 @@
 /* The work of one step, so that none takes longer than some ms. What is left is done in the next
  * step, at once. Lookups: applications, positions and places that queries ask for; the last query
  * is finished. Entries: those sent to watchers, where one more watcher costs as much as 64 of them.
- */
+ * Applied: committed entries. Answers leave when the step ends, and their clients send again
+ * together. So large steps make waves, and between two waves nobody is answered. */
+#define KZ_STEP_APPLIED_MAX 256
 #define KZ_STEP_LOOKUPS_MAX 4096
 #define KZ_STEP_ENTRIES_MAX 8192
 
@@ -95,7 +97,7 @@
 #define KZ_PEER_QUEUE_LIMIT   (64u * 1024 * 1024)
 #define KZ_READ_SIZE          (256u * 1024)
 #define KZ_TURN_SIZE          (64u * 1024) /* so much is read, over all connections, before a step */
-#define KZ_WRITE_GROUP_SIZE   (128u * 1024) /* entries of one transaction, about */
+#define KZ_WRITE_GROUP_SIZE   (512u * 1024) /* entries of one transaction, about */
 
 /* The ledger keeps so much of the disk for what must go on when it is full: 65,536 commands in
  * flight (about 190 bytes each), the barriers of elections, results. */

@@ -15,10 +15,8 @@
 #include "client/wire/items.h"
 #include "client/wire/messages.h"
 #include "log/batch.h"
-#include "log/damage.h"
+#include "log/files/node_files.h"
 #include "log/log.h"
-#include "log/node_files.h"
-#include "log/repair.h"
 #include "statemachine/positions/waiting.h"
 #include "statemachine/rules/machine.h"
 
@@ -299,6 +297,5 @@ struct kz_health {
 
 /* The one answer for /readyz, systemd, `kezek endpoint health` and the metric `kezek_ready`. */
 void kz_core_health(struct kz_core *core, struct kz_health *out_health);
-const struct kz_machine *kz_core_machine(const struct kz_core *core);
 
 #endif

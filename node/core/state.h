@@ -11,8 +11,6 @@
 #include "node/core/clients/askers.h"
 #include "node/core/clients/changes.h"
 #include "node/core/clients/inflight.h"
-#include "node/core/clients/proposals.h"
-#include "node/core/clients/quota.h"
 #include "node/core/clients/reads.h"
 #include "node/core/core.h"
 #include "node/core/ledger/agreement.h"
@@ -73,8 +71,7 @@ struct kz_core {
 
     /* Peers. */
     struct kz_identity identity;
-    struct kz_peer_state
-        own; /* as hellos tell it. What follows from other fields, greeting.c adds */
+    struct kz_peer_state own; /* as hellos tell it. What follows from other fields, hellos.c adds */
     struct kz_links links;
     struct kz_peer peers[KZ_PEERS_MAX];
     uint32_t peer_count;
@@ -104,9 +101,8 @@ struct kz_core {
     struct kz_agreement agreement;
     struct kz_checkpoints checkpoints;
     struct kz_clockwork clockwork;
-    struct kz_batch *first_entry; /* while it is being stored */
-    int64_t stamped;              /* time of the last entry in this leader's log */
-    uint64_t untrusted_since_ms;  /* 0: the clock is trusted, or we do not lead */
+    int64_t stamped;             /* time of the last entry in this leader's log */
+    uint64_t untrusted_since_ms; /* 0: the clock is trusted, or we do not lead */
     struct kz_succession succession;
     struct kz_lasting ledger_ahead; /* of the clocks */
     struct kz_lasting clock_off;    /* this node's */

@@ -3,15 +3,14 @@ include(KezekLlhttp)
 
 # All of kezekd but its main() and the core that it runs.
 kz_library(kz_shell
-    checker.c hasher.c loop.c
+    checker.c loop.c
     admin/admin.c admin/admin_request.c admin/metrics.c admin/systemd.c
-    base/addresses.c base/clocks.c base/inbox.c base/journal.c
-    base/machine_memory.c base/worker.c
-    disk/directory.c disk/held_pages.c disk/loader.c disk/probe.c disk/syncs.c disk/writer.c
+    base/addresses.c base/inbox.c base/journal.c base/system.c base/worker.c
+    disk/directory.c disk/figures.c disk/loader.c disk/writer.c
     images/images.c
-    options/checks.c options/command_line.c options/config.c options/options.c
-    sockets/descriptors.c sockets/dialing.c sockets/greeting.c sockets/handshake.c sockets/link.c sockets/lookup.c
-    sockets/listening.c sockets/origins.c sockets/reading.c sockets/sending.c sockets/sockets.c
+    options/checks.c options/demo_clock.c options/options.c
+    sockets/dialing.c sockets/greeting.c sockets/link.c sockets/listening.c sockets/origins.c sockets/reading.c
+    sockets/sending.c sockets/sockets.c
     LINKS kz_log kz_tls kz_wire kz_lost kz_hashing kz_record PkgConfig::libuv PkgConfig::inih kz_llhttp Threads::Threads)
 
 if(TARGET kz_core)

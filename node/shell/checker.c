@@ -3,15 +3,16 @@
 
 #include "client/tls/signature.h"
 #include "node/core/bounds.h"
-#include "node/core/memory.h"
-#include "node/shell/base/clocks.h"
+#include "node/shell/base/system.h"
+#include "statemachine/base/memory.h"
 
 /* A SUBMIT in one piece of memory. */
 struct check {
     struct kz_job job;
     kz_link link;
     struct kz_frame frame; /* its body is behind the verdicts */
-    uint32_t worker;
+    STAILQ_ENTRY(check) place;
+    bool is_done;
     uint8_t verdicts[]; /* an enum kz_check for each command */
 };
 
@@ -53,10 +54,10 @@ enum kz_check kz_checker_judge(const uint8_t *record, size_t size,
 }
 
 /* Signing times are real times. The stamping clock may be a demonstration's, so it is not asked. */
-static void work(void *context, struct kz_worker *worker, struct kz_jobs *jobs)
+static void work(void *context, struct kz_job *job)
 {
     const struct kz_checker *checker = context;
-    struct check *check = (struct check *)kz_jobs_take(jobs);
+    struct check *check = (struct check *)job;
     const _Atomic kz_link *closed = &checker->closed[check->link % KZ_CHECKERS_PLACES];
     struct kz_command_reader commands;
     struct kz_command command;
@@ -68,10 +69,9 @@ static void work(void *context, struct kz_worker *worker, struct kz_jobs *jobs)
         bool is_heard = atomic_load(closed) != check->link;
         *verdict++ = is_heard
                          ? (uint8_t)kz_checker_judge(command.record, command.size, checker->cluster,
-                                                     kz_clocks_real_us() / 1000)
+                                                     kz_system_real_us() / 1000)
                          : KZ_CHECK_WRONG;
     }
-    kz_worker_done(worker, &check->job);
 }
 
 /* ---- On the loop's thread ---- */
@@ -81,9 +81,9 @@ static void on_done(void *context, struct kz_job *job)
     struct kz_checker *checker = context;
     struct check *check = (struct check *)job;
 
-    kz_jobs_add(&checker->done[check->worker], job);
-    while ((check = (struct check *)kz_jobs_take(&checker->done[checker->next_told])) != NULL) {
-        checker->next_told = (checker->next_told + 1) % checker->count;
+    check->is_done = true;
+    while ((check = STAILQ_FIRST(&checker->given)) != NULL && check->is_done) {
+        STAILQ_REMOVE_HEAD(&checker->given, place);
         kz_inbox_add(checker->inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
                                                         .link = check->link,
                                                         .frame = check->frame,
@@ -108,12 +108,13 @@ static void give(struct kz_checker *checker, const struct kz_event *event)
     struct check *check = kz_memory_resize(NULL, size_of(frame));
     uint8_t *body = check->verdicts + count_of(frame);
 
-    *check = (struct check){.link = event->link, .frame = *frame, .worker = checker->next_given};
+    *check = (struct check){.link = event->link, .frame = *frame};
     check->frame.body = memcpy(body, frame->body, frame->body_size);
     checker->size += size_of(frame);
     *place_of(checker, event->link) += size_of(frame);
-    kz_worker_give(&checker->workers[check->worker], &check->job);
-    checker->next_given = (checker->next_given + 1) % checker->count;
+    STAILQ_INSERT_TAIL(&checker->given, check, place);
+    kz_worker_give(&checker->workers[checker->next], &check->job, work, on_done);
+    checker->next = (checker->next + 1) % checker->count;
 }
 
 /* Returns: whether EVENT is a SUBMIT that is checked first. A malformed one is the core's. */
@@ -160,11 +161,10 @@ void kz_checker_start(struct kz_checker *checker, uv_loop_t *loop, struct kz_inb
 {
     *checker = (struct kz_checker){.inbox = inbox,
                                    .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
+    STAILQ_INIT(&checker->given);
     memcpy(checker->cluster, cluster, KZ_ID_SIZE);
-    for (uint32_t i = 0; i < checker->count; i++) {
-        kz_worker_start(&checker->workers[i],
-                        &(struct kz_worker_options){loop, "kezekd-check", checker, work, on_done});
-    }
+    for (uint32_t i = 0; i < checker->count; i++)
+        kz_worker_start(&checker->workers[i], loop, "kezekd-check", checker);
 }
 
 void kz_checker_finish(struct kz_checker *checker)

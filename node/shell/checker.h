@@ -3,25 +3,22 @@
  * a tenth of a millisecond.
  *
  * Invariant: the core gets the SUBMITs of a link in the order of their coming. So those behind one
- * that is checked go through the threads too. SUBMITs are given to the threads in turn, and taken
- * back in the same turn. */
+ * that is checked go through the threads too. SUBMITs are given to the threads in turn, and the
+ * oldest one is told first. */
 #ifndef KZ_CHECKER_H
 #define KZ_CHECKER_H
 
 #include "node/shell/base/inbox.h"
 #include "node/shell/base/worker.h"
 
-#include <stdatomic.h>
-
 #define KZ_CHECKERS_MAX    16
 #define KZ_CHECKERS_PLACES 4093
 
 struct kz_checker {
     struct kz_worker workers[KZ_CHECKERS_MAX];
-    struct kz_jobs done[KZ_CHECKERS_MAX]; /* by each, and not told yet */
     uint32_t count;
-    uint32_t next_given; /* whose turn it is to get a SUBMIT, … */
-    uint32_t next_told;  /* … and to give one back */
+    uint32_t next;                    /* whose turn it is to get a SUBMIT */
+    STAILQ_HEAD(checks, check) given; /* and not told yet, the oldest first */
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
     uint32_t size; /* bytes of all SUBMITs here, … */

@@ -1,22 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/loop.h"
 
-#include "client/tls/key.h"
-#include "node/core/bounds.h"
 #include "node/shell/admin/admin.h"
 #include "node/shell/admin/metrics.h"
 #include "node/shell/admin/systemd.h"
 #include "node/shell/base/journal.h"
-#include "node/shell/base/machine_memory.h"
+#include "node/shell/base/system.h"
 #include "node/shell/checker.h"
 #include "node/shell/disk/loader.h"
-#include "node/shell/disk/syncs.h"
 #include "node/shell/disk/writer.h"
-#include "node/shell/hasher.h"
 #include "node/shell/images/images.h"
-#include "node/shell/sockets/descriptors.h"
 #include "node/shell/sockets/sockets.h"
-#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <signal.h>
 #include <string.h>
@@ -33,20 +28,18 @@ enum phase {
 struct node {
     const struct kz_options *options;
     struct kz_directory *directory;
-    uv_loop_t loop;
+    uv_loop_t loop; /* its data is the node */
     struct kz_core *core;
     struct kz_inbox inbox;
     struct kz_sockets *sockets;
-    struct kz_admin *admin;
+    struct kz_admin admin;
     struct kz_ledger_writer writer;
     struct kz_loader loader;
     struct kz_checker checker;
-    struct kz_hasher hasher;
-    struct kz_syncs syncs;
-    struct kz_arena *arena; /* of the core's state machine */
-    struct kz_images_opened opened;
-    uv_prepare_t prepare; /* before the loop waits, and … */
-    uv_check_t check;     /* … after it: a turn when there are events */
+    struct kz_node_figures figures; /* a page completes them */
+    struct kz_arena *arena;         /* of the core's state machine */
+    uv_prepare_t prepare;           /* before the loop waits, and … */
+    uv_check_t check;               /* … after it: a turn when there are events */
     uv_timer_t wake;
     uv_idle_t idle; /* while the core wants the next step at once */
     uv_signal_t terminate;
@@ -54,13 +47,9 @@ struct node {
     bool was_ready;
     struct kz_systemd systemd;
     bool is_in_turn;
-    bool is_due; /* a turn, whatever came */
     enum phase phase;
     enum kz_status status;
     struct kz_error error;
-    struct kz_histogram steps;
-    uint32_t connections; /* of clients, that there are descriptors for */
-    double start_time_seconds;
     uint64_t clock_due_ms; /* when the kernel is asked about the clock again */
 };
 
@@ -81,13 +70,13 @@ static void end(struct node *node, enum kz_status status)
     uv_timer_stop(&node->wake);
     uv_idle_stop(&node->idle);
     kz_sockets_stop(node->sockets);
-    kz_admin_stop(node->admin);
+    kz_admin_stop(&node->admin);
     uv_walk(&node->loop, let_end, NULL);
 }
 
 static void on_signal(uv_signal_t *handle, int number)
 {
-    struct node *node = handle->data;
+    struct node *node = handle->loop->data;
 
     if (node->phase != PHASE_RUNNING) return;
     node->phase = PHASE_STOPPING;
@@ -110,8 +99,8 @@ static bool keep_promises(struct node *node, const struct kz_update *update)
     enum kz_status status = kz_identity_write(node->options->data, &directory->identity,
                                               &directory->vote, &node->error);
     uint64_t took_ns = uv_hrtime() - begin_ns;
-    kz_histogram_add(&node->syncs.votes, took_ns);
-    kz_syncs_note(&node->syncs, "vote", took_ns);
+    kz_histogram_add(&node->figures.disk.votes, took_ns);
+    kz_figures_note_sync(&node->figures.disk, "vote", took_ns);
     if (status != KZ_OK) end(node, status);
     return status == KZ_OK;
 }
@@ -147,7 +136,7 @@ static void carry_out(struct node *node, const struct kz_update *update)
         kz_sockets_send(node->sockets, &update->outgoing[i]);
     for (uint32_t i = 0; i < update->load_count; i++)
         kz_loader_give(&node->loader, &update->loads[i]);
-    if (update->hash.at != 0) kz_hasher_give(&node->hasher, &update->hash);
+    if (update->hash.at != 0) kz_loader_hash(&node->loader, &update->hash);
     for (uint32_t i = 0; i < update->close_count; i++)
         kz_sockets_close(node->sockets, update->closes[i]);
     if (update->dial != NULL)
@@ -155,26 +144,21 @@ static void carry_out(struct node *node, const struct kz_update *update)
     if (update->stopped) end(node, KZ_OK);
 }
 
-static void tell_systemd(struct node *node)
-{
-    struct kz_core_figures figures;
-    struct kz_health health;
-
-    kz_core_figures(node->core, &figures);
-    kz_core_health(node->core, &health);
-    kz_systemd_tell(&node->systemd, &health, figures.applied_index >= figures.replay_target);
-}
-
 /* Once a second: the core hears whether the wall clock is synchronized, and systemd how we are.
  * LMDB gets what the journal has. */
 static void tell_regularly(struct node *node, uint64_t now_ms)
 {
+    struct kz_core_figures figures;
+    struct kz_health health;
+
     if (now_ms < node->clock_due_ms) return;
-    tell_systemd(node);
+    kz_core_figures(node->core, &figures);
+    kz_core_health(node->core, &health);
+    kz_systemd_tell(&node->systemd, &health, figures.applied_index >= figures.replay_target);
     kz_ledger_writer_settle(&node->writer);
     node->clock_due_ms = now_ms + CLOCK_PERIOD_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
-                                                  .synchronized = kz_clocks_are_synchronized()});
+                                                  .synchronized = kz_system_is_synchronized()});
 }
 
 static void step(struct node *node, struct kz_update *out_update)
@@ -183,10 +167,10 @@ static void step(struct node *node, struct kz_update *out_update)
     kz_checker_take(&node->checker, node->core);
     uint64_t begin_ns = uv_hrtime();
     tell_regularly(node, begin_ns / 1000000);
-    int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_clocks_real_us());
+    int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_system_real_us());
 
     kz_core_step(node->core, begin_ns / 1000000, wall_ms, inbox->events, inbox->count, out_update);
-    kz_histogram_add(&node->steps, uv_hrtime() - begin_ns);
+    kz_histogram_add(&node->figures.steps, uv_hrtime() - begin_ns);
     kz_inbox_settle(inbox);
 }
 
@@ -202,8 +186,7 @@ static void wake_at(struct node *node, uint64_t wake_ms)
 {
     uint64_t now_ms = uv_now(&node->loop);
 
-    node->is_due = wake_ms <= now_ms;
-    if (node->is_due) {
+    if (wake_ms <= now_ms) {
         uv_timer_stop(&node->wake);
         uv_idle_start(&node->idle, on_idle);
     } else {
@@ -230,7 +213,7 @@ static void turn(struct node *node)
 
 static void on_wake(uv_timer_t *timer)
 {
-    turn(timer->data);
+    turn(timer->loop->data);
 }
 
 static void on_events(void *context)
@@ -241,55 +224,40 @@ static void on_events(void *context)
 
 static void on_prepare(uv_prepare_t *prepare)
 {
-    on_events(prepare->data);
+    on_events(prepare->loop->data);
 }
 
 static void on_check(uv_check_t *check)
 {
-    struct node *node = check->data;
-    if (node->is_due || node->inbox.count > 0) turn(node);
+    struct node *node = check->loop->data;
+    if (uv_is_active((uv_handle_t *)&node->idle) || node->inbox.count > 0) turn(node);
 }
 
 static unsigned write_page(void *context, const char *path, FILE *out)
 {
-    const struct node *node = context;
-    struct kz_node_figures figures = {
-        .writer = node->writer.figures,
-        .readers = node->writer.held_pages.found,
-        .syncs = node->syncs,
-        .steps = node->steps,
-        .image = node->opened,
-        .load_failures = node->loader.failures,
-        .writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker),
-        .loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker),
-        .checker_cpu_seconds = kz_checker_cpu_seconds(&node->checker),
-        .hasher_cpu_seconds = kz_worker_cpu_seconds(&node->hasher.worker),
-        .start_time_seconds = node->start_time_seconds,
-        .id = node->directory->identity.id,
-    };
+    struct node *node = context;
+    struct kz_node_figures *figures = &node->figures;
 
-    kz_core_figures(node->core, &figures.core);
-    kz_core_health(node->core, &figures.health);
-    kz_sockets_figures(node->sockets, &figures.sockets);
-    return kz_metrics_write_page(&figures, path, out);
+    kz_core_figures(node->core, &figures->core);
+    kz_core_health(node->core, &figures->health);
+    kz_sockets_figures(node->sockets, &figures->sockets);
+    figures->load_failures = node->loader.failures;
+    figures->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
+    figures->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
+    figures->checker_cpu_seconds = kz_checker_cpu_seconds(&node->checker);
+    figures->hasher_cpu_seconds = kz_worker_cpu_seconds(&node->loader.hasher);
+    figures->id = node->directory->identity.id;
+    return kz_metrics_write_page(figures, path, out);
 }
 
 /* ---- Starting ---- */
 
-static struct kz_member member_of(uint64_t id, const struct kz_address *peer)
+static struct kz_member voter_of(uint64_t id, const struct kz_address *peer,
+                                 const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
-    return (struct kz_member){.id = id, .role = KZ_VOTER, .peer = kz_address_text(peer)};
-}
-
-static struct kz_membership_fields roster_of(const struct kz_options *options)
-{
-    struct kz_membership_fields members = {.count = options->cluster.count};
-    for (uint8_t i = 0; i < options->cluster.count; i++) {
-        const struct kz_roster_member *member = &options->cluster.members[i];
-        members.members[i] = member_of(member->id, &member->peer);
-        memcpy(members.members[i].key, member->key, KZ_PUBLIC_KEY_SIZE);
-    }
-    return members;
+    struct kz_member voter = {.id = id, .role = KZ_VOTER, .peer = kz_address_text(peer)};
+    memcpy(voter.key, key, KZ_PUBLIC_KEY_SIZE);
+    return voter;
 }
 
 static bool sign(const void *key, const void *text, size_t size,
@@ -312,7 +280,7 @@ static enum kz_status create_core(struct node *node)
     const struct kz_directory *directory = node->directory;
     struct kz_core_options core = {
         .id = directory->identity.id,
-        .self = member_of(directory->identity.id, &options->peer),
+        .self = voter_of(directory->identity.id, &options->peer, kz_key_public(directory->key)),
         .identity = directory->identity,
         .vote = directory->vote,
         .ledger = {.last_index = kz_log_last_index(directory->log),
@@ -325,7 +293,7 @@ static enum kz_status create_core(struct node *node)
         .refusals_per_minute = (uint32_t)options->refusals_per_minute,
         .scrub_pass_ms = options->scrub_days * 86400000,
         .scrub_bytes_per_s = options->scrub_rate << 20,
-        .state_bytes_max = kz_machine_memory() / 100 * options->state_memory,
+        .state_bytes_max = kz_system_memory() / 100 * options->state_memory,
         .join = options->join,
         .sign = sign,
         .is_signed = is_signed,
@@ -335,92 +303,72 @@ static enum kz_status create_core(struct node *node)
     };
 
     core.self.client = kz_address_text(&options->client);
-    memcpy(core.self.key, kz_key_public(directory->key), KZ_PUBLIC_KEY_SIZE);
+    for (uint8_t i = 0; i < options->cluster.count; i++) {
+        const struct kz_roster_member *member = &options->cluster.members[i];
+        core.first.members[core.first.count++] = voter_of(member->id, &member->peer, member->key);
+    }
     core.ledger.runs = kz_log_term_runs(directory->log, &core.ledger.run_count);
     int failed = getentropy(&core.seed, sizeof core.seed);
     KZ_ASSERT(failed == 0);
-    core.first = roster_of(options);
     uint64_t members_index;
     struct kz_batch *members =
         kz_log_read_members(directory->log, &core.ledger.members, &members_index);
-    kz_images_open(options->data, directory->log, &core, node->arena, &node->opened);
-    core.image = node->opened.image;
+    kz_images_open(options->data, directory->log, &core, node->arena, &node->figures.image);
     enum kz_status status = kz_core_create(&core, &node->core, &node->error);
     if (status != KZ_OK) kz_core_image_close(core.image);
     kz_batch_release(members);
     return status;
 }
 
-static enum kz_status listen_everywhere(struct node *node)
-{
-    const struct kz_options *options = node->options;
-    struct kz_error *error = &node->error;
-    enum kz_status status = kz_admin_listen(node->admin, &options->admin, error);
-
-    if (status == KZ_OK) {
-        status = kz_sockets_listen(node->sockets, KZ_SOCKET_PEER, &options->peer, error);
-    }
-    if (status == KZ_OK) {
-        status = kz_sockets_listen(node->sockets, KZ_SOCKET_CLIENT, &options->client, error);
-    }
-    return status;
-}
-
-static void init_handles(struct node *node)
-{
-    uv_prepare_init(&node->loop, &node->prepare);
-    uv_check_init(&node->loop, &node->check);
-    uv_timer_init(&node->loop, &node->wake);
-    uv_idle_init(&node->loop, &node->idle);
-    uv_signal_init(&node->loop, &node->terminate);
-    uv_signal_init(&node->loop, &node->interrupt);
-    node->prepare.data = node->check.data = node->wake.data = node->idle.data = node;
-    node->terminate.data = node->interrupt.data = node;
-}
-
-/* Returns: how many cores the loop and the ledger's threads leave free; 1 at least. */
-static uint32_t spare_cores(void)
-{
-    uint32_t cores = uv_available_parallelism();
-    return cores > 3 ? cores - 2 : 1;
-}
-
 static void start_workers(struct node *node)
 {
     struct kz_log *log = node->directory->log;
+    uint32_t cores = uv_available_parallelism();
+    uint32_t spare_cores = cores > 3 ? cores - 2 : 1; /* beside the loop and the ledger's threads */
 
-    kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->syncs);
+    kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->figures.disk);
     kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
     kz_checker_start(&node->checker, &node->loop, &node->inbox, node->directory->identity.cluster,
-                     spare_cores());
-    kz_hasher_start(&node->hasher, &node->loop, log, &node->inbox);
+                     spare_cores);
 }
 
-static enum kz_status start(struct node *node)
+/* CONNECTIONS: of clients, that there are descriptors for. */
+static enum kz_status start(struct node *node, uint32_t connections)
 {
     const struct kz_options *options = node->options;
+    struct kz_error *error = &node->error;
 
-    init_handles(node);
+    uv_timer_init(&node->loop, &node->wake);
+    uv_idle_init(&node->loop, &node->idle);
     node->sockets = kz_sockets_create(&(struct kz_sockets_options){
         .loop = &node->loop,
         .inbox = &node->inbox,
         .key = node->directory->key,
         .cluster = &options->cluster,
-        .connections_max = node->connections,
+        .connections_max = connections,
         .connections_per_address_max = (uint32_t)options->connections_per_address,
         .context = node,
         .on_enough = on_events,
     });
-    node->admin = kz_admin_create(&(struct kz_admin_options){&node->loop, node, write_page});
+    node->admin = (struct kz_admin){.context = node, .write_page = write_page};
     node->arena = kz_arena_create();
     start_workers(node);
     enum kz_status status = create_core(node);
-    if (status == KZ_OK) status = listen_everywhere(node);
+    if (status == KZ_OK)
+        status = kz_admin_listen(&node->admin, &node->loop, &options->admin, error);
+    if (status == KZ_OK)
+        status = kz_sockets_listen(node->sockets, KZ_SOCKET_PEER, &options->peer, error);
+    if (status == KZ_OK)
+        status = kz_sockets_listen(node->sockets, KZ_SOCKET_CLIENT, &options->client, error);
     if (status != KZ_OK) return status;
 
+    uv_prepare_init(&node->loop, &node->prepare);
     uv_prepare_start(&node->prepare, on_prepare);
+    uv_check_init(&node->loop, &node->check);
     uv_check_start(&node->check, on_check);
+    uv_signal_init(&node->loop, &node->terminate);
     uv_signal_start(&node->terminate, on_signal, SIGTERM);
+    uv_signal_init(&node->loop, &node->interrupt);
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
     uv_timer_start(&node->wake, on_wake, 0, 0);
     kz_journal(KZ_NOTICE_INFO,
@@ -439,21 +387,6 @@ static void close_handle(uv_handle_t *handle, void *context)
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
 }
 
-/* Another node leads by now, and every connection is closed: nobody waits for this. A node that did
- * not get its ledger applied or stored in time saves nothing. */
-static void save_image(const struct node *node)
-{
-    struct kz_core_figures figures;
-
-    if (node->status != KZ_OK || node->options->image_every == 0) return;
-    kz_core_figures(node->core, &figures);
-    if (figures.applied_index == node->opened.index ||
-        figures.applied_index < figures.replay_target ||
-        figures.applied_index != kz_log_applied_index(node->directory->log))
-        return;
-    kz_images_save(node->options->data, node->directory->log, node->core);
-}
-
 /* Undoes start(), as far as it came. */
 static void finish(struct node *node)
 {
@@ -461,35 +394,49 @@ static void finish(struct node *node)
     kz_worker_finish(&node->writer.worker);
     kz_worker_finish(&node->loader.worker);
     kz_checker_finish(&node->checker);
-    kz_worker_finish(&node->hasher.worker);
+    kz_worker_finish(&node->loader.hasher);
     uv_walk(&node->loop, close_handle, NULL);
     uv_run(&node->loop, UV_RUN_DEFAULT);
     int busy = uv_loop_close(&node->loop);
     KZ_ASSERT(busy == 0);
-    save_image(node);
+    /* Another node leads by now, and every connection is closed: nobody waits for the image. */
+    if (node->status == KZ_OK && node->options->image_every != 0)
+        kz_images_save(node->options->data, node->directory->log, node->core, &node->figures.image);
     if (node->core != NULL) kz_core_destroy(node->core);
     kz_arena_destroy(node->arena);
     kz_sockets_destroy(node->sockets);
-    kz_admin_destroy(node->admin);
     kz_inbox_finish(&node->inbox);
+}
+
+/* Without memory libuv ends the process without a word. Ours says why. */
+static void *allocate(size_t size)
+{
+    return kz_memory_resize(NULL, size);
+}
+
+static void *allocate_zeroed(size_t count, size_t size)
+{
+    return kz_memory_zeroed(count * size);
 }
 
 enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory *directory,
                            struct kz_error *error)
 {
     struct node node = {.options = options, .directory = directory};
+    uint32_t connections;
 
-    node.syncs.election_timeout_ms = options->election_timeout_ms;
+    node.figures.disk.election_timeout_ms = options->election_timeout_ms;
     node.systemd.is_new = kz_log_last_index(directory->log) == 0;
-    node.start_time_seconds = (double)kz_clocks_real_us() / 1e6;
-    enum kz_status status =
-        kz_descriptors_grant((uint32_t)options->connections, &node.connections, error);
+    node.figures.start_time_seconds = (double)kz_system_real_us() / 1e6;
+    enum kz_status status = kz_sockets_grant((uint32_t)options->connections, &connections, error);
     if (status != KZ_OK) return status;
+    (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
     int failed = uv_loop_init(&node.loop);
     if (failed != 0)
         return kz_error_set(error, KZ_IO, "can not make an event loop: %s", uv_strerror(failed));
 
-    node.status = start(&node);
+    node.loop.data = &node;
+    node.status = start(&node, connections);
     if (node.status == KZ_OK) uv_run(&node.loop, UV_RUN_DEFAULT);
     finish(&node);
     if (node.status != KZ_OK) *error = node.error;

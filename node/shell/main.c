@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezekd: one node of a Kezek cluster. */
 #include "client/tls/crypto_heap.h"
-#include "log/streams.h"
+#include "log/files/streams.h"
 #include "node/shell/admin/systemd.h"
 #include "node/shell/base/journal.h"
-#include "node/shell/disk/directory.h"
 #include "node/shell/loop.h"
-#include "node/shell/options/command_line.h"
 #include "statemachine/base/hex.h"
 
 #include <signal.h>
@@ -28,17 +26,21 @@ static int exit_code_of(enum kz_status status, bool has_run)
     }
 }
 
+/* Says why the node does not start. Returns: CODE. */
+static int refuse(const struct kz_error *error, int code)
+{
+    fprintf(stderr, "kezekd: %s\n", error->text);
+    kz_systemd_tell_end(error->text);
+    return code;
+}
+
 static int run(const struct kz_options *options)
 {
     struct kz_directory directory;
     struct kz_error error = {.text = ""};
     enum kz_status status = kz_directory_open(options, &directory, &error);
 
-    if (status != KZ_OK) {
-        fprintf(stderr, "kezekd: %s\n", error.text);
-        kz_systemd_tell_end(error.text);
-        return exit_code_of(status, false);
-    }
+    if (status != KZ_OK) return refuse(&error, exit_code_of(status, false));
     status = kz_loop_run(options, &directory, &error);
     kz_directory_close(&directory);
     if (status == KZ_OK) {
@@ -84,12 +86,8 @@ int main(int argc, char **argv)
     kz_streams_hold();
     kz_crypto_heap_install();
     ignore_signals();
-    enum kz_status status = kz_command_line_read(argc, argv, &options, &error);
-
-    if (status != KZ_OK) {
-        fprintf(stderr, "kezekd: %s\n", error.text);
-        kz_systemd_tell_end(error.text);
-        code = EXIT_USAGE;
+    if (kz_options_read(argc, argv, &options, &error) != KZ_OK) {
+        code = refuse(&error, EXIT_USAGE);
     } else if (options.help) {
         kz_options_print_help(stdout);
     } else if (options.version) {

@@ -27,6 +27,7 @@ struct load_lane {
     struct load_slot *slots;
     struct load_slot **idle;
     uint32_t idle_count;
+    bool was_answered;
 };
 
 enum load_phase { LOAD_WARMS_UP, LOAD_MEASURES, LOAD_DRAINS, LOAD_OVER };
@@ -40,12 +41,15 @@ struct load {
     struct load_lane *lanes;
     enum load_phase phase;
     uint64_t unanswered;
+    uint64_t answered_lanes;
     uint64_t begun_ns;
     uint64_t begun_cpu_ns;
     uint64_t last_answer_ns;
     uint64_t drain_begun_ns;
     struct figures before, after;
 };
+
+static void on_warm(uv_timer_t *timer);
 
 /* ---- Asking ---- */
 
@@ -81,6 +85,10 @@ static void on_answered(struct load_slot *slot, bool answered, const char *failu
     struct load *load = lane->load;
 
     load->unanswered--;
+    /* The warm-up begins when all are connected: hundreds of handshakes take seconds. */
+    if (!lane->was_answered && ++load->answered_lanes == load->options->connections)
+        (void)uv_timer_start(&load->timer, on_warm, load->options->warmup_ms, 0);
+    lane->was_answered = true;
     if (!answered) {
         if (load->result->failed++ == 0) {
             (void)snprintf(load->result->first_failure, sizeof load->result->first_failure, "%s",
@@ -290,7 +298,6 @@ bool load_run(const struct bench_options *options, const struct load_work *work,
     for (uint64_t i = 0; opened && i < options->connections; i++)
         opened = open_lane(&load, i);
     if (opened) {
-        (void)uv_timer_start(&load.timer, on_warm, options->warmup_ms, 0);
         (void)uv_run(&load.loop, UV_RUN_DEFAULT);
         report_load(&load, report);
         if (out_result->failed > 0) {

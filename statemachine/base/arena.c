@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statemachine/base/arena.h"
 
-#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -81,15 +81,13 @@ static unsigned class_of(size_t size, size_t *out_rounded)
     return 8 * shift + (unsigned)(rounded >> shift) - 8;
 }
 
+/* Returns: NULL without memory; the arena may not be used again then. */
 static uint8_t *cut_block(struct kz_arena *arena, size_t size)
 {
     if ((size_t)(arena->end - arena->next) < size) {
         if (size > PIECE_SIZE / 4) return kz_arena_map(arena, size);
         arena->next = kz_arena_map(arena, PIECE_SIZE);
-        if (arena->next == NULL) {
-            arena->end = NULL;
-            return NULL;
-        }
+        if (arena->next == NULL) return NULL;
         arena->end = arena->next + PIECE_SIZE;
     }
     uint8_t *block = arena->next;
@@ -127,8 +125,7 @@ static void release(void *context, void *memory, size_t size)
 
 struct kz_arena *kz_arena_create(void)
 {
-    struct kz_arena *arena = calloc(1, sizeof *arena);
-    if (arena == NULL) kz_panic(__FILE__, __LINE__, "no memory is left for the state machine");
+    struct kz_arena *arena = kz_memory_zeroed(sizeof *arena);
     arena->allocator = (struct kz_allocator){arena, allocate, release};
     return arena;
 }

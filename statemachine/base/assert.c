@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-_Noreturn void kz_panic(const char *file, int line, const char *message)
+void kz_panic(const char *file, int line, const char *message)
 {
     (void)fprintf(stderr, "%s:%d: %s\n", file, line, message);
     abort();

@@ -10,6 +10,6 @@
     } while (0)
 
 /* Writes "FILE:LINE: MESSAGE" to standard error and aborts. Never returns. */
-_Noreturn void kz_panic(const char *file, int line, const char *message);
+__attribute__((noreturn)) void kz_panic(const char *file, int line, const char *message);
 
 #endif

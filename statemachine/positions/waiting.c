@@ -8,25 +8,15 @@ static uint32_t count_waiting(const struct kz_queue_view *view)
     return view->owed + view->out_of_turn + view->first_priority + view->general;
 }
 
-/* Measures first, so that each array is allocated once. */
-static void measure(const struct kz_machine *machine, struct kz_waiting_copy *copy)
-{
-    struct kz_queue_view view;
-    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &view); place++) {
-        uint32_t waiting = count_waiting(&view);
-        copy->queues_size += waiting > 0;
-        copy->applications_count += waiting;
-    }
-}
-
 void kz_waiting_take(const struct kz_machine *machine, const struct kz_allocator *allocator,
                      struct kz_waiting_copy *out_copy)
 {
-    struct kz_waiting_copy copy = {0};
+    struct kz_waiting_copy copy = {.applications_count = kz_machine_waiting(machine)};
     struct kz_queue_view view;
     uint64_t written = 0;
 
-    measure(machine, &copy);
+    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &view); place++)
+        copy.queues_size += count_waiting(&view) > 0;
     if (copy.queues_size > 0) {
         copy.queues =
             allocator->allocate(allocator->context, copy.queues_size * sizeof *copy.queues);
@@ -43,6 +33,7 @@ void kz_waiting_take(const struct kz_machine *machine, const struct kz_allocator
             view.id.territory, view.id.birth_year, view.id.kind, waiting, numbers};
         written += waiting;
     }
+    KZ_ASSERT(written == copy.applications_count);
     *out_copy = copy;
 }
 

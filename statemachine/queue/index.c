@@ -15,7 +15,6 @@
 #include "statemachine/base/assert.h"
 
 #include <stdbool.h>
-#include <string.h>
 
 #define PAGES_SEGMENT_SHIFT 6
 #define PAGE_SHARE          3072 /* a page has 28 to 84 KiB, which is quickly copied */
@@ -29,8 +28,7 @@ struct page {
     uint64_t *cells;
     uint32_t homes; /* lines; some more follow, for cells that found the last homes full */
     uint32_t count;
-    uint32_t is_mapped; /* part of an image: not released */
-    uint32_t reserved;
+    bool is_mapped; /* part of an image: not released */
 };
 
 static uint64_t cell_of(uint32_t tag, uint32_t slot)
@@ -118,7 +116,7 @@ static struct page create_page(struct kz_index *index, uint32_t homes)
     uint64_t size = cells_size(homes);
 
     index->cell_bytes += size;
-    return (struct page){allocator->allocate(allocator->context, size), homes, 0, 0, 0};
+    return (struct page){allocator->allocate(allocator->context, size), .homes = homes};
 }
 
 static void release_page(struct kz_index *index, const struct page *page)
@@ -131,10 +129,9 @@ static void release_page(struct kz_index *index, const struct page *page)
     allocator->release(allocator->context, page->cells, size);
 }
 
-static void add_page(struct kz_index *index, const struct page *page)
+static void add_page(struct kz_index *index, struct page page)
 {
-    uint32_t number = kz_table_add(&index->pages);
-    *page_at(index, number) = *page;
+    *page_at(index, kz_table_add(&index->pages)) = page;
 }
 
 /* Returns: the line, from the home of TAG on, that has room. */
@@ -145,15 +142,6 @@ static uint64_t *find_room(const struct page *page, uint32_t tag)
     while (line[LINE - 1] != 0)
         line += LINE;
     return line;
-}
-
-/* Puts CELL into LINE, which has room. Returns: false if that is the last line. */
-static bool insert(struct page *page, uint64_t *line, uint64_t cell)
-{
-    if (line == last_line(page)) return false;
-    line[used_of(line)] = cell;
-    page->count++;
-    return true;
 }
 
 /* Puts the cells of FROM into TO[0], and those whose tag has BIT into TO[1]. Both are new and have
@@ -179,7 +167,7 @@ static bool deal_cells(const struct page *from, uint32_t bit, struct page to[2],
 }
 
 /* Makes one page of at least HOMES lines with the cells of FROM, or two if there is a BIT. FROM
- * stays. */
+ * is released. */
 static void deal_page(struct kz_index *index, const struct page *from, uint32_t bit, uint32_t homes,
                       struct page out_pages[2])
 {
@@ -196,6 +184,7 @@ static void deal_page(struct kz_index *index, const struct page *from, uint32_t 
             release_page(index, &out_pages[i]);
         allocator->release(allocator->context, used, used_size);
     }
+    release_page(index, from);
 }
 
 /* Returns: the homes of a page that grows again when its COUNT cells are ROOM sixteenths more. */
@@ -208,12 +197,10 @@ static void grow_page(struct kz_index *index, struct page *page)
 {
     uint32_t usual = homes_for(page->count, 8);
     uint32_t longer = page->homes + page->homes / 8 + 1;
-    struct page old = *page;
     struct page pages[2];
 
-    deal_page(index, &old, 0, usual > longer ? usual : longer, pages);
+    deal_page(index, page, 0, usual > longer ? usual : longer, pages);
     *page = pages[0];
-    release_page(index, &old);
 }
 
 /* Splits the page at `split` into two by one more bit of the tag. Pages get different room, so that
@@ -221,13 +208,12 @@ static void grow_page(struct kz_index *index, struct page *page)
 static void split_page(struct kz_index *index)
 {
     uint32_t bit = UINT32_C(1) << index->level;
-    struct page old = *page_at(index, index->split);
+    struct page *page = page_at(index, index->split);
     struct page pages[2];
 
-    deal_page(index, &old, bit, homes_for(old.count / 2, 1 + index->split % 8), pages);
-    *page_at(index, index->split) = pages[0];
-    release_page(index, &old);
-    add_page(index, &pages[1]);
+    deal_page(index, page, bit, homes_for(page->count / 2, 1 + index->split % 8), pages);
+    *page = pages[0];
+    add_page(index, pages[1]);
     index->split++;
     if (index->split == bit) {
         index->level++;
@@ -269,8 +255,7 @@ void kz_index_init(struct kz_index *index, const struct kz_allocator *allocator)
 {
     *index = (struct kz_index){.count = 0};
     kz_table_init(&index->pages, allocator, sizeof(struct page), PAGES_SEGMENT_SHIFT);
-    struct page page = create_page(index, 1);
-    add_page(index, &page);
+    add_page(index, create_page(index, 1));
 }
 
 void kz_index_finish(struct kz_index *index)
@@ -291,14 +276,15 @@ void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot)
 
 void kz_index_add_at(struct kz_index *index, const struct kz_index_search *search, uint32_t slot)
 {
-    uint64_t cell = cell_of(search->tag, slot);
     struct page *page = page_of(index, search->tag);
     uint64_t *line = line_of(page, search->line);
 
-    while (page->count >= (uint64_t)page->homes * LINE_SHARE || !insert(page, line, cell)) {
+    while (page->count >= (uint64_t)page->homes * LINE_SHARE || line == last_line(page)) {
         grow_page(index, page);
         line = find_room(page, search->tag);
     }
+    line[used_of(line)] = cell_of(search->tag, slot);
+    page->count++;
     index->count++;
     if (index->count > (uint64_t)index->pages.used * PAGE_SHARE) split_page(index);
 }
@@ -319,12 +305,10 @@ void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot)
 
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash)
 {
-    const struct page *page = page_of(index, (uint32_t)hash);
-    const uint64_t *home = home_of(page, (uint32_t)hash);
+    const uint64_t *home = home_of(page_of(index, (uint32_t)hash), (uint32_t)hash);
 
-    __builtin_prefetch(home);
-    __builtin_prefetch(home + LINE);
-    __asm__ volatile("" : : "r"(home)); /* keeps GCC from dropping the call */
+    kz_prefetch(home);
+    kz_prefetch(home + LINE);
 }
 
 struct kz_index_search kz_index_look(const struct kz_index *index, uint64_t hash)
@@ -366,19 +350,6 @@ void kz_index_save(const struct kz_index *index, struct kz_image_writer *writer)
     }
 }
 
-/* Reads the next page. Returns: whether it is there. */
-static bool open_page(struct kz_index *index, struct kz_image_reader *reader)
-{
-    const uint32_t *measures = kz_image_read(reader, PAGE_TAG, 2 * sizeof *measures);
-    if (measures == NULL) return false;
-
-    struct page page = {.homes = measures[0], .count = measures[1], .is_mapped = true};
-    page.cells = kz_image_read(reader, CELLS_TAG, cells_size(page.homes));
-    if (page.cells == NULL) return false;
-    add_page(index, &page);
-    return true;
-}
-
 enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *reader)
 {
     const uint32_t *measures = kz_image_read(reader, INDEX_TAG, 3 * sizeof *measures);
@@ -390,7 +361,11 @@ enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *rea
     index->count = measures[2];
     uint32_t pages = (UINT32_C(1) << index->level) + index->split;
     while (index->pages.used < pages) {
-        if (!open_page(index, reader)) return reader->status;
+        measures = kz_image_read(reader, PAGE_TAG, 2 * sizeof *measures);
+        if (measures == NULL) return reader->status;
+        uint64_t *cells = kz_image_read(reader, CELLS_TAG, cells_size(measures[0]));
+        if (cells == NULL) return reader->status;
+        add_page(index, (struct page){cells, measures[0], measures[1], .is_mapped = true});
     }
     return KZ_OK;
 }

@@ -46,6 +46,14 @@ void kz_index_add_at(struct kz_index *index, const struct kz_index_search *searc
 /* Removes SLOT, which was added with HASH. */
 void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot);
 
+/* Asks the memory for ADDRESS. The empty statement keeps GCC from dropping the calls of functions
+ * that do nothing but this. */
+static inline void kz_prefetch(const void *address)
+{
+    __builtin_prefetch(address);
+    __asm__ volatile("" : : "r"(address));
+}
+
 /* Asks the memory for what a search for HASH will read. */
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash);
 

@@ -4,7 +4,6 @@
 
 #include "statemachine/base/assert.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #define MEASURES_TAG UINT32_C(0x4c424154) /* "TABL" */
@@ -40,25 +39,19 @@ void kz_table_finish(struct kz_table *table)
     kz_table_init(table, allocator, table->record_size, table->segment_shift);
 }
 
-/* Makes room for more pointers to segments. The segments do not move. */
-static void grow_pointers(struct kz_table *table, uint32_t capacity)
-{
-    const struct kz_allocator *allocator = table->allocator;
-    uint8_t **segments = allocator->allocate(allocator->context, capacity * sizeof *segments);
-
-    if (table->segment_count > 0) {
-        memcpy(segments, table->segments, table->segment_count * sizeof *segments);
-    }
-    allocator->release(allocator->context, table->segments,
-                       table->segment_capacity * sizeof *segments);
-    table->segments = segments;
-    table->segment_capacity = capacity;
-}
-
+/* Appends SEGMENT. Only the pointers to segments move when they need more room. */
 static void push_segment(struct kz_table *table, uint8_t *segment)
 {
+    const struct kz_allocator *allocator = table->allocator;
+
     if (table->segment_count == table->segment_capacity) {
-        grow_pointers(table, table->segment_capacity == 0 ? 4 : 2 * table->segment_capacity);
+        uint8_t **old = table->segments;
+        size_t old_size = table->segment_count * sizeof *old;
+        table->segment_capacity = old == NULL ? 4 : 2 * table->segment_capacity;
+        table->segments =
+            allocator->allocate(allocator->context, table->segment_capacity * sizeof *old);
+        if (old != NULL) memcpy(table->segments, old, old_size);
+        allocator->release(allocator->context, old, old_size);
     }
     table->segments[table->segment_count++] = segment;
 }
@@ -121,23 +114,6 @@ void kz_table_save(const struct kz_table *table, struct kz_image_writer *writer)
     }
 }
 
-/* Reads the next segment. A full one is used in place, another one is copied. */
-static bool open_segment(struct kz_table *table, struct kz_image_reader *reader)
-{
-    uint64_t size = filled_size(table, table->segment_count);
-    void *segment = kz_image_read(reader, SEGMENT_TAG, size);
-
-    if (segment == NULL) return false;
-    if (size == segment_size(table)) {
-        push_segment(table, segment);
-        table->mapped_count++;
-    } else {
-        add_segment(table);
-        memcpy(table->segments[table->segment_count - 1], segment, size);
-    }
-    return true;
-}
-
 enum kz_status kz_table_open(struct kz_table *table, struct kz_image_reader *reader)
 {
     KZ_ASSERT(table->segment_count == 0);
@@ -148,9 +124,19 @@ enum kz_status kz_table_open(struct kz_table *table, struct kz_image_reader *rea
     table->count = measures[1];
     table->free_slot = measures[2];
     while ((uint64_t)table->segment_count << table->segment_shift < table->used) {
-        if (open_segment(table, reader)) continue;
-        kz_table_finish(table);
-        return reader->status;
+        uint64_t size = filled_size(table, table->segment_count);
+        void *segment = kz_image_read(reader, SEGMENT_TAG, size);
+        if (segment == NULL) {
+            kz_table_finish(table);
+            return reader->status;
+        }
+        if (size == segment_size(table)) {
+            push_segment(table, segment);
+            table->mapped_count++;
+        } else {
+            add_segment(table);
+            memcpy(table->segments[table->segment_count - 1], segment, size);
+        }
     }
     return KZ_OK;
 }

@@ -50,17 +50,6 @@ int kz_date_weekday(int32_t date)
     return weekday < 0 ? weekday + 7 : weekday;
 }
 
-static bool is_leap(int year)
-{
-    return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-}
-
-static int days_in_month(int year, int month)
-{
-    static const uint8_t days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    return month == 2 && is_leap(year) ? 29 : days[month - 1];
-}
-
 /* Reads exactly COUNT digits. Returns: -1 if one of them is no digit. */
 static int read_digits(const char *text, int count)
 {
@@ -72,8 +61,8 @@ static int read_digits(const char *text, int count)
     return value;
 }
 
-/* Writes VALUE with at least COUNT digits. Returns: the place behind the last digit. */
-static char *write_digits(char *out, uint32_t value, int count)
+/* Writes VALUE with at least COUNT digits, and END behind them. Returns: the place behind that. */
+static char *write_digits(char *out, uint32_t value, int count, char end)
 {
     char digits[10];
     int size = 0;
@@ -81,7 +70,8 @@ static char *write_digits(char *out, uint32_t value, int count)
         digits[size++] = (char)('0' + value % 10);
     while (size > 0)
         *out++ = digits[--size];
-    return out;
+    *out = end;
+    return out + 1;
 }
 
 /* Writes a minus sign if VALUE is negative. Returns: its magnitude. */
@@ -99,10 +89,11 @@ bool kz_date_parse(const char *text, size_t size, int32_t *out_date)
     int year = read_digits(text, 4);
     int month = read_digits(text + 5, 2);
     int day = read_digits(text + 8, 2);
-    if (year < 1 || month < 1 || month > 12) return false;
-    if (day < 1 || day > days_in_month(year, month)) return false;
+    if (year < 1 || month < 1 || month > 12 || day < 1) return false;
+    int32_t date = kz_date_from_civil(year, month, 1) + day - 1;
+    if (date >= kz_date_from_civil(year + month / 12, month % 12 + 1, 1)) return false;
 
-    *out_date = kz_date_from_civil(year, month, day);
+    *out_date = date;
     return true;
 }
 
@@ -114,12 +105,9 @@ void kz_date_format(int32_t date, char out[static KZ_DATE_TEXT_SIZE])
     kz_date_to_civil(date, &year, &month, &day);
 
     uint32_t magnitude = write_sign(&out, year);
-    out = write_digits(out, magnitude, 4);
-    *out++ = '-';
-    out = write_digits(out, (uint32_t)month, 2);
-    *out++ = '-';
-    out = write_digits(out, (uint32_t)day, 2);
-    *out = '\0';
+    out = write_digits(out, magnitude, 4, '-');
+    out = write_digits(out, (uint32_t)month, 2, '-');
+    write_digits(out, (uint32_t)day, 2, '\0');
 }
 
 bool kz_hour_parse(const char *text, size_t size, int32_t *out_minutes)
@@ -137,8 +125,6 @@ bool kz_hour_parse(const char *text, size_t size, int32_t *out_minutes)
 void kz_hour_format(int32_t minutes, char out[static KZ_HOUR_TEXT_SIZE])
 {
     uint32_t magnitude = write_sign(&out, minutes);
-    out = write_digits(out, magnitude / 60, 2);
-    *out++ = ':';
-    out = write_digits(out, magnitude % 60, 2);
-    *out = '\0';
+    out = write_digits(out, magnitude / 60, 2, ':');
+    write_digits(out, magnitude % 60, 2, '\0');
 }

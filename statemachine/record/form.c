@@ -5,35 +5,25 @@
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
-#include <string.h>
-
-#define NUMBER(name, size, min, max) \
-    {                                \
-        name, size, true, min, max   \
-    }
-#define VALUE(name, size, min, max) \
-    {                               \
-        name, size, false, min, max \
-    }
-
 const struct kz_form kz_forms[KZ_FORM_END] = {
-    [KZ_FORM_U8] = NUMBER("u8", 1, 0, UINT8_MAX),
-    [KZ_FORM_U16] = NUMBER("u16", 2, 0, UINT16_MAX),
-    [KZ_FORM_U32] = NUMBER("u32", 4, 0, UINT32_MAX),
-    [KZ_FORM_U64] = NUMBER("u64", 8, 0, INT64_MAX), /* so that every JSON reader can hold it */
-    [KZ_FORM_I32] = NUMBER("i32", 4, INT32_MIN, INT32_MAX),
-    [KZ_FORM_TIME] = NUMBER("time", 8, INT64_MIN, INT64_MAX),
-    [KZ_FORM_BOOL] = VALUE("bool", 1, 0, 1),
-    [KZ_FORM_WORD] = VALUE("word", 1, 0, UINT8_MAX),
-    [KZ_FORM_SETTING] = VALUE("setting", 1, 0, KZ_SETTING_END - 1),
-    [KZ_FORM_DATE] = VALUE("date", 4, KZ_DATE_FIRST, KZ_DATE_LAST),
-    [KZ_FORM_HOUR] = VALUE("hour", 4, 0, KZ_HOUR_LAST),
-    [KZ_FORM_ID] = VALUE("id", KZ_ID_SIZE, 0, 0),
-    [KZ_FORM_HASH] = VALUE("hash", KZ_HASH_SIZE, 0, 0),
-    [KZ_FORM_TEXT] = VALUE("text", 0, 0, 0),
-    [KZ_FORM_ADDRESS] = VALUE("address", 0, 0, 0),
-    [KZ_FORM_MEMBERS] = VALUE("members", 0, 0, 0),
-    [KZ_FORM_SIGNATURES] = VALUE("signatures", 0, 0, 0),
+    [KZ_FORM_U8] = {"u8", 1, .is_number = true, .max = UINT8_MAX},
+    [KZ_FORM_U16] = {"u16", 2, .is_number = true, .max = UINT16_MAX},
+    [KZ_FORM_U32] = {"u32", 4, .is_number = true, .max = UINT32_MAX},
+    /* At most 2^63 − 1, so that every JSON reader can hold it. */
+    [KZ_FORM_U64] = {"u64", 8, .is_number = true, .max = INT64_MAX},
+    [KZ_FORM_I32] = {"i32", 4, .is_number = true, .min = INT32_MIN, .max = INT32_MAX},
+    [KZ_FORM_TIME] = {"time", 8, .is_number = true, .min = INT64_MIN, .max = INT64_MAX},
+    [KZ_FORM_BOOL] = {"bool", 1, .max = 1},
+    [KZ_FORM_WORD] = {"word", 1, .max = UINT8_MAX},
+    [KZ_FORM_SETTING] = {"setting", 1, .max = KZ_SETTING_END - 1},
+    [KZ_FORM_DATE] = {"date", 4, .min = KZ_DATE_FIRST, .max = KZ_DATE_LAST},
+    [KZ_FORM_HOUR] = {"hour", 4, .max = KZ_HOUR_LAST},
+    [KZ_FORM_ID] = {"id", .size = KZ_ID_SIZE},
+    [KZ_FORM_HASH] = {"hash", .size = KZ_HASH_SIZE},
+    [KZ_FORM_TEXT] = {.name = "text"},
+    [KZ_FORM_ADDRESS] = {.name = "address"},
+    [KZ_FORM_MEMBERS] = {.name = "members"},
+    [KZ_FORM_SIGNATURES] = {.name = "signatures"},
 };
 
 int64_t kz_form_get(enum kz_field_form form, const void *member)

@@ -43,18 +43,15 @@ static bool is_member(const struct kz_member *member)
            kz_form_is_valid(KZ_FORM_ADDRESS, NULL, &member->client);
 }
 
-/* Returns: whether any value of the field is valid. That is so for most, which saves the calls. */
-static inline bool has_any_value(const struct kz_field *field)
+/* Returns: whether a record can carry the field's value; what is left out is zero. Most forms have
+ * no value that is not valid, which saves the calls. */
+static inline bool is_valid(const struct kz_field *field, const struct kz_entry *entry)
 {
-    const unsigned forms = 1U << KZ_FORM_U16 | 1U << KZ_FORM_U32 | 1U << KZ_FORM_I32 |
-                           1U << KZ_FORM_ID | 1U << KZ_FORM_HASH;
-    return (forms >> field->form & 1) != 0;
-}
-
-/* Returns: whether a record can carry the field's value; what is left out is zero. */
-static bool is_valid(const struct kz_field *field, const struct kz_entry *entry)
-{
+    const unsigned always_valid = 1U << KZ_FORM_U16 | 1U << KZ_FORM_U32 | 1U << KZ_FORM_I32 |
+                                  1U << KZ_FORM_ID | 1U << KZ_FORM_HASH;
     const void *member = (const uint8_t *)entry + field->offset;
+
+    if ((always_valid >> field->form & 1) != 0) return true;
     if (kz_field_is_given(field, entry)) return kz_form_is_valid(field->form, field->words, member);
     return field->since > 0 || *(const int64_t *)member == 0;
 }
@@ -126,7 +123,7 @@ static bool encode_field(const struct kz_field *field, const struct kz_entry *en
     if (version < field->since) return true;
     kz_form_write(field->form, (const uint8_t *)entry + field->offset,
                   kz_field_size(field) > 0 ? fixed : tail);
-    return has_any_value(field) || is_valid(field, entry);
+    return is_valid(field, entry);
 }
 
 static uint16_t flags_of(const struct kz_entry *entry)
@@ -222,7 +219,7 @@ static bool decode_field(const struct kz_field *field, struct kz_reader *fixed,
     if (version < field->since) return true;
     kz_form_read(field->form, kz_field_size(field) > 0 ? fixed : tail,
                  (uint8_t *)entry + field->offset);
-    return !tail->failed && (has_any_value(field) || is_valid(field, entry));
+    return !tail->failed && is_valid(field, entry);
 }
 
 static bool decode_signature(struct kz_reader *tail, struct kz_signature *signature)
@@ -232,23 +229,6 @@ static bool decode_signature(struct kz_reader *tail, struct kz_signature *signat
     signature->key = kz_read_bytes(tail, signature->key_size);
     signature->bytes = kz_read_bytes(tail, KZ_SIGNATURE_SIZE);
     return !tail->failed && signature->key_size > 0 && signature->signed_at >= 0;
-}
-
-/* Returns: whether the rest of the header, after version and type, has a valid form. */
-static bool decode_header(struct kz_reader *fixed, struct kz_entry *entry, bool *out_is_signed)
-{
-    uint16_t flags = kz_read_u16(fixed);
-    entry->time = (int64_t)kz_read_u64(fixed);
-    memcpy(entry->request, kz_read_bytes(fixed, KZ_ID_SIZE), KZ_ID_SIZE);
-    entry->actor = kz_read_u32(fixed);
-
-    if (entry->type == KZ_APPLICATION) {
-        entry->application.has_applied_at = (flags & FLAG_APPLIED_AT) != 0;
-        flags &= (uint16_t)~FLAG_APPLIED_AT;
-    }
-    *out_is_signed = (flags & FLAG_SIGNED) != 0;
-    flags &= (uint16_t)~FLAG_SIGNED;
-    return flags == 0 && entry->time >= 0;
 }
 
 enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_entry *out_entry)
@@ -263,7 +243,7 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
 
     /* All fields of a fixed size are there, so from here on only `tail` can fail. */
     struct kz_reader fixed =
-        kz_reader_init(record + FLAGS_OFFSET, schema->record_size - FLAGS_OFFSET);
+        kz_reader_init(record + KZ_RECORD_HEADER_SIZE, schema->record_size - KZ_RECORD_HEADER_SIZE);
     struct kz_reader tail =
         kz_reader_init(record + schema->record_size, size - schema->record_size);
     struct kz_entry entry;
@@ -271,14 +251,19 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
     entry.type = type;
     entry.record = record;
     entry.record_size = (uint32_t)size;
-    bool is_signed;
-    if (!decode_header(&fixed, &entry, &is_signed)) return KZ_MALFORMED;
+    entry.time = kz_record_time(record);
+    memcpy(entry.request, kz_record_request(record), KZ_ID_SIZE);
+    entry.actor = kz_record_actor(record);
+    uint16_t flags = kz_get_u16(record + FLAGS_OFFSET);
+    if (type == KZ_APPLICATION) entry.application.has_applied_at = (flags & FLAG_APPLIED_AT) != 0;
     for (unsigned i = 0; i < schema->count; i++) {
         if (!decode_field(&schema->fields[i], &fixed, &tail, &entry)) return KZ_MALFORMED;
     }
-    if (is_signed && !decode_signature(&tail, &entry.signature)) return KZ_MALFORMED;
+    if ((flags & FLAG_SIGNED) != 0 && !decode_signature(&tail, &entry.signature))
+        return KZ_MALFORMED;
     if (!kz_reader_done(&fixed) || !kz_reader_done(&tail)) return KZ_MALFORMED;
     if (record[VERSION_OFFSET] != version_of(&entry)) return KZ_MALFORMED;
+    if (flags != flags_of(&entry) || entry.time < 0) return KZ_MALFORMED;
 
     memcpy(out_entry, &entry, schema->entry_size);
     return KZ_OK;
@@ -387,27 +372,4 @@ bool kz_type_is_clock(enum kz_entry_type type)
 bool kz_type_is_cluster(enum kz_entry_type type)
 {
     return (type >= KZ_MEMBERSHIP && type <= KZ_VERSION_ENTRY) || type == KZ_CHECKPOINT;
-}
-
-uint64_t kz_record_application(const struct kz_entry *entry)
-{
-    switch (entry->type) {
-    case KZ_RECLASSIFY: return entry->reclassify.application;
-    case KZ_CORRECT: return entry->correct.application;
-    case KZ_WITHDRAW:
-    case KZ_REINSTATE:
-    case KZ_DECLINE:
-    case KZ_READY:
-    case KZ_REST:
-    case KZ_REVOKE:
-    case KZ_ENROL: return entry->application_only.application;
-    case KZ_CLAIM: return entry->claim.application;
-    case KZ_GRANT: return entry->grant.application;
-    case KZ_SECRET: return entry->secret.application;
-    case KZ_WISH: return entry->wish.application;
-    case KZ_TWIN: return entry->twin.application;
-    case KZ_EXTEND: return entry->extend.application;
-    case KZ_REDATE: return entry->redate.application;
-    default: return 0;
-    }
 }

@@ -6,24 +6,20 @@
 
 #include <string.h>
 
-#define RANGE(name, form, member, min, max)                                               \
-    {                                                                                     \
-        name, KZ_FORM_##form, offsetof(struct kz_entry, member), NULL, min, max, false, 0 \
+/* A field: its name, form and member of struct kz_entry, and what else struct kz_field says. */
+#define WITH(name, form, member, ...)                                        \
+    {                                                                        \
+        name, KZ_FORM_##form, offsetof(struct kz_entry, member), __VA_ARGS__ \
     }
-#define FIELD(name, form, member) RANGE(name, form, member, 0, 0)
-#define OPTIONAL(name, form, member, min, max)                                           \
-    {                                                                                    \
-        name, KZ_FORM_##form, offsetof(struct kz_entry, member), NULL, min, max, true, 0 \
-    }
-#define WORD(name, member, words)                                                    \
-    {                                                                                \
-        name, KZ_FORM_WORD, offsetof(struct kz_entry, member), words, 0, 0, false, 0 \
-    }
+#define RANGE(name, form, member, from, to) WITH(name, form, member, .min = (from), .max = (to))
+#define FIELD(name, form, member)           RANGE(name, form, member, 0, 0)
+#define WORD(name, member, list)            WITH(name, WORD, member, .words = (list))
+#define OPTIONAL(name, form, member, from, to) \
+    WITH(name, form, member, .min = (from), .max = (to), .optional = true)
 /* A field that VERSION of records brought. */
-#define SINCE(version, name, form, member, words)                                           \
-    {                                                                                       \
-        name, KZ_FORM_##form, offsetof(struct kz_entry, member), words, 0, 0, true, version \
-    }
+#define SINCE(version, name, form, member, list) \
+    WITH(name, form, member, .words = (list), .optional = true, .since = (version))
+#define APPLICATION(member)  WITH("application", U64, member, .is_application = true)
 #define NUMBER(name, member) RANGE(name, U32, member, 1, UINT32_MAX)
 #define NAME(member)         RANGE("name", TEXT, member, 1, KZ_NAME_SIZE_MAX)
 #define YEAR(member)         RANGE("birth_year", U16, member, KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX)
@@ -84,23 +80,23 @@ static const struct kz_field application[] = {
 };
 
 static const struct kz_field reclassify[] = {
-    FIELD("application", U64, reclassify.application),
+    APPLICATION(reclassify.application),
     WORD("category", reclassify.category, &kz_category_words),
     OPTIONAL("evidence", ID, reclassify.evidence, 0, 0),
 };
 
 static const struct kz_field correct[] = {
-    FIELD("application", U64, correct.application),
+    APPLICATION(correct.application),
     YEAR(correct.birth_year),
     WORD("kind", correct.kind, &kz_kind_words),
 };
 
 static const struct kz_field application_only[] = {
-    FIELD("application", U64, application_only.application),
+    APPLICATION(application_only.application),
 };
 
 static const struct kz_field claim[] = {
-    FIELD("application", U64, claim.application),
+    APPLICATION(claim.application),
     NUMBER("kindergarten", claim.kindergarten),
 };
 
@@ -117,17 +113,17 @@ static const struct kz_field clock[] = {
 };
 
 static const struct kz_field grant[] = {
-    FIELD("application", U64, grant.application),
+    APPLICATION(grant.application),
     FIELD("bulletin", U64, grant.bulletin),
 };
 
 static const struct kz_field secret[] = {
-    FIELD("application", U64, secret.application),
+    APPLICATION(secret.application),
     FIELD("secret_hash", HASH, secret.secret_hash),
 };
 
 static const struct kz_field wish[] = {
-    FIELD("application", U64, wish.application),
+    APPLICATION(wish.application),
     OPTIONAL("first", U32, wish.kindergartens[0], 0, UINT32_MAX),
     OPTIONAL("second", U32, wish.kindergartens[1], 0, UINT32_MAX),
     OPTIONAL("third", U32, wish.kindergartens[2], 0, UINT32_MAX),
@@ -136,18 +132,18 @@ static const struct kz_field wish[] = {
 };
 
 static const struct kz_field twin[] = {
-    FIELD("application", U64, twin.application),
+    APPLICATION(twin.application),
     FIELD("twin", U64, twin.twin),
     OPTIONAL("evidence", ID, twin.evidence, 0, 0),
 };
 
 static const struct kz_field extend[] = {
-    FIELD("application", U64, extend.application),
+    APPLICATION(extend.application),
     RANGE("last_day", DATE, extend.last_day, KZ_DATE_MIN, KZ_DATE_MAX),
 };
 
 static const struct kz_field redate[] = {
-    FIELD("application", U64, redate.application),
+    APPLICATION(redate.application),
     RANGE("applied_at", TIME, redate.applied_at, 0, INT64_MAX),
     FIELD("evidence", ID, redate.evidence),
 };
@@ -229,6 +225,14 @@ const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 {
     KZ_ASSERT(kz_word_exists(&kz_entry_type_words, type));
     return &schemas[type];
+}
+
+uint64_t kz_record_application(const struct kz_entry *entry)
+{
+    const struct kz_schema *schema =
+        &schemas[entry->type]; /* an entry without a type has no fields */
+    if (schema->count == 0 || !schema->fields[0].is_application) return 0;
+    return entry->application_only.application;
 }
 
 uint16_t kz_field_size(const struct kz_field *field)

@@ -20,6 +20,7 @@ struct kz_field {
     bool optional; /* a command may leave it out; it is zero then */
     uint8_t since; /* the version of records that brought it, when its type was there already. It
                       stands among the texts, and is left out while it is zero */
+    bool is_application; /* the number of the one that the entry is about; it is the first member */
 };
 
 struct kz_schema {

@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statemachine/record/words.h"
 
-#define WORDS(spellings)                                      \
-    {                                                         \
-        spellings, sizeof(spellings) / sizeof((spellings)[0]) \
-    }
-
 static const char *const entry_types[KZ_ENTRY_TYPE_END] = {
     [KZ_TERRITORY] = "territory",
     [KZ_POLICY] = "policy",
@@ -94,14 +89,14 @@ static const char *const member_roles[KZ_MEMBER_ROLE_END] = {
     [KZ_SPARE] = "spare",
 };
 
-const struct kz_words kz_entry_type_words = WORDS(entry_types);
-const struct kz_words kz_result_words = WORDS(results);
-const struct kz_words kz_kind_words = WORDS(kinds);
-const struct kz_words kz_category_words = WORDS(categories);
-const struct kz_words kz_application_state_words = WORDS(application_states);
-const struct kz_words kz_access_unit_words = WORDS(access_units);
-const struct kz_words kz_role_words = WORDS(roles);
-const struct kz_words kz_member_role_words = WORDS(member_roles);
+const struct kz_words kz_entry_type_words = {entry_types, KZ_ENTRY_TYPE_END};
+const struct kz_words kz_result_words = {results, KZ_RESULT_END};
+const struct kz_words kz_kind_words = {kinds, KZ_KIND_END};
+const struct kz_words kz_category_words = {categories, KZ_CATEGORY_END};
+const struct kz_words kz_application_state_words = {application_states, KZ_APPLICATION_STATE_END};
+const struct kz_words kz_access_unit_words = {access_units, KZ_ACCESS_UNIT_END};
+const struct kz_words kz_role_words = {roles, KZ_ROLE_END};
+const struct kz_words kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_END};
 
 bool kz_word_exists(const struct kz_words *words, unsigned number)
 {

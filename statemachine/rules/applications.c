@@ -2,166 +2,99 @@
 /* The states of an application, and what a family or a clerk writes about it but for claims: R14 to
  * R16a, R18a, R18b, R27, R38.
  *
- *   state       stands in                     entered from                by
- *   waiting     sets of its queue (plans.c)   all other states            application_wait
- *   … and owed  its queue's owed              waiting, called, referred   application_wait_owed
- *   called      its bulletin's grants         waiting                     application_call
- *   resting     nothing                       all live states             application_rest
- *   referred    its territory's referrals     waiting, called, resting    application_refer
- *   paused      its territory's pauses        referred                    application_pause
- *   enrolled    nothing                       referred                    application_end
- *   withdrawn   nothing                       all but the two ends        application_end
+ *   state       stands in
+ *   waiting     sets of its queue, and of the places that it wishes (plans.c)
+ *   called      its bulletin's grants
+ *   referred    its territory's referrals
+ *   paused      its territory's pauses
+ *   the others  nothing
  *
+ * Whoever changes what these sets are ordered by lifts the application out, and puts it back after.
  * The index by child holds all but the enrolled and the withdrawn. */
 #include "statemachine/rules/rules.h"
 
 #include <string.h>
 
-static uint64_t hash_of(const struct kz_machine *machine, const uint8_t child[static KZ_ID_SIZE])
-{
-    return kz_hash64(child, KZ_ID_SIZE, machine->seed);
-}
-
 #define CORRECTABLE (KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING) | KZ_IN(KZ_PAUSED)) /* R15a, R38 */
 
-struct kz_territory *kz_application_territory(const struct kz_machine *machine,
-                                              const struct kz_application *application)
+/* The states from which an application may come into each. */
+static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
+    [KZ_WAITING] = KZ_IN_ANY & ~KZ_IN(KZ_WAITING),
+    [KZ_CALLED] = KZ_IN(KZ_WAITING),
+    [KZ_RESTING] = KZ_IN_LIVE & ~KZ_IN(KZ_RESTING),
+    [KZ_REFERRED] = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING),
+    [KZ_PAUSED] = KZ_IN(KZ_REFERRED),
+    [KZ_ENROLLED] = KZ_IN(KZ_REFERRED),
+    [KZ_WITHDRAWN] = KZ_IN_LIVE,
+};
+#define OWED_FROM (KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED))
+
+/* Puts the application into the set that its state names, or takes it out. */
+static void stand(struct kz_machine *machine, uint32_t slot, bool enters)
 {
-    return kz_territory_at(machine, kz_queue_at(machine, application->queue)->territory);
+    const struct kz_application *application = kz_application_at(machine, slot);
+
+    if (application->state == KZ_WAITING) {
+        machine->waiting = enters ? machine->waiting + 1 : machine->waiting - 1;
+        kz_plan_stand(machine, slot, enters);
+    } else if (application->state == KZ_CALLED) {
+        struct kz_rank_key key = {application->since, application->number, slot};
+        kz_set_change(machine, &kz_bulletin_at(machine, application->held)->grants, key, enters);
+    } else if (application->state == KZ_REFERRED || application->state == KZ_PAUSED) {
+        struct kz_territory *territory = kz_queue_territory(machine, application->queue);
+        struct kz_rank_key key = {application->last_day, application->number, slot};
+        bool is_paused = application->state == KZ_PAUSED;
+        kz_set_change(machine, is_paused ? &territory->pauses : &territory->referrals, key, enters);
+    }
 }
 
-static struct kz_rank_key day_key(const struct kz_application *application, uint32_t slot)
-{
-    return (struct kz_rank_key){application->last_day, application->number, slot};
-}
-
-static struct kz_rank_key grant_key(const struct kz_application *application, uint32_t slot)
-{
-    return (struct kz_rank_key){application->since, application->number, slot};
-}
-
-/* Takes the application, which is in one of the states FROM, out of its state's set. */
-static struct kz_application *leave(struct kz_machine *machine, uint32_t slot, unsigned from)
+struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_application *application = kz_application_at(machine, slot);
-    KZ_ASSERT(kz_is_in(application, from));
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
-
-    switch (application->state) {
-    case KZ_WAITING:
-        machine->waiting--;
-        kz_plan_stand(machine, slot, false);
-        break;
-    case KZ_CALLED:
-        kz_ranked_remove(machine->ranks, &kz_bulletin_at(machine, application->held)->grants,
-                         grant_key(application, slot));
-        break;
-    case KZ_REFERRED:
-        kz_ranked_remove(machine->ranks, &kz_application_territory(machine, application)->referrals,
-                         day_key(application, slot));
-        break;
-    case KZ_PAUSED:
-        kz_ranked_remove(machine->ranks, &kz_application_territory(machine, application)->pauses,
-                         day_key(application, slot));
-        break;
-    default: break;
-    }
+    stand(machine, slot, false);
     kz_queue_unsettle(machine, application->queue);
-    application->flags &= KZ_FLAG_PLANNED;
-    application->held = 0;
-    application->since = 0;
-    application->last_day = 0;
     return application;
 }
 
-static void enter_waiting(struct kz_machine *machine, uint32_t slot, uint8_t flags)
+void kz_application_put(struct kz_machine *machine, uint32_t slot)
 {
-    struct kz_application *application = kz_application_at(machine, slot);
-    application->state = KZ_WAITING;
-    application->flags |= flags;
-    machine->waiting++;
-    kz_plan_stand(machine, slot, true);
+    stand(machine, slot, true);
 }
 
-static void enter_paused(struct kz_machine *machine, uint32_t slot, int32_t last_day)
+void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_move to)
 {
-    struct kz_application *application = kz_application_at(machine, slot);
-    application->state = KZ_PAUSED;
-    application->last_day = last_day;
-    kz_ranked_insert(machine->ranks, &kz_application_territory(machine, application)->pauses,
-                     day_key(application, slot));
+    struct kz_application *application = kz_application_lift(machine, slot);
+    KZ_ASSERT(kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
+
+    application->state = to.state;
+    application->flags = (application->flags & KZ_FLAG_PLANNED) | to.flags;
+    application->held = to.held;
+    application->since = to.since;
+    application->last_day = to.last_day;
+    kz_application_put(machine, slot);
 }
 
-void kz_application_wait(struct kz_machine *machine, uint32_t slot)
+void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state)
 {
-    leave(machine, slot, KZ_IN_ANY & ~KZ_IN(KZ_WAITING));
-    enter_waiting(machine, slot, 0);
+    KZ_ASSERT(state == KZ_WAITING || state == KZ_RESTING);
+    kz_application_move(machine, slot, (struct kz_move){.state = state});
 }
 
-void kz_application_wait_owed(struct kz_machine *machine, uint32_t slot)
+void kz_application_owe(struct kz_machine *machine, uint32_t slot)
 {
-    leave(machine, slot, KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED));
-    enter_waiting(machine, slot, KZ_FLAG_OWED);
-}
-
-void kz_application_rest(struct kz_machine *machine, uint32_t slot)
-{
-    leave(machine, slot, KZ_IN_LIVE & ~KZ_IN(KZ_RESTING))->state = KZ_RESTING;
-}
-
-void kz_application_call(struct kz_machine *machine, uint32_t slot, uint32_t bulletin,
-                         uint32_t index)
-{
-    struct kz_application *application = leave(machine, slot, KZ_IN(KZ_WAITING));
-    application->state = KZ_CALLED;
-    application->held = bulletin;
-    application->since = index;
-    kz_ranked_insert(machine->ranks, &kz_bulletin_at(machine, bulletin)->grants,
-                     grant_key(application, slot));
-}
-
-void kz_application_refer(struct kz_machine *machine, uint32_t slot, uint32_t place, uint32_t index,
-                          bool by_grant, int32_t last_day)
-{
-    struct kz_application *application =
-        leave(machine, slot, KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING));
-    application->state = KZ_REFERRED;
-    if (by_grant) application->flags |= KZ_FLAG_BY_GRANT;
-    application->held = place;
-    application->since = index;
-    application->last_day = last_day;
-    kz_ranked_insert(machine->ranks, &kz_application_territory(machine, application)->referrals,
-                     day_key(application, slot));
-}
-
-void kz_application_move_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day)
-{
-    struct kz_application *application = kz_application_at(machine, slot);
-    struct kz_ranked *referrals = &kz_application_territory(machine, application)->referrals;
-    KZ_ASSERT(kz_is_in(application, KZ_IN(KZ_REFERRED)));
-
-    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
-    kz_ranked_remove(machine->ranks, referrals, day_key(application, slot));
-    application->last_day = last_day;
-    kz_ranked_insert(machine->ranks, referrals, day_key(application, slot));
-}
-
-void kz_application_pause(struct kz_machine *machine, uint32_t slot, int32_t last_day)
-{
-    leave(machine, slot, KZ_IN(KZ_REFERRED));
-    enter_paused(machine, slot, last_day);
+    kz_application_move(machine, slot, (struct kz_move){KZ_WAITING, .flags = KZ_FLAG_OWED});
 }
 
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state)
 {
     KZ_ASSERT(state == KZ_ENROLLED || state == KZ_WITHDRAWN);
-    struct kz_application *application =
-        leave(machine, slot, state == KZ_ENROLLED ? KZ_IN(KZ_REFERRED) : KZ_IN_LIVE);
-    application->state = state;
+    const struct kz_application *application = kz_application_at(machine, slot);
+    kz_application_move(machine, slot, (struct kz_move){.state = state});
     struct kz_plan plan = *kz_plan_of(machine, slot);
     plan.count = 0;
     kz_plan_set(machine, slot, plan);
-    kz_index_remove(&machine->child_index, hash_of(machine, application->child), slot);
+    kz_index_remove(&machine->child_index, kz_id_hash(machine, application->child), slot);
 }
 
 /* R27. */
@@ -175,35 +108,25 @@ void kz_application_count_unused(struct kz_machine *machine, uint32_t slot)
 void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
-    int32_t limit = kz_application_territory(machine, application)->policy.unused_limit;
-    if (limit != 0 && application->unused >= limit)
-        kz_application_rest(machine, slot);
-    else
-        kz_application_wait(machine, slot);
+    int32_t limit = kz_queue_territory(machine, application->queue)->policy.unused_limit;
+    bool rests = limit != 0 && application->unused >= limit;
+    kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
 }
 
-/* R14. Returns: whether the child has another live application of that kind in that territory. If
- * not, OUT_SEARCH ended. */
-static bool has_another(const struct kz_machine *machine, const uint8_t child[static KZ_ID_SIZE],
-                        uint32_t territory, uint8_t kind, uint32_t except,
-                        struct kz_index_search *out_search)
+/* R14. Returns: whether the child has a live application of that kind in that territory, other than
+ * the one that the case names. If not, the case's search of children ended. */
+static bool is_duplicate(const struct kz_machine *machine, struct kz_case *it,
+                         const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {
-    *out_search = kz_index_look(&machine->child_index, hash_of(machine, child));
-    uint32_t slot = kz_index_next(out_search);
-    for (; slot != KZ_NO_SLOT; slot = kz_index_next(out_search)) {
+    it->children = kz_index_look(&machine->child_index, kz_id_hash(machine, child));
+    uint32_t slot = kz_index_next(&it->children);
+    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&it->children)) {
         const struct kz_application *other = kz_application_at(machine, slot);
-        if (slot == except || memcmp(other->child, child, KZ_ID_SIZE) != 0) continue;
+        if (slot == it->application || memcmp(other->child, child, KZ_ID_SIZE) != 0) continue;
         const struct kz_queue *queue = kz_queue_at(machine, other->queue);
         if (queue->territory == territory && queue->id.kind == kind) return true;
     }
     return false;
-}
-
-static bool is_duplicate(const struct kz_machine *machine, const uint8_t child[static KZ_ID_SIZE],
-                         uint32_t territory, uint8_t kind, uint32_t except)
-{
-    struct kz_index_search search;
-    return has_another(machine, child, territory, kind, except, &search);
 }
 
 /* From version 4 on nobody applies in a year before the child's birth. */
@@ -224,7 +147,7 @@ enum kz_result kz_judge_application(const struct kz_machine *machine, struct kz_
     if (applied_at > it->entry->time) return KZ_RESULT_INVALID;
     if (is_before_birth(machine, it->territory, applied_at, fields->birth_year))
         return KZ_RESULT_INVALID;
-    if (has_another(machine, fields->child, it->territory, fields->kind, KZ_NO_SLOT, &it->children))
+    if (is_duplicate(machine, it, fields->child, it->territory, fields->kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
@@ -241,26 +164,18 @@ void kz_carry_out_application(struct kz_machine *machine, const struct kz_case *
     application->number = it->index;
     application->queue = kz_queue_of(machine, it->territory, fields->birth_year, fields->kind);
     application->category = fields->category;
+    application->state = KZ_WAITING;
     memcpy(application->secret, fields->secret_hash, sizeof application->secret);
     kz_number_set(machine, it->index);
     kz_index_add_at(&machine->child_index, &it->children, slot);
-    enter_waiting(machine, slot, 0);
+    kz_application_put(machine, slot);
 }
 
 /* R15. */
 void kz_carry_out_reclassify(struct kz_machine *machine, const struct kz_case *it)
 {
-    uint8_t category = it->entry->reclassify.category;
-    struct kz_application *application = kz_application_at(machine, it->application);
-    uint8_t flags = application->flags;
-
-    if (application->state == KZ_WAITING) {
-        leave(machine, it->application, KZ_IN(KZ_WAITING))->category = category;
-        enter_waiting(machine, it->application, flags);
-    } else {
-        kz_digest_touch(machine, KZ_OBJECT_APPLICATION, it->application, &application->marks);
-        application->category = category;
-    }
+    kz_application_lift(machine, it->application)->category = it->entry->reclassify.category;
+    kz_application_put(machine, it->application);
 }
 
 /* R15a. */
@@ -275,7 +190,7 @@ enum kz_result kz_judge_correct(const struct kz_machine *machine, struct kz_case
         is_before_birth(machine, territory, application->applied_at, fields->birth_year))
         return KZ_RESULT_INVALID;
     if (!kz_is_in(application, CORRECTABLE)) return KZ_RESULT_WRONG_STATE;
-    if (is_duplicate(machine, application->child, territory, fields->kind, it->application))
+    if (is_duplicate(machine, it, application->child, territory, fields->kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
@@ -283,15 +198,13 @@ enum kz_result kz_judge_correct(const struct kz_machine *machine, struct kz_case
 void kz_carry_out_correct(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_correct_fields *fields = &it->entry->correct;
-    uint32_t slot = it->application;
-    int32_t last_day = kz_application_at(machine, slot)->last_day;
-    struct kz_application *application = leave(machine, slot, CORRECTABLE);
+    struct kz_application *application = kz_application_lift(machine, it->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
     application->queue = kz_queue_of(machine, territory, fields->birth_year, fields->kind);
-    kz_plan_move(machine, slot);
-    if (application->state == KZ_WAITING) enter_waiting(machine, slot, 0);
-    if (application->state == KZ_PAUSED) enter_paused(machine, slot, last_day);
+    application->flags &= (uint8_t)~KZ_FLAG_OWED;
+    kz_plan_move(machine, it->application);
+    kz_application_put(machine, it->application);
 }
 
 /* R16. */
@@ -309,23 +222,21 @@ enum kz_result kz_judge_reinstate(const struct kz_machine *machine, struct kz_ca
     const struct kz_application *application = kz_application_at(machine, it->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
-    if (is_duplicate(machine, application->child, queue->territory, queue->id.kind, KZ_NO_SLOT))
+    if (is_duplicate(machine, it, application->child, queue->territory, queue->id.kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
 
 void kz_carry_out_reinstate(struct kz_machine *machine, const struct kz_case *it)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
-
-    kz_index_add(&machine->child_index, hash_of(machine, application->child), it->application);
-    kz_application_wait(machine, it->application);
+    kz_index_add_at(&machine->child_index, &it->children, it->application);
+    kz_application_enter(machine, it->application, KZ_WAITING);
 }
 
 /* R18a. */
 void kz_carry_out_ready(struct kz_machine *machine, const struct kz_case *it)
 {
-    kz_application_wait(machine, it->application);
+    kz_application_enter(machine, it->application, KZ_WAITING);
     kz_application_at(machine, it->application)->unused = 0;
 }
 
@@ -354,17 +265,12 @@ enum kz_result kz_judge_redate(const struct kz_machine *machine, struct kz_case 
 
 void kz_carry_out_redate(struct kz_machine *machine, const struct kz_case *it)
 {
-    struct kz_application *application = kz_application_at(machine, it->application);
-    bool waits = application->state == KZ_WAITING;
-
-    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, it->application, &application->marks);
-    if (waits) kz_plan_stand(machine, it->application, false);
-    application->applied_at = it->entry->redate.applied_at;
-    if (waits) kz_plan_stand(machine, it->application, true);
+    kz_application_lift(machine, it->application)->applied_at = it->entry->redate.applied_at;
+    kz_application_put(machine, it->application);
 }
 
 /* R18b. */
 void kz_carry_out_rest(struct kz_machine *machine, const struct kz_case *it)
 {
-    kz_application_rest(machine, it->application);
+    kz_application_enter(machine, it->application, KZ_RESTING);
 }

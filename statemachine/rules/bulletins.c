@@ -12,17 +12,20 @@ static void touch(struct kz_machine *machine, uint32_t slot)
     kz_digest_touch(machine, KZ_OBJECT_BULLETIN, slot, &kz_bulletin_at(machine, slot)->marks);
 }
 
-/* Where the bulletin stands among its territory's. */
-static struct kz_rank_key bulletin_key(const struct kz_machine *machine, uint32_t slot)
+static uint32_t last_slot(const struct kz_machine *machine, const struct kz_ranked *set)
 {
-    const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
-    struct kz_queue_id id = kz_queue_at(machine, bulletin->queue)->id;
-    return (struct kz_rank_key){bulletin->index, kz_year_and_kind(id), slot};
+    return kz_slot_at(machine, set, set->count - 1);
 }
 
-static struct kz_territory *territory_of(const struct kz_machine *machine, uint32_t queue)
+/* Puts the bulletin among those of its queue and its territory, or takes it out. */
+static void stand(struct kz_machine *machine, uint32_t slot, bool enters)
 {
-    return kz_territory_at(machine, kz_queue_at(machine, queue)->territory);
+    const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
+    struct kz_queue *queue = kz_queue_at(machine, bulletin->queue);
+    struct kz_rank_key key = {bulletin->index, kz_year_and_kind(queue->id), slot};
+
+    kz_set_change(machine, &queue->bulletins, key, enters);
+    kz_set_change(machine, &kz_territory_at(machine, queue->territory)->bulletins, key, enters);
 }
 
 static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
@@ -36,9 +39,7 @@ static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
     bulletin->queue = queue_slot;
     bulletin->published_at = it->entry->time;
     bulletin->stage = KZ_PUBLISHED;
-    struct kz_rank_key key = bulletin_key(machine, slot);
-    kz_ranked_insert(machine->ranks, &kz_queue_at(machine, queue_slot)->bulletins, key);
-    kz_ranked_insert(machine->ranks, &territory_of(machine, queue_slot)->bulletins, key);
+    stand(machine, slot, true);
     return slot;
 }
 
@@ -75,8 +76,7 @@ void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct
     if (place->reported == 0) return;
 
     const struct kz_ranked *bulletins = &kz_queue_at(machine, place->queue)->bulletins;
-    uint32_t bulletin =
-        bulletins->count == 0 ? KZ_NO_SLOT : kz_slot_at(machine, bulletins, bulletins->count - 1);
+    uint32_t bulletin = bulletins->count == 0 ? KZ_NO_SLOT : last_slot(machine, bulletins);
     if (bulletin == KZ_NO_SLOT || kz_bulletin_at(machine, bulletin)->index != it->index)
         bulletin = bulletin_add(machine, place->queue, it);
     share_add(machine, bulletin, slot);
@@ -114,11 +114,8 @@ void kz_bulletin_lower(struct kz_machine *machine, uint32_t slot)
     uint64_t granted = bulletin->grants.count;
     uint64_t left = bulletin->free > granted ? bulletin->free - granted : 0;
     if (bulletin->calls_due > left) kz_bulletin_set_calls_due(machine, slot, (uint32_t)left);
-    while (bulletin->grants.count > bulletin->free) {
-        struct kz_rank_key last =
-            kz_ranked_at(machine->ranks, &bulletin->grants, bulletin->grants.count - 1);
-        kz_application_wait_owed(machine, last.slot);
-    }
+    while (bulletin->grants.count > bulletin->free)
+        kz_application_owe(machine, last_slot(machine, &bulletin->grants));
 }
 
 void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
@@ -151,16 +148,13 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
 
     if (bulletin->calls_due > 0) kz_bulletin_set_calls_due(machine, slot, 0);
     while (bulletin->grants.count > 0) {
-        struct kz_rank_key last =
-            kz_ranked_at(machine->ranks, &bulletin->grants, bulletin->grants.count - 1);
-        kz_application_count_unused(machine, last.slot);
-        kz_application_wait_or_rest(machine, last.slot);
+        uint32_t application = last_slot(machine, &bulletin->grants);
+        kz_application_count_unused(machine, application);
+        kz_application_wait_or_rest(machine, application);
     }
     for (uint32_t rank = 0; rank < bulletin->shares.count; rank++)
         open_share(machine, kz_slot_at(machine, &bulletin->shares, rank));
-    struct kz_rank_key key = bulletin_key(machine, slot);
-    kz_ranked_remove(machine->ranks, &kz_queue_at(machine, bulletin->queue)->bulletins, key);
-    kz_ranked_remove(machine->ranks, &territory_of(machine, bulletin->queue)->bulletins, key);
+    stand(machine, slot, false);
     touch(machine, slot);
     bulletin->stage = KZ_ENDED;
     uint32_t *ended = kz_work_push(&machine->allocator, &machine->ended, sizeof(uint32_t));

@@ -11,29 +11,12 @@ static uint32_t granted_share(const struct kz_machine *machine,
                               const struct kz_place *place)
 {
     if (application->state != KZ_CALLED) return KZ_NO_SLOT;
-    uint32_t share = kz_place_share(machine, place, application->held);
-    if (share == KZ_NO_SLOT || kz_share_at(machine, share)->free == 0) return KZ_NO_SLOT;
-    return share;
-}
-
-/* Whether a bulletin in priority has a free place of the same kind. */
-static bool is_in_priority(const struct kz_machine *machine, const struct kz_place *place)
-{
     for (uint32_t rank = 0; rank < place->shares.count; rank++) {
-        const struct kz_share *share =
-            kz_share_at(machine, kz_slot_at(machine, &place->shares, rank));
-        if (share->free > 0 && kz_bulletin_at(machine, share->bulletin)->stage == KZ_PRIORITY)
-            return true;
+        uint32_t slot = kz_slot_at(machine, &place->shares, rank);
+        const struct kz_share *share = kz_share_at(machine, slot);
+        if (share->bulletin == application->held && share->free > 0) return slot;
     }
-    return false;
-}
-
-/* R26: the referral_days-th working day after the local date of the claim. */
-static int32_t referral_last_day(const struct kz_machine *machine,
-                                 const struct kz_territory *territory, int64_t time)
-{
-    int32_t claimed = kz_local_date(time, territory->utc_offset_minutes);
-    return kz_calendar_working_day(machine, claimed + 1, territory->policy.referral_days);
+    return KZ_NO_SLOT;
 }
 
 /* R17. */
@@ -50,7 +33,8 @@ enum kz_result kz_judge_claim(const struct kz_machine *machine, struct kz_case *
     const struct kz_place *place = kz_place_at(machine, it->place);
     it->share = granted_share(machine, application, place);
     if (it->share == KZ_NO_SLOT && place->open == 0)
-        return is_in_priority(machine, place) ? KZ_RESULT_NO_ACCESS : KZ_RESULT_NO_PLACE;
+        return kz_place_free(machine, place, KZ_PRIORITY) > 0 ? KZ_RESULT_NO_ACCESS
+                                                              : KZ_RESULT_NO_PLACE;
     if (it->share == KZ_NO_SLOT && kz_queue_is_seeking(machine, queue)) return KZ_RESULT_NO_ACCESS;
     return KZ_RESULT_OK;
 }
@@ -59,15 +43,20 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_
                    uint32_t share)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
-    const struct kz_territory *territory = kz_application_territory(machine, application);
-    int32_t last_day = referral_last_day(machine, territory, it->entry->time);
+    const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
+    /* R26: the referral_days-th working day after the local date of the claim. */
+    int32_t claimed = kz_local_date(it->entry->time, territory->utc_offset_minutes);
+    int32_t last_day =
+        kz_calendar_working_day(machine, claimed + 1, territory->policy.referral_days);
     bool by_grant = share != KZ_NO_SLOT;
 
     if (by_grant)
         kz_bulletin_take(machine, share, 1);
     else
         kz_place_add_open(machine, place, -1);
-    kz_application_refer(machine, it->application, place, it->index, by_grant, last_day);
+    struct kz_move referral = {KZ_REFERRED, .flags = by_grant ? KZ_FLAG_BY_GRANT : 0, .held = place,
+                               .since = it->index, .last_day = last_day};
+    kz_application_move(machine, it->application, referral);
 }
 
 void kz_carry_out_claim(struct kz_machine *machine, const struct kz_case *it)
@@ -86,7 +75,7 @@ void kz_carry_out_decline(struct kz_machine *machine, const struct kz_case *it)
         kz_application_count_unused(machine, it->application);
         kz_application_wait_or_rest(machine, it->application);
     } else {
-        kz_application_wait(machine, it->application);
+        kz_application_enter(machine, it->application, KZ_WAITING);
     }
 }
 
@@ -94,7 +83,7 @@ void kz_carry_out_decline(struct kz_machine *machine, const struct kz_case *it)
 enum kz_result kz_judge_extend(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
-    const struct kz_territory *territory = kz_application_territory(machine, application);
+    const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
     int32_t today = kz_local_date(it->entry->time, territory->utc_offset_minutes);
     int32_t last_day = it->entry->extend.last_day;
 
@@ -106,8 +95,10 @@ enum kz_result kz_judge_extend(const struct kz_machine *machine, struct kz_case 
 
 void kz_carry_out_extend(struct kz_machine *machine, const struct kz_case *it)
 {
-    kz_application_move_last_day(machine, it->application, it->entry->extend.last_day);
-    kz_application_at(machine, it->application)->flags |= KZ_FLAG_EXTENDED;
+    struct kz_application *application = kz_application_lift(machine, it->application);
+    application->last_day = it->entry->extend.last_day;
+    application->flags |= KZ_FLAG_EXTENDED;
+    kz_application_put(machine, it->application);
 }
 
 /* R37. The place is nowhere any more. */
@@ -115,9 +106,9 @@ void kz_carry_out_revoke(struct kz_machine *machine, const struct kz_case *it)
 {
     uint8_t flags = kz_application_at(machine, it->application)->flags;
     if ((flags & KZ_FLAG_BY_GRANT) != 0)
-        kz_application_wait_owed(machine, it->application);
+        kz_application_owe(machine, it->application);
     else
-        kz_application_wait(machine, it->application);
+        kz_application_enter(machine, it->application, KZ_WAITING);
 }
 
 /* R21. */

@@ -3,32 +3,30 @@
  * due (R4), for the leader, who appends these entries. */
 #include "statemachine/rules/rules.h"
 
-#define BATCH 64
-
-/* Returns: whether it is DATE in the territory, and the local clock shows MINUTES or more. */
-static bool is_past(const struct kz_territory *territory, int64_t time, int32_t date,
-                    int32_t minutes)
+/* Returns: whether a `publish` or a `morning` of DATE is due: it is that date in the territory, its
+ * hour has come, and the last one was of an earlier date. */
+static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
+                   int32_t date)
 {
     int32_t now;
-    return kz_date_at(time, territory->utc_offset_minutes, &now) == date && now >= minutes;
+    if (kz_date_at(time, territory->utc_offset_minutes, &now) != date) return false;
+    if (type == KZ_PUBLISH)
+        return now >= territory->policy.evening && territory->last_publish < date;
+    return now >= territory->policy.morning && territory->last_morning < date;
+}
+
+/* R22, R23. */
+enum kz_result kz_judge_clock(const struct kz_machine *machine, struct kz_case *it)
+{
+    const struct kz_territory *territory = kz_territory_at(machine, it->territory);
+    const struct kz_entry *entry = it->entry;
+    if (!is_due(territory, entry->type, entry->time, entry->clock.date)) return KZ_RESULT_NOT_DUE;
+    return KZ_RESULT_OK;
 }
 
 /* ---- The evening ---- */
 
-static bool publish_is_due(const struct kz_territory *territory, int64_t time, int32_t date)
-{
-    return is_past(territory, time, date, territory->policy.evening) &&
-           territory->last_publish < date;
-}
-
 /* R22. */
-enum kz_result kz_judge_publish(const struct kz_machine *machine, struct kz_case *it)
-{
-    const struct kz_territory *territory = kz_territory_at(machine, it->territory);
-    bool is_due = publish_is_due(territory, it->entry->time, it->entry->clock.date);
-    return is_due ? KZ_RESULT_OK : KZ_RESULT_NOT_DUE;
-}
-
 void kz_carry_out_publish(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_territory *territory = kz_territory_at(machine, it->territory);
@@ -36,40 +34,30 @@ void kz_carry_out_publish(struct kz_machine *machine, const struct kz_case *it)
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
     territory->last_publish = it->entry->clock.date;
     if (territory->policy.halted == KZ_SETTING_ON) return;
-    struct kz_rank_key keys[BATCH];
-    uint32_t count = 0;
-    for (uint32_t rank = 0; rank < territory->places.count; rank += count) {
-        count = kz_ranked_read(machine->ranks, &territory->places, rank, keys, BATCH);
-        for (uint32_t i = 0; i < count; i++)
-            kz_bulletin_publish(machine, keys[i].slot, it);
-    }
+    for (uint32_t rank = 0; rank < territory->places.count; rank++)
+        kz_bulletin_publish(machine, kz_slot_at(machine, &territory->places, rank), it);
 }
 
 /* ---- The morning ---- */
-
-static bool morning_is_due(const struct kz_territory *territory, int64_t time, int32_t date)
-{
-    return is_past(territory, time, date, territory->policy.morning) &&
-           territory->last_morning < date;
-}
 
 static void lapse(struct kz_machine *machine, const struct kz_territory *territory, uint32_t slot,
                   int32_t date)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
     int32_t stop_list_days = territory->policy.stop_list_days;
+    struct kz_move pause = {KZ_PAUSED, .last_day = date + stop_list_days};
     bool by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0;
 
     kz_place_give_back(machine, application->held);
     if (by_grant) kz_application_count_unused(machine, slot);
     if (stop_list_days > 0)
-        kz_application_pause(machine, slot, date + stop_list_days);
+        kz_application_move(machine, slot, pause);
     else if (territory->policy.by_wishes == KZ_SETTING_ON)
-        kz_application_rest(machine, slot);
+        kz_application_enter(machine, slot, KZ_RESTING);
     else if (by_grant)
         kz_application_wait_or_rest(machine, slot);
     else
-        kz_application_wait(machine, slot);
+        kz_application_enter(machine, slot, KZ_WAITING);
 }
 
 /* R23 a. The order in which referrals lapse together has no effect: the oldest goes first. */
@@ -90,10 +78,8 @@ static void end_pauses(struct kz_machine *machine, const struct kz_territory *te
     while (territory->pauses.count > 0) {
         struct kz_rank_key first = kz_ranked_at(machine->ranks, &territory->pauses, 0);
         if (first.applied_at >= date) return;
-        if (territory->policy.by_wishes == KZ_SETTING_ON)
-            kz_application_rest(machine, first.slot);
-        else
-            kz_application_wait(machine, first.slot);
+        bool rests = territory->policy.by_wishes == KZ_SETTING_ON;
+        kz_application_enter(machine, first.slot, rests ? KZ_RESTING : KZ_WAITING);
     }
 }
 
@@ -117,7 +103,7 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
         if (bulletin->stage == KZ_PUBLISHED && bulletin->published_at < morning) {
-            uint64_t calls = bulletin->free < callable ? bulletin->free : callable;
+            uint64_t calls = kz_smaller(bulletin->free, callable);
             kz_bulletin_set_calls_due(machine, slot, (uint32_t)calls);
             bulletin->stage = KZ_PRIORITY;
             bulletin->last_day = last_day;
@@ -135,13 +121,6 @@ static int32_t access_last_day(const struct kz_machine *machine,
 }
 
 /* R23. */
-enum kz_result kz_judge_morning(const struct kz_machine *machine, struct kz_case *it)
-{
-    const struct kz_territory *territory = kz_territory_at(machine, it->territory);
-    bool is_due = morning_is_due(territory, it->entry->time, it->entry->clock.date);
-    return is_due ? KZ_RESULT_OK : KZ_RESULT_NOT_DUE;
-}
-
 void kz_carry_out_morning(struct kz_machine *machine, const struct kz_case *it)
 {
     int32_t date = it->entry->clock.date;
@@ -197,10 +176,12 @@ void kz_carry_out_grant(struct kz_machine *machine, const struct kz_case *it)
     if (turn->place != KZ_NO_SLOT)
         kz_claim_take(machine, it, turn->place, turn->share);
     else
-        kz_application_call(machine, it->application, turn->bulletin, it->index);
+        kz_application_move(
+            machine, it->application,
+            (struct kz_move){KZ_CALLED, .held = turn->bulletin, .since = it->index});
     for (unsigned i = 0; i < count; i++) {
         if (kz_application_at(machine, twins[i])->state == KZ_WAITING)
-            kz_application_wait_owed(machine, twins[i]);
+            kz_application_owe(machine, twins[i]);
     }
 }
 
@@ -210,11 +191,6 @@ void kz_carry_out_grant(struct kz_machine *machine, const struct kz_case *it)
 static int64_t stamp(const struct kz_machine *machine, int64_t now)
 {
     return now > machine->time ? now : machine->time;
-}
-
-static struct kz_territory *territory_at_rank(const struct kz_machine *machine, uint32_t rank)
-{
-    return kz_territory_at(machine, kz_slot_at(machine, &machine->territory_order, rank));
 }
 
 /* The morning's hour comes before the evening's, so where both are due, after a night without a
@@ -227,9 +203,9 @@ static uint32_t due_in_territory(const struct kz_territory *territory, int64_t t
     uint32_t count = 0;
     if (date < KZ_DATE_MIN || date > KZ_DATE_MAX) return 0;
 
-    if (count < capacity && morning_is_due(territory, time, date))
+    if (count < capacity && is_due(territory, KZ_MORNING, time, date))
         out_entries[count++] = (struct kz_entry){KZ_MORNING, .time = time, .clock = fields};
-    if (count < capacity && publish_is_due(territory, time, date))
+    if (count < capacity && is_due(territory, KZ_PUBLISH, time, date))
         out_entries[count++] = (struct kz_entry){KZ_PUBLISH, .time = time, .clock = fields};
     return count;
 }
@@ -258,9 +234,11 @@ uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz
 {
     int64_t time = stamp(machine, now);
     uint32_t count = 0;
-    for (uint32_t rank = 0; rank < machine->territory_order.count; rank++)
-        count += due_in_territory(territory_at_rank(machine, rank), time, out_entries + count,
+    for (uint32_t rank = 0; rank < machine->territory_order.count; rank++) {
+        uint32_t slot = kz_slot_at(machine, &machine->territory_order, rank);
+        count += due_in_territory(kz_territory_at(machine, slot), time, out_entries + count,
                                   capacity - count);
+    }
     if (count > 0) return count;
 
     for (uint32_t rank = 0; rank < machine->calling.count && count < capacity; rank++) {
@@ -294,8 +272,8 @@ int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
 {
     int64_t time = stamp(machine, now);
     int64_t next = INT64_MAX;
-    for (uint32_t rank = 0; rank < machine->territory_order.count; rank++) {
-        const struct kz_territory *territory = territory_at_rank(machine, rank);
+    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
+        const struct kz_territory *territory = kz_territory_at(machine, slot);
         int64_t evening =
             next_instant(territory, time, territory->policy.evening, territory->last_publish);
         int64_t morning =

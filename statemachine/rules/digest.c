@@ -58,11 +58,6 @@ static void write_queue_id(struct kz_writer *canon, struct kz_queue_id id)
     kz_write_u8(canon, id.kind);
 }
 
-static unsigned is_on(uint8_t setting)
-{
-    return setting == KZ_SETTING_ON;
-}
-
 /* Each writes the fields of one kind of object. They return false for an object that the rules can
  * not tell from none. */
 static bool write_territory(struct kz_writer *canon, const struct kz_machine *machine,
@@ -79,8 +74,9 @@ static bool write_territory(struct kz_writer *canon, const struct kz_machine *ma
     write_i32(canon, policy->first_priority);
     write_i32(canon, policy->general);
     write_i32(canon, policy->access_days);
-    kz_write_u8(canon, (uint8_t)(policy->access_unit | is_on(policy->by_wishes) << 1 |
-                                 is_on(policy->halted) << 2));
+    kz_write_u8(canon,
+                (uint8_t)(policy->access_unit | (policy->by_wishes == KZ_SETTING_ON ? 2 : 0) |
+                          (policy->halted == KZ_SETTING_ON ? 4 : 0)));
     write_i32(canon, policy->referral_days);
     write_i32(canon, policy->stop_list_days);
     write_i32(canon, policy->unused_limit);
@@ -141,8 +137,7 @@ static uint32_t held_number(const struct kz_machine *machine,
 {
     if (application->state == KZ_CALLED) return kz_bulletin_at(machine, application->held)->index;
     if (application->state != KZ_REFERRED) return 0;
-    const struct kz_place *place = kz_place_at(machine, application->held);
-    return kz_kindergarten_at(machine, place->kindergarten)->number;
+    return kz_place_kindergarten(machine, application->held)->number;
 }
 
 static void write_plan(struct kz_writer *canon, const struct kz_machine *machine,
@@ -151,10 +146,8 @@ static void write_plan(struct kz_writer *canon, const struct kz_machine *machine
     const struct kz_plan *plan = kz_plan_of(machine, application);
     if (plan->count == 0 && plan->twin == 0) return;
     kz_write_u32(canon, plan->twin);
-    for (uint32_t i = 0; i < plan->count; i++) {
-        uint32_t kindergarten = kz_place_at(machine, plan->places[i])->kindergarten;
-        kz_write_u32(canon, kz_kindergarten_at(machine, kindergarten)->number);
-    }
+    for (uint32_t i = 0; i < plan->count; i++)
+        kz_write_u32(canon, kz_place_kindergarten(machine, plan->places[i])->number);
 }
 
 static bool write_application(struct kz_writer *canon, const struct kz_machine *machine,

@@ -7,15 +7,8 @@
 /* R20. Returns: how many places are free. */
 static uint64_t count_free(const struct kz_machine *machine, const struct kz_place *place)
 {
-    uint64_t count = place->reported + place->open;
-    for (uint32_t rank = 0; rank < place->shares.count; rank++)
-        count += kz_share_at(machine, kz_slot_at(machine, &place->shares, rank))->free;
-    return count;
-}
-
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
+    return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
+           kz_place_free(machine, place, KZ_PRIORITY);
 }
 
 /* Takes back up to COUNT places of the place's shares at STAGE, newest first.
@@ -27,7 +20,7 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
         uint32_t slot = kz_slot_at(machine, &place->shares, rank - 1);
         const struct kz_share *share = kz_share_at(machine, slot);
         if (kz_bulletin_at(machine, share->bulletin)->stage == stage && share->free > 0) {
-            uint64_t taken = smaller(count, share->free);
+            uint64_t taken = kz_smaller(count, share->free);
             count -= taken;
             kz_bulletin_take(machine, slot, taken);
             kz_bulletin_lower(machine, share->bulletin);
@@ -40,11 +33,11 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
 static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
-    uint64_t reported = smaller(count, place->reported);
+    uint64_t reported = kz_smaller(count, place->reported);
     kz_place_add_reported(machine, slot, -(int64_t)reported);
     count -= reported;
 
-    uint64_t open = smaller(count, place->open);
+    uint64_t open = kz_smaller(count, place->open);
     kz_place_add_open(machine, slot, -(int64_t)open);
     count -= open;
 
@@ -115,22 +108,14 @@ void kz_carry_out_vacancy(struct kz_machine *machine, const struct kz_case *it)
     kz_place_add_reported(machine, slot, fields->places);
 }
 
-static uint32_t find_place(const struct kz_machine *machine, uint32_t kindergarten,
-                           const struct kz_places_fields *fields)
-{
-    uint32_t territory = kz_kindergarten_at(machine, kindergarten)->territory;
-    struct kz_queue_id id = {kz_territory_at(machine, territory)->number, fields->birth_year,
-                             fields->kind};
-    uint32_t queue = kz_queue_find(machine, id);
-    return queue == KZ_NO_SLOT ? KZ_NO_SLOT : kz_place_find(machine, kindergarten, queue);
-}
-
 /* R20. */
 enum kz_result kz_judge_retract(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_places_fields *fields = &it->entry->places;
+    uint32_t territory = kz_kindergarten_at(machine, it->kindergarten)->fields.territory;
+    struct kz_queue_id id = {territory, fields->birth_year, fields->kind};
 
-    it->place = find_place(machine, it->kindergarten, fields);
+    it->place = kz_place_find(machine, it->kindergarten, kz_queue_find(machine, id));
     if (it->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
     if (count_free(machine, kz_place_at(machine, it->place)) < (uint64_t)fields->places)
         return KZ_RESULT_NO_PLACE;

@@ -10,7 +10,7 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        15 /* of the records in state.h: another one is not opened */
+#define LAYOUT        16 /* of the records in state.h: another one is not opened */
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
@@ -104,13 +104,13 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
 void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
                    uint32_t count)
 {
-    while (work->capacity < count) {
-        uint32_t capacity = work->capacity == 0 ? 64 : 2 * work->capacity;
-        void *items = allocator->allocate(allocator->context, capacity * item_size);
+    if (work->size < count * item_size) {
+        size_t size = 2 * (count * item_size);
+        void *items = allocator->allocate(allocator->context, size);
         if (work->count > 0) memcpy(items, work->items, work->count * item_size);
-        allocator->release(allocator->context, work->items, work->capacity * item_size);
+        allocator->release(allocator->context, work->items, work->size);
         work->items = items;
-        work->capacity = capacity;
+        work->size = size;
     }
     return work->items;
 }
@@ -121,21 +121,16 @@ void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, s
     return items + (size_t)work->count++ * item_size;
 }
 
-static void work_finish(struct kz_machine *machine, struct kz_work *work, size_t item_size)
-{
-    release(machine, work->items, work->capacity * item_size);
-}
-
 void kz_machine_destroy(struct kz_machine *machine)
 {
     if (machine == NULL) return;
 
-    work_finish(machine, &machine->touched, sizeof(struct kz_touched));
-    work_finish(machine, &machine->unsettled, sizeof(uint32_t));
-    work_finish(machine, &machine->ended, sizeof(uint32_t));
-    work_finish(machine, &machine->room->offers, sizeof(struct kz_offer));
+    release(machine, machine->touched.items, machine->touched.size);
+    release(machine, machine->unsettled.items, machine->unsettled.size);
+    release(machine, machine->ended.items, machine->ended.size);
+    release(machine, machine->room->offers.items, machine->room->offers.size);
     for (int set = 0; set < KZ_WAITING_SETS; set++)
-        work_finish(machine, &machine->room->firsts[set], sizeof(struct kz_rank_key));
+        release(machine, machine->room->firsts[set].items, machine->room->firsts[set].size);
     release(machine, machine->room, sizeof *machine->room);
     kz_ranked_pool_destroy(machine->ranks);
     for (size_t i = 0; i < COUNT(indexes); i++)
@@ -165,13 +160,12 @@ static enum kz_status read_machine(struct kz_machine *machine, struct kz_image_r
     memcpy((uint8_t *)machine + REGISTERS, registers, REGISTERS_SIZE);
     if (machine->layout != layout() || machine->rules > kz_rules_known()) return KZ_NEWER;
 
-    enum kz_status status = KZ_OK;
-    for (size_t i = 0; i < COUNT(tables) && status == KZ_OK; i++)
-        status = kz_table_open(table_at(machine, i), reader);
-    for (size_t i = 0; i < COUNT(indexes) && status == KZ_OK; i++)
-        status = kz_index_open(index_at(machine, i), reader);
-    if (status == KZ_OK) status = kz_ranked_pool_open(machine->ranks, reader);
-    return status;
+    /* The reader keeps its first failure, so the last call tells it. */
+    for (size_t i = 0; i < COUNT(tables); i++)
+        (void)kz_table_open(table_at(machine, i), reader);
+    for (size_t i = 0; i < COUNT(indexes); i++)
+        (void)kz_index_open(index_at(machine, i), reader);
+    return kz_ranked_pool_open(machine->ranks, reader);
 }
 
 enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t seed,

@@ -22,11 +22,6 @@ static struct kz_number_word *word_at(const struct kz_machine *machine, uint32_t
     return kz_table_at(&machine->numbers, index / 64);
 }
 
-static uint64_t word_bits(const struct kz_number_word *word)
-{
-    return word->bits[0] | (uint64_t)word->bits[1] << 32;
-}
-
 void kz_number_extend(struct kz_machine *machine, uint32_t index)
 {
     while (machine->numbers.used <= index / 64) {
@@ -38,7 +33,7 @@ void kz_number_extend(struct kz_machine *machine, uint32_t index)
 
 void kz_number_set(struct kz_machine *machine, uint32_t index)
 {
-    word_at(machine, index)->bits[index / 32 % 2] |= UINT32_C(1) << index % 32;
+    word_at(machine, index)->bits |= UINT64_C(1) << index % 64;
     KZ_ASSERT(kz_number_find(machine, index) == machine->applications.used - 1);
 }
 
@@ -48,17 +43,12 @@ uint32_t kz_number_find(const struct kz_machine *machine, uint64_t number)
 
     const struct kz_number_word *word = word_at(machine, (uint32_t)number);
     uint64_t bit = UINT64_C(1) << number % 64;
-    uint64_t bits = word_bits(word);
-    return (bits & bit) == 0 ? KZ_NO_SLOT : word->before + count_bits(bits & (bit - 1));
+    return (word->bits & bit) == 0 ? KZ_NO_SLOT : word->before + count_bits(word->bits & (bit - 1));
 }
 
 void kz_number_prefetch(const struct kz_machine *machine, uint64_t number)
 {
-    if (number / 64 >= machine->numbers.used) return;
-
-    const struct kz_number_word *word = word_at(machine, (uint32_t)number);
-    __builtin_prefetch(word);
-    __asm__ volatile("" : : "r"(word)); /* keeps GCC from dropping the call */
+    if (number / 64 < machine->numbers.used) kz_prefetch(word_at(machine, (uint32_t)number));
 }
 
 uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number)
@@ -67,5 +57,5 @@ uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number)
 
     const struct kz_number_word *word = word_at(machine, (uint32_t)number);
     uint64_t up_to = UINT64_MAX >> (63 - number % 64);
-    return word->before + count_bits(word_bits(word) & up_to);
+    return word->before + count_bits(word->bits & up_to);
 }

@@ -89,14 +89,12 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
  * kindergarten's. Returns: its number; 0 for none. */
 static uint32_t scope_of(const struct kz_machine *machine, const struct kz_case *it)
 {
-    uint32_t slot = it->territory;
-    if (it->application != KZ_NO_SLOT) {
-        uint32_t queue = kz_application_at(machine, it->application)->queue;
-        slot = kz_queue_at(machine, queue)->territory;
-    } else if (slot == KZ_NO_SLOT && it->kindergarten != KZ_NO_SLOT) {
-        slot = kz_kindergarten_at(machine, it->kindergarten)->territory;
-    }
-    return slot == KZ_NO_SLOT ? 0 : kz_territory_at(machine, slot)->number;
+    if (it->application != KZ_NO_SLOT)
+        return kz_queue_at(machine, kz_application_at(machine, it->application)->queue)
+            ->id.territory;
+    if (it->territory != KZ_NO_SLOT) return kz_territory_at(machine, it->territory)->number;
+    if (it->kindergarten == KZ_NO_SLOT) return 0;
+    return kz_kindergarten_at(machine, it->kindergarten)->fields.territory;
 }
 
 /* Whether a kindergarten asks about itself. An `enrol` of a child that is not referred passes here:
@@ -108,8 +106,7 @@ static bool is_its_own(const struct kz_machine *machine, const struct kz_actor_f
 
     const struct kz_application *application = kz_application_at(machine, it->application);
     if (application->state != KZ_REFERRED) return true;
-    const struct kz_place *place = kz_place_at(machine, application->held);
-    return kz_kindergarten_at(machine, place->kindergarten)->number == actor->kindergarten;
+    return kz_place_kindergarten(machine, application->held)->number == actor->kindergarten;
 }
 
 /* Whether an administrator of one territory may give and take this role. */

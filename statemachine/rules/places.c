@@ -2,14 +2,16 @@
 /* The places of a kindergarten for one queue: reported, in bulletins, open; and who wants them. */
 #include "statemachine/rules/rules.h"
 
-uint32_t kz_place_share(const struct kz_machine *machine, const struct kz_place *place,
-                        uint32_t bulletin)
+uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
+                       enum kz_stage stage)
 {
+    uint64_t count = 0;
     for (uint32_t rank = 0; rank < place->shares.count; rank++) {
-        uint32_t slot = kz_slot_at(machine, &place->shares, rank);
-        if (kz_share_at(machine, slot)->bulletin == bulletin) return slot;
+        const struct kz_share *share =
+            kz_share_at(machine, kz_slot_at(machine, &place->shares, rank));
+        if (kz_bulletin_at(machine, share->bulletin)->stage == stage) count += share->free;
     }
-    return KZ_NO_SLOT;
+    return count;
 }
 
 bool kz_place_is_wanted(const struct kz_place *place)
@@ -29,10 +31,7 @@ void kz_place_seek(struct kz_machine *machine, uint32_t slot)
     if (is_sought == place->is_sought) return;
 
     place->is_sought = is_sought;
-    if (is_sought)
-        kz_ranked_insert(machine->ranks, &queue->sought, key);
-    else
-        kz_ranked_remove(machine->ranks, &queue->sought, key);
+    kz_set_change(machine, &queue->sought, key, is_sought);
     kz_queue_fit_calling(machine, place->queue);
 }
 
@@ -59,7 +58,5 @@ void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t ch
 /* R24. */
 void kz_place_give_back(struct kz_machine *machine, uint32_t slot)
 {
-    uint32_t kindergarten = kz_place_at(machine, slot)->kindergarten;
-    if (kz_kindergarten_at(machine, kindergarten)->fields.open)
-        kz_place_add_reported(machine, slot, 1);
+    if (kz_place_kindergarten(machine, slot)->fields.open) kz_place_add_reported(machine, slot, 1);
 }

@@ -7,15 +7,6 @@
 
 /* ---- Where an application stands while it waits ---- */
 
-static void change(struct kz_machine *machine, struct kz_ranked *set, struct kz_rank_key key,
-                   bool enters)
-{
-    if (enters)
-        kz_ranked_insert(machine->ranks, set, key);
-    else
-        kz_ranked_remove(machine->ranks, set, key);
-}
-
 void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
@@ -24,12 +15,12 @@ void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
     struct kz_rank_key key = kz_queue_key(application, slot);
     unsigned set = kz_queue_set(application);
 
-    change(machine, &queue->waiting[set], key, enters);
-    if (plan->count > 0) change(machine, &queue->wishing[set], key, enters);
+    kz_set_change(machine, &queue->waiting[set], key, enters);
+    if (plan->count > 0) kz_set_change(machine, &queue->wishing[set], key, enters);
     for (uint32_t i = 0; i < plan->count; i++) {
         struct kz_place *place = kz_place_at(machine, plan->places[i]);
         struct kz_ranked *wanted = &place->wanted[set];
-        change(machine, wanted, key, enters);
+        kz_set_change(machine, wanted, key, enters);
         place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_nobody;
         kz_place_seek(machine, plan->places[i]);
     }
@@ -37,35 +28,24 @@ void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
 
 /* ---- What the plan says ---- */
 
-static uint32_t add(struct kz_machine *machine, uint32_t application)
-{
-    uint32_t slot = kz_table_add(&machine->plans);
-    kz_index_add(&machine->plan_index, kz_directory_hash(machine, application), slot);
-    kz_application_at(machine, application)->flags |= KZ_FLAG_PLANNED;
-    return slot;
-}
-
-static void forget(struct kz_machine *machine, uint32_t application, uint32_t slot)
-{
-    kz_index_remove(&machine->plan_index, kz_directory_hash(machine, application), slot);
-    kz_table_remove(&machine->plans, slot);
-    kz_application_at(machine, application)->flags &= (uint8_t)~KZ_FLAG_PLANNED;
-}
-
 void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan plan)
 {
+    struct kz_application *owner = kz_application_at(machine, application);
     uint32_t slot = kz_plan_find(machine, application);
     bool says_something = plan.count > 0 || plan.twin != 0;
 
-    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application,
-                    &kz_application_at(machine, application)->marks);
-    if (says_something) {
-        if (slot == KZ_NO_SLOT) slot = add(machine, application);
-        plan.application = application;
-        *kz_plan_at(machine, slot) = plan;
-    } else if (slot != KZ_NO_SLOT) {
-        forget(machine, application, slot);
+    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application, &owner->marks);
+    if (says_something && slot == KZ_NO_SLOT) {
+        slot = kz_table_add(&machine->plans);
+        kz_index_add(&machine->plan_index, kz_directory_hash(machine, application), slot);
+        owner->flags |= KZ_FLAG_PLANNED;
+    } else if (!says_something && slot != KZ_NO_SLOT) {
+        kz_index_remove(&machine->plan_index, kz_directory_hash(machine, application), slot);
+        kz_table_remove(&machine->plans, slot);
+        owner->flags &= (uint8_t)~KZ_FLAG_PLANNED;
     }
+    plan.application = application;
+    if (says_something) *kz_plan_at(machine, slot) = plan;
 }
 
 void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place)
@@ -92,13 +72,6 @@ void kz_plan_move(struct kz_machine *machine, uint32_t application)
     }
 }
 
-/* Returns: whom the application names; KZ_NO_SLOT for nobody. */
-static uint32_t named_by(const struct kz_machine *machine, uint32_t application)
-{
-    uint32_t twin = kz_plan_of(machine, application)->twin;
-    return twin == 0 ? KZ_NO_SLOT : kz_number_find(machine, twin);
-}
-
 unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
                        uint32_t out_twins[static KZ_TWINS_MAX])
 {
@@ -107,7 +80,8 @@ unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
     unsigned count = 0;
 
     for (unsigned i = 0; i < KZ_TWINS_MAX; i++) {
-        twin = named_by(machine, twin);
+        uint32_t named = kz_plan_of(machine, twin)->twin;
+        twin = named == 0 ? KZ_NO_SLOT : kz_number_find(machine, named);
         if (twin == KZ_NO_SLOT || twin == application) break;
         if (kz_application_at(machine, twin)->queue == queue) out_twins[count++] = twin;
     }
@@ -139,15 +113,4 @@ unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
     }
     KZ_ASSERT(!"who chooses has a wish with a free place");
     return 0;
-}
-
-void kz_plan_tell(const struct kz_machine *machine, uint32_t application,
-                  struct kz_application_view *view)
-{
-    const struct kz_plan *plan = kz_plan_of(machine, application);
-    view->twin = plan->twin;
-    for (uint32_t i = 0; i < plan->count; i++) {
-        uint32_t kindergarten = kz_place_at(machine, plan->places[i])->kindergarten;
-        view->wishes[i] = kz_kindergarten_at(machine, kindergarten)->number;
-    }
 }

@@ -10,23 +10,10 @@
 
 #define GROUP_MAX 32
 
-/* The empty statement keeps GCC from dropping the calls of functions that do nothing but this. */
-static void want(const void *address)
-{
-    __builtin_prefetch(address);
-    __asm__ volatile("" : : "r"(address));
-}
-
-static void want_cells(const struct kz_index *index, const struct kz_machine *machine,
-                       const uint8_t key[static KZ_ID_SIZE])
-{
-    kz_index_prefetch(index, kz_hash64(key, KZ_ID_SIZE, machine->seed));
-}
-
 static void want_application(const struct kz_application *application)
 {
-    want(application);
-    want((const uint8_t *)application + sizeof *application - 1);
+    kz_prefetch(application);
+    kz_prefetch((const uint8_t *)application + sizeof *application - 1);
 }
 
 static bool may_end(enum kz_entry_type type)
@@ -44,9 +31,10 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
         const struct kz_entry *entry = &entries[i];
         numbers[i] = kz_record_application(entry);
         if (numbers[i] != 0) kz_number_prefetch(machine, numbers[i]);
-        if (kz_request_counts(entry)) want_cells(&machine->request_index, machine, entry->request);
+        if (kz_request_counts(entry))
+            kz_index_prefetch(&machine->request_index, kz_id_hash(machine, entry->request));
         if (entry->type == KZ_APPLICATION)
-            want_cells(&machine->child_index, machine, entry->application.child);
+            kz_index_prefetch(&machine->child_index, kz_id_hash(machine, entry->application.child));
     }
     for (uint32_t i = 0; i < count; i++) {
         slots[i] = numbers[i] == 0 ? KZ_NO_SLOT : kz_number_find(machine, numbers[i]);
@@ -54,7 +42,8 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
     }
     for (uint32_t i = 0; i < count; i++) {
         if (slots[i] == KZ_NO_SLOT || !may_end(entries[i].type)) continue;
-        want_cells(&machine->child_index, machine, kz_application_at(machine, slots[i])->child);
+        const uint8_t *child = kz_application_at(machine, slots[i])->child;
+        kz_index_prefetch(&machine->child_index, kz_id_hash(machine, child));
     }
 }
 

@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Questions about applications, queues, territories and kindergartens. None changes anything. */
+/* Questions about what the state holds. None changes anything. */
 #include "statemachine/rules/rules.h"
 
 #include <string.h>
 
-#define BATCH 256
-
-static int32_t last_day_of(const struct kz_machine *machine,
-                           const struct kz_application *application)
+static uint32_t clamp(uint64_t count)
 {
-    return application->state == KZ_CALLED ? kz_bulletin_at(machine, application->held)->last_day
-                                           : application->last_day;
+    return (uint32_t)kz_smaller(count, UINT32_MAX);
 }
 
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
@@ -20,6 +16,7 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
     if (slot == KZ_NO_SLOT) return false;
 
     const struct kz_application *application = kz_application_at(machine, slot);
+    const struct kz_plan *plan = kz_plan_of(machine, slot);
     struct kz_application_view view = {
         .number = number,
         .queue = kz_queue_at(machine, application->queue)->id,
@@ -31,16 +28,19 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
         .unused = application->unused,
         .by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0,
         .extended = (application->flags & KZ_FLAG_EXTENDED) != 0,
-        .last_day = last_day_of(machine, application),
+        .last_day = application->last_day,
+        .twin = plan->twin,
     };
     memcpy(view.child, application->child, KZ_ID_SIZE);
-    kz_plan_tell(machine, slot, &view);
-    if (application->state == KZ_CALLED)
+    for (uint32_t i = 0; i < plan->count; i++)
+        view.wishes[i] = kz_place_kindergarten(machine, plan->places[i])->number;
+    if (application->state == KZ_CALLED) {
         view.bulletin = kz_bulletin_at(machine, application->held)->index;
+        view.last_day = kz_bulletin_at(machine, application->held)->last_day;
+    }
     if (application->state == KZ_REFERRED) {
-        const struct kz_place *place = kz_place_at(machine, application->held);
         view.referral = application->since;
-        view.kindergarten = kz_kindergarten_at(machine, place->kindergarten)->number;
+        view.kindergarten = kz_place_kindergarten(machine, application->held)->number;
     }
     *out_view = view;
     return true;
@@ -72,7 +72,7 @@ static struct kz_queue_view view_of_queue(const struct kz_machine *machine, uint
         .general = queue->waiting[KZ_GENERAL].count,
         .cycle = queue->cycle,
         .calls_due = queue->calls_due,
-        .open_places = queue->open < UINT32_MAX ? (uint32_t)queue->open : UINT32_MAX,
+        .open_places = clamp(queue->open),
     };
 }
 
@@ -94,35 +94,6 @@ bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t place,
 
     *out_view = view_of_queue(machine, kz_slot_at(machine, order, place - 1));
     return true;
-}
-
-bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
-                        struct kz_calling *out_calling)
-{
-    uint32_t slot = kz_queue_find(machine, id);
-    if (slot == KZ_NO_SLOT) return false;
-
-    *out_calling = kz_queue_calling(machine, kz_queue_at(machine, slot));
-    return true;
-}
-
-uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
-                                uint32_t first, uint64_t *out_numbers, uint32_t capacity)
-{
-    struct kz_rank_key keys[BATCH];
-    uint32_t slot = kz_queue_find(machine, id);
-    uint32_t count = 0;
-    uint32_t read = 1;
-    if (slot == KZ_NO_SLOT || first == 0) return 0;
-
-    while (count < capacity && read > 0) {
-        uint32_t wanted = capacity - count < BATCH ? capacity - count : BATCH;
-        read = kz_queue_order(machine, kz_queue_at(machine, slot), first + count, keys, wanted);
-        for (uint32_t i = 0; i < read; i++)
-            out_numbers[count + i] = keys[i].number;
-        count += read;
-    }
-    return count;
 }
 
 static struct kz_text text_of(const struct kz_name *name)
@@ -165,14 +136,89 @@ bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t place
     return true;
 }
 
-/* ---- What the last entry changed ---- */
+/* ---- Bulletins and free places. The caller keeps a cursor, which holds between two entries ----
+ */
 
-static struct kz_queue_id queue_before(const struct kz_machine *machine,
-                                       const struct kz_touched *touched)
+/* Returns: the territory of that NUMBER; an empty one for an unknown number. */
+static const struct kz_territory *territory_or_empty(const struct kz_machine *machine,
+                                                     uint32_t number)
 {
-    if (touched->queue == KZ_NO_SLOT) return (struct kz_queue_id){0};
-    return kz_queue_at(machine, touched->queue)->id;
+    static const struct kz_territory empty;
+    uint32_t slot = kz_territory_find(machine, number);
+    return slot == KZ_NO_SLOT ? &empty : kz_territory_at(machine, slot);
 }
+
+uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory)
+{
+    const struct kz_territory *found = territory_or_empty(machine, territory);
+    return found->bulletins.count + found->places.count;
+}
+
+/* The cursor is a rank in the territory's bulletins. */
+bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
+                              uint64_t *cursor, struct kz_bulletin_view *out_view)
+{
+    const struct kz_ranked *bulletins = &territory_or_empty(machine, territory)->bulletins;
+    if (*cursor >= bulletins->count) return false;
+
+    uint32_t slot = kz_slot_at(machine, bulletins, (uint32_t)*cursor);
+    const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
+    *cursor += 1;
+    *out_view = (struct kz_bulletin_view){
+        .index = bulletin->index,
+        .queue = kz_queue_at(machine, bulletin->queue)->id,
+        .in_priority = bulletin->stage == KZ_PRIORITY,
+        .last_day = bulletin->last_day,
+        .free_places = clamp(bulletin->free),
+        .calls_due = bulletin->calls_due,
+        .grants = bulletin->grants.count,
+    };
+    return true;
+}
+
+/* A place's free ones come in parts: 0 are the open, then each share, and last the reported. */
+static struct kz_places_view view_of_part(const struct kz_machine *machine,
+                                          const struct kz_place *place, uint32_t part)
+{
+    struct kz_queue_id id = kz_queue_at(machine, place->queue)->id;
+    struct kz_places_view view = {
+        .kindergarten = kz_kindergarten_at(machine, place->kindergarten)->number,
+        .birth_year = id.birth_year,
+        .kind = id.kind,
+        .reported = part > place->shares.count,
+    };
+    if (part == 0 || view.reported) {
+        view.free_places = clamp(view.reported ? place->reported : place->open);
+    } else {
+        const struct kz_share *share =
+            kz_share_at(machine, kz_slot_at(machine, &place->shares, part - 1));
+        view.bulletin = kz_bulletin_at(machine, share->bulletin)->index;
+        view.free_places = clamp(share->free);
+    }
+    return view;
+}
+
+/* The cursor's high half is a rank in the territory's places, its low half a part. */
+bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
+                            struct kz_places_view *out_view)
+{
+    const struct kz_ranked *places = &territory_or_empty(machine, territory)->places;
+    uint32_t part = (uint32_t)*cursor;
+
+    for (uint32_t rank = (uint32_t)(*cursor >> 32); rank < places->count; rank++, part = 0) {
+        const struct kz_place *place = kz_place_at(machine, kz_slot_at(machine, places, rank));
+        while (part <= place->shares.count + 1) {
+            struct kz_places_view view = view_of_part(machine, place, part++);
+            if (view.free_places == 0) continue;
+            *cursor = (uint64_t)rank << 32 | part;
+            *out_view = view;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- What the last entry changed ---- */
 
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
                             struct kz_machine_change *out_change)
@@ -184,11 +230,13 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
 
     touched += (*cursor)++;
     const struct kz_application *application = kz_application_at(machine, touched->slot);
+    struct kz_queue_id queue_before = {0};
+    if (touched->queue != KZ_NO_SLOT) queue_before = kz_queue_at(machine, touched->queue)->id;
     *out_change = (struct kz_machine_change){
         .application = application->number,
         .applied_at = application->applied_at,
         .applied_at_before = touched->applied_at,
-        .before = {queue_before(machine, touched), touched->state, touched->category,
+        .before = {queue_before, touched->state, touched->category,
                    (touched->flags & KZ_FLAG_OWED) != 0, touched->unused},
         .after = {kz_queue_at(machine, application->queue)->id, application->state,
                   application->category, (application->flags & KZ_FLAG_OWED) != 0,

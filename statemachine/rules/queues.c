@@ -14,15 +14,9 @@ unsigned kz_queue_set(const struct kz_application *application)
     return (application->flags & KZ_FLAG_OWED) != 0 ? KZ_OWED : application->category;
 }
 
-const struct kz_policy_fields *kz_queue_policy(const struct kz_machine *machine,
-                                               const struct kz_queue *queue)
-{
-    return &kz_territory_at(machine, queue->territory)->policy;
-}
-
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue)
 {
-    return kz_queue_policy(machine, queue)->by_wishes == KZ_SETTING_ON;
+    return kz_territory_at(machine, queue->territory)->policy.by_wishes == KZ_SETTING_ON;
 }
 
 bool kz_queue_is_seeking(const struct kz_machine *machine, const struct kz_queue *queue)
@@ -38,10 +32,7 @@ void kz_queue_fit_calling(struct kz_machine *machine, uint32_t slot)
     if (is_calling == queue->is_calling) return;
 
     queue->is_calling = is_calling;
-    if (is_calling)
-        kz_ranked_insert(machine->ranks, &machine->calling, key);
-    else
-        kz_ranked_remove(machine->ranks, &machine->calling, key);
+    kz_set_change(machine, &machine->calling, key, is_calling);
 }
 
 void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
@@ -76,20 +67,15 @@ static struct turns turns_of(const struct kz_calling *calling)
     };
 }
 
-static uint64_t smaller(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 /* Places, from 0, of first_priority I and of general J among those who take turns. */
 static uint64_t place_of_first_priority(const struct turns *t, uint64_t i)
 {
-    return i + smaller(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
+    return i + kz_smaller(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
 }
 
 static uint64_t place_of_general(const struct turns *t, uint64_t j)
 {
-    return j + smaller(t->F, j < t->g0 ? t->f0 : t->f0 + t->f * ((j - t->g0) / t->g + 1));
+    return j + kz_smaller(t->F, j < t->g0 ? t->f0 : t->f0 + t->f * ((j - t->g0) / t->g + 1));
 }
 
 uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uint32_t rank)
@@ -106,9 +92,9 @@ uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uin
     return before + (uint32_t)place + 1;
 }
 
-struct kz_calling kz_queue_calling(const struct kz_machine *machine, const struct kz_queue *queue)
+static struct kz_calling calling_of(const struct kz_machine *machine, const struct kz_queue *queue)
 {
-    const struct kz_policy_fields *policy = kz_queue_policy(machine, queue);
+    const struct kz_policy_fields *policy = &kz_territory_at(machine, queue->territory)->policy;
     struct kz_calling calling = {
         .cycle = queue->cycle,
         .first_priority = (uint32_t)policy->first_priority,
@@ -117,6 +103,16 @@ struct kz_calling kz_queue_calling(const struct kz_machine *machine, const struc
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         calling.waiting[set] = queue->waiting[set].count;
     return calling;
+}
+
+bool kz_machine_calling(const struct kz_machine *machine, struct kz_queue_id id,
+                        struct kz_calling *out_calling)
+{
+    uint32_t slot = kz_queue_find(machine, id);
+    if (slot == KZ_NO_SLOT) return false;
+
+    *out_calling = calling_of(machine, kz_queue_at(machine, slot));
+    return true;
 }
 
 uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
@@ -128,7 +124,7 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
     unsigned set = kz_queue_set(application);
     struct kz_rank_key key = kz_queue_key(application, slot);
     uint32_t rank = kz_ranked_rank(machine->ranks, &queue->waiting[set], key);
-    struct kz_calling calling = kz_queue_calling(machine, queue);
+    struct kz_calling calling = calling_of(machine, queue);
     return kz_calling_position(&calling, set, rank);
 }
 
@@ -156,7 +152,7 @@ struct reader {
     struct kz_rank_key keys[BATCH];
 };
 
-static struct kz_rank_key next_key(const struct kz_ranked_pool *pool, struct reader *reader)
+static uint32_t next_number(const struct kz_ranked_pool *pool, struct reader *reader)
 {
     if (reader->used == reader->filled) {
         reader->filled = kz_ranked_read(pool, reader->set, reader->rank, reader->keys, BATCH);
@@ -164,48 +160,41 @@ static struct kz_rank_key next_key(const struct kz_ranked_pool *pool, struct rea
         reader->used = 0;
     }
     KZ_ASSERT(reader->filled > 0);
-    return reader->keys[reader->used++];
+    return reader->keys[reader->used++].number;
 }
 
-/* Merges the two categories that take turns from PLACE on. */
-static uint32_t merge_turns(const struct kz_machine *machine, const struct kz_queue *queue,
-                            uint64_t place, struct kz_rank_key *out, uint32_t capacity)
+/* R8: the owed, then those out of turn, then the two categories that take turns. */
+uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
+                                uint32_t first, uint64_t *out_numbers, uint32_t capacity)
 {
-    struct kz_calling calling = kz_queue_calling(machine, queue);
-    struct turns turns = turns_of(&calling);
-    if (place >= turns.F + turns.G) return 0;
+    uint32_t slot = kz_queue_find(machine, id);
+    if (slot == KZ_NO_SLOT || first == 0) return 0;
 
-    uint64_t i = first_priority_before(&turns, place);
-    uint64_t end = smaller(turns.F + turns.G, place + capacity);
-    struct reader readers[2];
-    for (unsigned n = 0; n < 2; n++)
-        readers[n].used = readers[n].filled = 0;
-    readers[0].set = &queue->waiting[KZ_GENERAL];
-    readers[0].rank = (uint32_t)(place - i);
-    readers[1].set = &queue->waiting[KZ_FIRST_PRIORITY];
-    readers[1].rank = (uint32_t)i;
+    const struct kz_queue *queue = kz_queue_at(machine, slot);
+    struct kz_calling calling = calling_of(machine, queue);
+    struct turns turns = turns_of(&calling);
+    uint32_t owed = calling.waiting[KZ_OWED];
+    uint32_t ahead = owed + calling.waiting[KZ_OUT_OF_TURN]; /* of those who take turns */
+    uint32_t place = first - 1;
+    uint32_t turn = place > ahead ? place - ahead : 0;
+    uint32_t i = (uint32_t)first_priority_before(&turns, turn);
+    struct reader readers[KZ_WAITING_SETS] = {
+        [KZ_OWED] = {&queue->waiting[KZ_OWED], .rank = place},
+        [KZ_OUT_OF_TURN] = {&queue->waiting[KZ_OUT_OF_TURN],
+                            .rank = place > owed ? place - owed : 0},
+        [KZ_FIRST_PRIORITY] = {&queue->waiting[KZ_FIRST_PRIORITY], .rank = i},
+        [KZ_GENERAL] = {&queue->waiting[KZ_GENERAL], .rank = turn - i},
+    };
+    uint64_t end = kz_smaller(kz_waiting_count(queue), (uint64_t)place + capacity);
     uint32_t count = 0;
     for (; place < end; place++) {
-        bool is_first = i < turns.F && place_of_first_priority(&turns, i) == place;
-        out[count++] = next_key(machine->ranks, &readers[is_first]);
-        i += is_first;
+        unsigned set = KZ_GENERAL;
+        if (place < ahead)
+            set = place < owed ? KZ_OWED : KZ_OUT_OF_TURN;
+        else if (i < turns.F && place_of_first_priority(&turns, i) == place - ahead)
+            set = KZ_FIRST_PRIORITY;
+        i += set == KZ_FIRST_PRIORITY;
+        out_numbers[count++] = next_number(machine->ranks, &readers[set]);
     }
     return count;
-}
-
-uint32_t kz_queue_order(const struct kz_machine *machine, const struct kz_queue *queue,
-                        uint32_t first, struct kz_rank_key *out, uint32_t capacity)
-{
-    static const uint8_t ahead[] = {KZ_OWED, KZ_OUT_OF_TURN};
-    uint32_t place = first - 1;
-    uint32_t count = 0;
-    KZ_ASSERT(first >= 1);
-
-    for (unsigned i = 0; i < sizeof ahead; i++) {
-        const struct kz_ranked *set = &queue->waiting[ahead[i]];
-        uint32_t read = kz_ranked_read(machine->ranks, set, place, out + count, capacity - count);
-        place = place > set->count ? place - set->count : 0;
-        count += read;
-    }
-    return count + merge_turns(machine, queue, place, out + count, capacity - count);
 }

@@ -13,35 +13,20 @@
 #define REMEMBERED_MS (400 * KZ_MS_PER_DAY)
 #define FORGET_A_TIME 2
 
-static uint64_t hash_of(const struct kz_machine *machine, const uint8_t id[static KZ_ID_SIZE])
+/* Of type and fields, a missing applied_at told from any value. The seed is the first four bytes of
+ * the record as version 1 has them. */
+static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
 {
-    return kz_hash64(id, KZ_ID_SIZE, machine->seed);
-}
+    uint8_t encoded[KZ_RECORD_SIZE_MAX];
+    const uint8_t *record = entry->record != NULL ? entry->record : encoded;
+    size_t size = entry->record != NULL ? entry->record_size
+                                        : kz_record_encode(entry, encoded, sizeof encoded);
+    KZ_ASSERT(size > 0);
 
-/* Type and fields, a missing applied_at told from any value. RECORD is the entry's. The seed is the
- * first four bytes of the record as version 1 has them. */
-static struct kz_hash128 hash_fields(const struct kz_entry *entry, const uint8_t *record,
-                                     size_t size)
-{
     size_t fields_size = size - kz_record_signature_size(entry) - KZ_RECORD_HEADER_SIZE;
     bool has_applied_at = entry->type == KZ_APPLICATION && entry->application.has_applied_at;
     uint32_t seed = 1 | (uint32_t)entry->type << 8 | (uint32_t)has_applied_at << 16;
-    return kz_hash128_seeded(record + KZ_RECORD_HEADER_SIZE, fields_size, seed);
-}
-
-static struct kz_hash128 encode_and_hash(const struct kz_entry *entry)
-{
-    uint8_t record[KZ_RECORD_SIZE_MAX];
-    size_t size = kz_record_encode(entry, record, sizeof record);
-    KZ_ASSERT(size > 0);
-    return hash_fields(entry, record, size);
-}
-
-static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
-{
-    struct kz_hash128 hash = entry->record == NULL
-                                 ? encode_and_hash(entry)
-                                 : hash_fields(entry, entry->record, entry->record_size);
+    struct kz_hash128 hash = kz_hash128_seeded(record + KZ_RECORD_HEADER_SIZE, fields_size, seed);
     uint8_t bytes[KZ_ID_SIZE];
     kz_put_u64(bytes, hash.low);
     kz_put_u64(bytes + 8, hash.high);
@@ -58,7 +43,7 @@ static bool counts(const struct kz_request *request, int64_t now)
 static uint32_t find(const struct kz_machine *machine, const uint8_t id[static KZ_ID_SIZE],
                      int64_t now, struct kz_index_search *out_search)
 {
-    *out_search = kz_index_look(&machine->request_index, hash_of(machine, id));
+    *out_search = kz_index_look(&machine->request_index, kz_id_hash(machine, id));
     uint32_t slot = kz_index_next(out_search);
     for (; slot != KZ_NO_SLOT; slot = kz_index_next(out_search)) {
         const struct kz_request *request = kz_request_at(machine, slot);
@@ -72,12 +57,12 @@ void kz_request_forget(struct kz_machine *machine, int64_t now)
     for (int i = 0; i < FORGET_A_TIME && machine->oldest_request != KZ_NO_SLOT; i++) {
         uint32_t slot = machine->oldest_request;
         const struct kz_request *request = kz_request_at(machine, slot);
-        if (now - request->time <= REMEMBERED_MS) return;
+        if (counts(request, now)) return;
 
         kz_digest_subtract(machine, kz_digest_of_request(request));
         machine->oldest_request = request->newer;
         if (machine->oldest_request == KZ_NO_SLOT) machine->newest_request = KZ_NO_SLOT;
-        kz_index_remove(&machine->request_index, hash_of(machine, request->id), slot);
+        kz_index_remove(&machine->request_index, kz_id_hash(machine, request->id), slot);
         kz_table_remove(&machine->requests, slot);
     }
 }

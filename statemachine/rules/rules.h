@@ -35,7 +35,7 @@ uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number);
 
 /* ---- directory.c: finding records by their public numbers ---- */
 
-/* Each find returns a slot, or KZ_NO_SLOT for an unknown number. */
+/* Each find returns a slot, or KZ_NO_SLOT for an unknown number; a place also for no QUEUE. */
 uint32_t kz_territory_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_kindergarten_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number);
@@ -132,8 +132,6 @@ struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32
 /* Returns: the set in which the application waits. */
 unsigned kz_queue_set(const struct kz_application *application);
 
-const struct kz_policy_fields *kz_queue_policy(const struct kz_machine *machine,
-                                               const struct kz_queue *queue);
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue);
 
 /* R25. Returns: whether somebody who waits chooses one of the open places, by wishes. */
@@ -145,15 +143,8 @@ void kz_queue_fit_calling(struct kz_machine *machine, uint32_t slot);
 /* R25a: the entry changed something on which the queue's calls depend. */
 void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot);
 
-/* Returns: what positions in QUEUE depend on. */
-struct kz_calling kz_queue_calling(const struct kz_machine *machine, const struct kz_queue *queue);
-
 /* R8. Returns: the position, from 1, of the application at SLOT; 0 when it is not waiting. */
 uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot);
-
-/* R8. Copies the keys of up to CAPACITY waiting applications from position FIRST (from 1) on. */
-uint32_t kz_queue_order(const struct kz_machine *machine, const struct kz_queue *queue,
-                        uint32_t first, struct kz_rank_key *out, uint32_t capacity);
 
 /* ---- places.c ---- */
 
@@ -170,9 +161,9 @@ void kz_place_seek(struct kz_machine *machine, uint32_t slot);
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change);
 void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change);
 
-/* Returns: the place's share in BULLETIN (a slot), or KZ_NO_SLOT. O(living bulletins). */
-uint32_t kz_place_share(const struct kz_machine *machine, const struct kz_place *place,
-                        uint32_t bulletin);
+/* Returns: how many free places it has in bulletins at STAGE. O(living bulletins). */
+uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
+                       enum kz_stage stage);
 
 /* ---- plans.c: wishes and twins, R31, R32, R35 ---- */
 
@@ -195,10 +186,6 @@ unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
  * Returns: the number of the chosen wish, from 0. */
 unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
                         const uint64_t free[static KZ_WISHES_MAX]);
-
-/* Fills in wishes and twin. */
-void kz_plan_tell(const struct kz_machine *machine, uint32_t application,
-                  struct kz_application_view *view);
 
 /* ---- turns.c: R7, R25 ---- */
 
@@ -250,28 +237,32 @@ static inline bool kz_is_in(const struct kz_application *application, unsigned s
     return (states >> application->state & 1) != 0;
 }
 
-/* The transitions: each takes the application out of the set of its state and puts it into the new
- * one's. A grant that it held ends; a place that it held is the caller's to move. */
-void kz_application_wait(struct kz_machine *machine, uint32_t slot);
-void kz_application_wait_owed(struct kz_machine *machine, uint32_t slot);
-void kz_application_call(struct kz_machine *machine, uint32_t slot, uint32_t bulletin,
-                         uint32_t index);
-void kz_application_refer(struct kz_machine *machine, uint32_t slot, uint32_t place, uint32_t index,
-                          bool by_grant, int32_t last_day);
-void kz_application_pause(struct kz_machine *machine, uint32_t slot, int32_t last_day);
+/* Takes the application out of the set of its state, so that it may be changed; and puts it into
+ * the one that its state names then. */
+struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t slot);
+void kz_application_put(struct kz_machine *machine, uint32_t slot);
+
+/* A state, and what belongs to it in struct kz_application. */
+struct kz_move {
+    uint8_t state;
+    uint8_t flags;
+    uint32_t held;
+    uint32_t since;
+    int32_t last_day;
+};
+
+/* Every change of state. A grant that it held ends; a place that it held is the caller's to move.
+ */
+void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_move to);
+
+/* The moves to `waiting` or `resting`; to `waiting` and owed; to `enrolled` or `withdrawn`. */
+void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state);
+void kz_application_owe(struct kz_machine *machine, uint32_t slot);
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state);
-
-void kz_application_rest(struct kz_machine *machine, uint32_t slot);
-
-/* Gives a referral another last day. */
-void kz_application_move_last_day(struct kz_machine *machine, uint32_t slot, int32_t last_day);
 
 /* R27: one more grant unused. The count alone; and the count and where it leads. */
 void kz_application_count_unused(struct kz_machine *machine, uint32_t slot);
 void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
-
-struct kz_territory *kz_application_territory(const struct kz_machine *machine,
-                                              const struct kz_application *application);
 
 /* ---- bulletins.c: the life of a bulletin, R25a ---- */
 
@@ -353,6 +344,7 @@ KZ_RULE_OF(ready)
 KZ_RULE_OF(vacancy)
 KZ_RULE_OF(retract)
 KZ_RULE_OF(enrol)
+KZ_RULE_OF(clock) /* judges the next two */
 KZ_RULE_OF(publish)
 KZ_RULE_OF(morning)
 KZ_RULE_OF(grant)

@@ -171,8 +171,8 @@ struct KZ_DENSE kz_request {
 _Static_assert(sizeof(struct kz_request) == 44, "every entry of 400 days may have one");
 
 /* 64 ledger indexes: which of them are applications, and how many came before. */
-struct kz_number_word {
-    uint32_t bits[2];
+struct KZ_DENSE kz_number_word {
+    uint64_t bits;
     uint32_t before;
 };
 
@@ -192,7 +192,7 @@ struct kz_touched {
 struct kz_work {
     void *items;
     uint32_t count;
-    uint32_t capacity;
+    size_t size; /* of the memory */
 };
 
 /* Room in which turns.c thinks; no part of the state. */
@@ -275,11 +275,41 @@ KZ_AT(plan, plans)
 KZ_AT(request, requests)
 #undef KZ_AT
 
+/* Returns: the hash of a child or a request id in their indexes. */
+static inline uint64_t kz_id_hash(const struct kz_machine *machine, const uint8_t *id)
+{
+    return kz_hash64(id, KZ_ID_SIZE, machine->seed);
+}
+
 /* Returns: the slot at RANK of SET. */
 static inline uint32_t kz_slot_at(const struct kz_machine *machine, const struct kz_ranked *set,
                                   uint32_t rank)
 {
     return kz_ranked_at(machine->ranks, set, rank).slot;
+}
+
+/* Puts KEY into SET, or takes it out. */
+static inline void kz_set_change(struct kz_machine *machine, struct kz_ranked *set,
+                                 struct kz_rank_key key, bool enters)
+{
+    if (enters)
+        kz_ranked_insert(machine->ranks, set, key);
+    else
+        kz_ranked_remove(machine->ranks, set, key);
+}
+
+/* Returns: the territory of the queue at SLOT. */
+static inline struct kz_territory *kz_queue_territory(const struct kz_machine *machine,
+                                                      uint32_t slot)
+{
+    return kz_territory_at(machine, kz_queue_at(machine, slot)->territory);
+}
+
+/* Returns: the kindergarten of the place at SLOT. */
+static inline struct kz_kindergarten *kz_place_kindergarten(const struct kz_machine *machine,
+                                                            uint32_t slot)
+{
+    return kz_kindergarten_at(machine, kz_place_at(machine, slot)->kindergarten);
 }
 
 /* R25: who is called next, and for what. */
@@ -305,7 +335,7 @@ struct kz_case {
     uint32_t place;      /* claim, retract */
     uint32_t share;      /* claim: that the grant gives access to; KZ_NO_SLOT: an open place */
     struct kz_turn turn; /* grant */
-    struct kz_index_search children; /* application: ended where the new one will stand */
+    struct kz_index_search children; /* application, reinstate: ended where it will stand */
 };
 
 /* A year and kind as one number, in the order of the exports: correctional before ordinary. */
@@ -320,6 +350,11 @@ static inline uint32_t kz_waiting_count(const struct kz_queue *queue)
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         count += queue->waiting[set].count;
     return count;
+}
+
+static inline uint64_t kz_smaller(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
 }
 
 /* Stands for the first key of an empty set. */

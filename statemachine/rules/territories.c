@@ -19,31 +19,27 @@ static const struct kz_policy_fields policy_at_first = {
     .halted = KZ_SETTING_OFF,
 };
 
-static uint32_t add(struct kz_machine *machine, uint32_t number)
-{
-    uint32_t slot = kz_table_add(&machine->territories);
-    struct kz_territory *territory = kz_territory_at(machine, slot);
-
-    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, slot, &territory->marks);
-    territory->number = number;
-    territory->policy = policy_at_first;
-    territory->policy.territory = number;
-    territory->last_publish = KZ_DATE_NEVER;
-    territory->last_morning = KZ_DATE_NEVER;
-    kz_index_add(&machine->territory_index, kz_directory_hash(machine, number), slot);
-    kz_ranked_insert(machine->ranks, &machine->territory_order,
-                     (struct kz_rank_key){0, number, slot});
-    return slot;
-}
-
 /* R10. */
 void kz_carry_out_territory(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_territory_fields *fields = &it->entry->territory;
     uint32_t slot = kz_territory_find(machine, fields->territory);
-    if (slot == KZ_NO_SLOT) slot = add(machine, fields->territory);
+    bool is_new = slot == KZ_NO_SLOT;
+    if (is_new) slot = kz_table_add(&machine->territories);
     struct kz_territory *territory = kz_territory_at(machine, slot);
+
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, slot, &territory->marks);
+    if (is_new) {
+        territory->number = fields->territory;
+        territory->policy = policy_at_first;
+        territory->policy.territory = territory->number;
+        territory->last_publish = KZ_DATE_NEVER;
+        territory->last_morning = KZ_DATE_NEVER;
+        kz_index_add(&machine->territory_index, kz_directory_hash(machine, territory->number),
+                     slot);
+        kz_ranked_insert(machine->ranks, &machine->territory_order,
+                         (struct kz_rank_key){0, territory->number, slot});
+    }
     territory->utc_offset_minutes = fields->utc_offset_minutes;
     territory->name.size = (uint8_t)fields->name.size;
     memcpy(territory->name.bytes, fields->name.bytes, fields->name.size);
@@ -98,7 +94,8 @@ static void move_last_days(struct kz_machine *machine, const struct kz_territory
     for (uint32_t rank = referrals->count; rank > first; rank--) {
         struct kz_rank_key key = kz_ranked_at(machine->ranks, referrals, rank - 1);
         int32_t next = kz_calendar_working_day(machine, (int32_t)key.applied_at + 1, 1);
-        kz_application_move_last_day(machine, key.slot, next);
+        kz_application_lift(machine, key.slot)->last_day = next;
+        kz_application_put(machine, key.slot);
     }
     if (territory->policy.access_unit == KZ_WORKING)
         kz_bulletin_move_last_days(machine, territory, date);

@@ -27,16 +27,14 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
 
 /* ---- Offers: the places that somebody may choose ---- */
 
-/* Fills OUT with the open place at SLOT, or the bulletin's share. */
-static void read_offer(const struct kz_turns *turns, uint32_t slot, struct kz_offer *out)
+/* Returns: the open place at SLOT, or the bulletin's share. */
+static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
 {
-    bool is_open = turns->bulletin == KZ_NO_SLOT;
-    const struct kz_share *share = is_open ? NULL : kz_share_at(turns->machine, slot);
-    out->free = is_open ? kz_place_at(turns->machine, slot)->open : share->free;
-    out->place = is_open ? slot : share->place;
-    out->share = is_open ? KZ_NO_SLOT : slot;
-    for (int set = 0; set < KZ_WAITING_SETS; set++)
-        out->called[set] = 0;
+    if (turns->bulletin == KZ_NO_SLOT)
+        return (struct kz_offer){kz_place_at(turns->machine, slot)->open, slot,
+                                 .share = KZ_NO_SLOT};
+    const struct kz_share *share = kz_share_at(turns->machine, slot);
+    return (struct kz_offer){share->free, share->place, .share = slot};
 }
 
 /* Notes what is offered, because the calls that are played change it. */
@@ -54,7 +52,7 @@ static void note_offers(const struct kz_turns *turns)
     for (uint32_t rank = 0; rank < offered->count; rank += count) {
         count = kz_ranked_read(machine->ranks, offered, rank, keys, BATCH);
         for (uint32_t i = 0; i < count; i++) {
-            read_offer(turns, keys[i].slot, &offers[noted]);
+            offers[noted] = offer_of(turns, keys[i].slot);
             noted += offers[noted].free > 0;
         }
     }
@@ -132,26 +130,23 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_set,
                                     uint32_t *out_cycle)
 {
-    const struct kz_policy_fields *policy = kz_queue_policy(turns->machine, turns->queue);
+    const struct kz_policy_fields *policy =
+        &kz_territory_at(turns->machine, turns->queue->territory)->policy;
     uint32_t f = (uint32_t)policy->first_priority;
     uint32_t g = (uint32_t)policy->general;
     uint32_t c = turns->cycle;
-    const unsigned ahead[] = {KZ_OWED, KZ_OUT_OF_TURN};
-    const unsigned last[] = {c < f ? KZ_FIRST_PRIORITY : KZ_GENERAL,
+    const unsigned sets[] = {KZ_OWED, KZ_OUT_OF_TURN, c < f ? KZ_FIRST_PRIORITY : KZ_GENERAL,
                              c < f ? KZ_GENERAL : KZ_FIRST_PRIORITY};
 
-    *out_cycle = c;
-    for (unsigned i = 0; i < 2; i++) {
-        *out_set = ahead[i];
-        struct kz_rank_key first = first_of(turns, ahead[i]);
-        if (first.slot != KZ_NO_SLOT) return first;
-    }
-    for (unsigned i = 0; i < 2; i++) {
-        if (i == 1) c = c < f ? f : 0;
-        *out_set = last[i];
-        *out_cycle = (c + 1) % (f + g);
-        struct kz_rank_key first = first_of(turns, last[i]);
-        if (first.slot != KZ_NO_SLOT) return first;
+    for (unsigned i = 0; i < KZ_WAITING_SETS; i++) {
+        struct kz_rank_key first = first_of(turns, sets[i]);
+        if (first.slot == KZ_NO_SLOT) continue;
+        /* Nobody was there whose turn it is, so the other category's turns begin. */
+        if (i == KZ_WAITING_SETS - 1) c = c < f ? f : 0;
+        bool takes_turns = sets[i] == KZ_FIRST_PRIORITY || sets[i] == KZ_GENERAL;
+        *out_set = sets[i];
+        *out_cycle = takes_turns ? (c + 1) % (f + g) : c;
+        return first;
     }
     return kz_nobody;
 }
@@ -196,7 +191,7 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
     take(turns, offers, chosen);
 }
 
-/* Goes to the next bulletin that has calls due. */
+/* Goes to the next bulletin that has calls due; to none while calls are left for open places. */
 static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;
@@ -219,12 +214,8 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
     machine->room->offers.count = 0;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         machine->room->firsts[set].count = 0;
-    if (kz_queue_is_seeking(machine, queue)) {
-        turns->bulletin = KZ_NO_SLOT;
-        turns->left = UINT32_MAX;
-    } else {
-        begin_bulletin(turns);
-    }
+    if (kz_queue_is_seeking(machine, queue)) turns->left = UINT32_MAX; /* open places go first */
+    begin_bulletin(turns);
     if (turns->by_wishes && turns->left > 0) note_offers(turns);
     return turns->left > 0;
 }

@@ -33,17 +33,15 @@ void kz_carry_out_wish(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
-    bool waits = application->state == KZ_WAITING;
     struct kz_plan plan = *kz_plan_of(machine, it->application);
     plan.count = it->wish_count;
     for (uint32_t i = 0; i < plan.count; i++)
         plan.places[i] = kz_place_of(machine, it->wishes[i], id.birth_year, id.kind);
 
-    if (waits) kz_plan_stand(machine, it->application, false);
+    kz_application_lift(machine, it->application);
     kz_plan_set(machine, it->application, plan);
-    if (waits) kz_plan_stand(machine, it->application, true);
-    kz_queue_unsettle(machine, application->queue);
-    if (!waits && it->wish_count > 0) kz_carry_out_ready(machine, it);
+    kz_application_put(machine, it->application);
+    if (application->state == KZ_RESTING && it->wish_count > 0) kz_carry_out_ready(machine, it);
 }
 
 /* R35. */

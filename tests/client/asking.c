@@ -63,7 +63,7 @@ struct kz_query begin_with(struct kezek_question question, kezek_answer_callback
 static struct {
     uint8_t bytes[KZ_NODE_FRAME_SIZE_MAX];
     struct kz_writer writer;
-    struct kz_answer_writer answer;
+    struct kz_message_writer answer;
 } reply;
 
 struct kz_writer *begin_reply(uint8_t what)
@@ -82,7 +82,7 @@ void say_item(enum kz_item item, struct kz_writer *writer, const void *view)
 
 void say_reply(uint64_t tag)
 {
-    kz_answer_finish(&reply.answer, tag);
+    kz_message_finish(&reply.answer, tag);
     scripted_say(&script, &reply.writer);
 }
 

@@ -178,9 +178,9 @@ static void a_busy_node_that_lives_is_not_left(void **state)
         struct kz_frame ping = scripted_expect(&script, KZ_MESSAGE_QUERY);
         uint8_t bytes[256];
         struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-        struct kz_answer_writer answer;
+        struct kz_message_writer answer;
         kz_answer_begin(&answer, &writer, &(struct kz_answer_header){.what = KZ_QUERY_STATUS});
-        kz_answer_finish(&answer, ping.tag);
+        kz_message_finish(&answer, ping.tag);
         scripted_say(&script, &writer);
     }
     scripted_answer(&script, submit, 1, (struct kz_answer){.code = KZ_ANSWER_APPLIED, .index = 7});

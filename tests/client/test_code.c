@@ -73,6 +73,12 @@ static void drawn_codes_are_codes_and_differ(void **state)
     }
 }
 
+static void ignore_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    (void)data;
+    (void)outcome;
+}
+
 /* Returns: the first command of the SUBMIT that the client sends for COMMAND. */
 static struct kz_command sent(struct scripted *script, struct kezek_command *command)
 {
@@ -81,9 +87,8 @@ static struct kz_command sent(struct scripted *script, struct kezek_command *com
 
     scripted_init(script, "a:1");
     scripted_begin(script, "a:1");
-    assert_int_equal(
-        kezek_client_submit(script->client, command, scripted_keep_outcome, script, NULL),
-        KEZEK_OK);
+    assert_int_equal(kezek_client_submit(script->client, command, ignore_outcome, NULL, NULL),
+                     KEZEK_OK);
     struct kz_frame frame = scripted_expect(script, KZ_MESSAGE_SUBMIT);
     assert_int_equal(kz_submit_decode(&frame, &reader), KZ_OK);
     assert_true(kz_command_next(&reader, &first));

@@ -63,9 +63,9 @@ static int listen_at(const char *host, char out_address[static KEZEK_ADDRESS_SIZ
     return listener;
 }
 
-static struct kz_dialed take(struct kz_dials *dials)
+static struct kz_dial take(struct kz_dials *dials)
 {
-    struct kz_dialed dialed;
+    struct kz_dial dialed;
     while (!kz_dials_take(dials, &dialed)) {
         struct pollfd polled = {.fd = dials->events, .events = POLLIN};
         assert_int_equal(poll(&polled, 1, -1), 1);
@@ -83,7 +83,7 @@ static void a_silent_name_server_holds_up_no_other_endpoint(void **state)
         int listener = listen_at(hosts[i], address);
         assert_null(kz_dials_begin(&dials, SILENT));
         assert_null(kz_dials_begin(&dials, address));
-        struct kz_dialed dialed = take(&dials);
+        struct kz_dial dialed = take(&dials);
         assert_string_equal(dialed.address, address);
         assert_null(dialed.reason);
         assert_int_equal(dials.count, 1);
@@ -102,7 +102,7 @@ static void who_refuses_is_told_with_the_reason(void **state)
     (void)state;
     (void)close(listen_at(KNOWN, address));
     assert_null(kz_dials_begin(&dials, address));
-    struct kz_dialed dialed = take(&dials);
+    struct kz_dial dialed = take(&dials);
     assert_int_equal(dialed.handle, -1);
     assert_string_equal(dialed.reason, strerror(ECONNREFUSED));
     assert_int_equal(dials.count, 0);

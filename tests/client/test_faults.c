@@ -172,7 +172,7 @@ static void change_leader(unsigned leader)
         say_to_all(world.held[held].tag, world.held[held].count, KZ_ANSWER_UNKNOWN);
     world.held_count = 0;
     if (world.node == leader && world.refused) {
-        kz_buffer_clear(&world.end.plain);
+        kz_buffer_take(&world.end.plain, kz_buffer_size(&world.end.plain));
         cut("leads again"); /* the case that <kezek/kezek_client.h> leaves open */
     } else if (world.node != 0 && kz_tls_is_ready(world.end.tls)) {
         say_welcome(leader);

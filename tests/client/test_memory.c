@@ -102,7 +102,7 @@ static void answer_places(struct kezek_client *client, uint64_t now_ms,
                           const struct kz_frame *question)
 {
     uint8_t bytes[256];
-    struct kz_answer_writer answer;
+    struct kz_message_writer answer;
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
     const struct kz_answer_header header = {.what = KZ_QUERY_PLACES, .found = true};
 
@@ -111,7 +111,7 @@ static void answer_places(struct kezek_client *client, uint64_t now_ms,
     kz_write_u32(&writer, 1);
     kz_item_write(&writer, KZ_ITEM_PLACES, KZ_PROTOCOL_VERSION,
                   &(struct kz_places_view){.kindergarten = 1});
-    kz_answer_finish(&answer, question->tag);
+    kz_message_finish(&answer, question->tag);
     say(client, now_ms, &writer);
 }
 

@@ -159,12 +159,12 @@ static void nothing_counts_before_the_welcome(void **state)
 {
     uint8_t bytes[256];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     (void)state;
     begin_with_file(NULL);
     connect_to(A, 3);
     kz_entries_begin(&entries, &writer, 1);
-    kz_entries_finish(&entries, 0);
+    kz_message_finish(&entries, 0);
     scripted_say(&script, &writer);
     scripted_expect_close(&script);
     scripted_finish(&script);
@@ -175,7 +175,7 @@ static void answer_members(uint64_t tag)
 {
     uint8_t bytes[4096];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    struct kz_answer_writer answer;
+    struct kz_message_writer answer;
     const struct kz_answer_header header = {.what = KZ_QUERY_MEMBERS, .found = true};
     struct kz_members_view view = {.node = 1, .leader = 1, .last_index = 900, .count = 2};
 
@@ -188,7 +188,7 @@ static void answer_members(uint64_t tag)
     }
     kz_answer_begin(&answer, &writer, &header);
     kz_item_write_members(&writer, KZ_PROTOCOL_VERSION, &view);
-    kz_answer_finish(&answer, tag);
+    kz_message_finish(&answer, tag);
     scripted_say(&script, &writer);
 }
 

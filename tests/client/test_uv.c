@@ -22,16 +22,18 @@ struct node {
     uint64_t last_index;
     bool drops_first;
     bool silent;
+    unsigned busy_ms; /* so long the loop stands still after each answer */
     struct far_end end;
     char bytes[1 << 16]; /* as they came */
 };
 
 static uv_loop_t loop;
 static struct node node;
+static struct kezek_uv *handle; /* NULL once it has closed */
 
-static void on_freed(uv_handle_t *handle)
+static void on_freed(uv_handle_t *connection)
 {
-    free(handle);
+    free(connection);
 }
 
 static void on_said(uv_write_t *write, int status)
@@ -87,9 +89,9 @@ static void answer(const struct kz_frame *frame)
     if (kz_writer_size(&writer) > 0) far_end_say(&node.end, bytes, kz_writer_size(&writer));
 }
 
-static void give_memory(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
+static void give_memory(uv_handle_t *connection, size_t suggested, uv_buf_t *out)
 {
-    (void)handle;
+    (void)connection;
     (void)suggested;
     *out = uv_buf_init(node.bytes, sizeof node.bytes);
 }
@@ -113,6 +115,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
         kz_buffer_take(plain, size);
     }
     send_all();
+    uv_sleep(node.busy_ms);
 }
 
 static void on_accept(uv_stream_t *listener, int status)
@@ -145,6 +148,8 @@ static int begin(void **state)
 static int end(void **state)
 {
     (void)state;
+    kezek_uv_close(handle, NULL, NULL); /* of a case that failed */
+    handle = NULL;
     uv_close((uv_handle_t *)&node.listener, NULL);
     if (node.connection != NULL) drop();
     (void)uv_run(&loop, UV_RUN_DEFAULT);
@@ -153,7 +158,6 @@ static int end(void **state)
 
 /* ---- The client's side ---- */
 
-static struct kezek_uv *handle;
 static unsigned counts[KEZEK_UNTRUSTED + 1];
 static unsigned closed;
 static bool close_at_first;
@@ -161,6 +165,7 @@ static bool close_at_first;
 static void on_closed(void *data)
 {
     (*(unsigned *)data)++;
+    handle = NULL;
 }
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
@@ -257,6 +262,9 @@ static void an_idle_handle_answers_and_ends_in_time(void **state)
     handle = kezek_uv_open(&loop, &options, NULL);
     assert_int_equal(submit_one(), KEZEK_OK);
     assert_int_equal(submit_one(), KEZEK_OK);
+    node.busy_ms = 400; /* the answer came in time, though the program looks too late */
+    assert_int_equal(submit_one(), KEZEK_OK);
+    node.busy_ms = 0;
     node.silent = true;
     assert_int_equal(submit_one(), KEZEK_UNKNOWN);
     kezek_uv_close(handle, on_closed, &closed);

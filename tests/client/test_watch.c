@@ -78,14 +78,14 @@ static void say_entries(uint64_t first, unsigned count)
     static uint8_t bytes[KZ_NODE_FRAME_SIZE_MAX];
     uint8_t record[64];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
 
     size_t size = write_record(record);
     kz_entries_begin(&entries, &writer, first);
     for (unsigned i = 0; i < count; i++) {
         assert_true(kz_entries_add(&entries, 3, KZ_RESULT_WRONG_STATE, record, size));
     }
-    kz_entries_finish(&entries, 0);
+    kz_message_finish(&entries, 0);
     scripted_say(&script, &writer);
 }
 
@@ -320,9 +320,9 @@ static void a_silent_node_is_asked_whether_it_lives(void **state)
 
     uint8_t bytes[256];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    struct kz_answer_writer answer;
+    struct kz_message_writer answer;
     kz_answer_begin(&answer, &writer, &(struct kz_answer_header){.what = KZ_QUERY_STATUS});
-    kz_answer_finish(&answer, frame.tag);
+    kz_message_finish(&answer, frame.tag);
     scripted_say(&script, &writer);
     scripted_pass(&script, 4999);
     scripted_expect_silence(&script);

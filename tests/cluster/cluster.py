@@ -47,15 +47,17 @@ _xxhash.XXH3_64bits.argtypes = [ctypes.c_char_p, ctypes.c_size_t]
 
 
 def wait_for(condition, timeout: float = PATIENCE_S, what: str = "a condition"):
-    """Returns the first true value of condition(); raises TimeoutError after so many seconds."""
-    deadline = time.monotonic() + timeout
+    """Returns the first true value of condition(); raises TimeoutError after so many seconds. To ask a node takes
+    milliseconds of a core, so who has waited long asks less often: that makes a wait a twentieth longer at most."""
+    begun = time.monotonic()
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - begun
+        if waited > timeout:
             raise TimeoutError(f"waited {timeout:g} s in vain for {what}")
-        time.sleep(0.01)
+        time.sleep(min(max(waited / 20, 0.01), 0.05))
 
 
 def is_free(port: int) -> bool:

@@ -125,14 +125,12 @@ class Damage:
 
     def record_of(self, file: File) -> tuple[int, list[int]]:
         """An application of the ledger: its index, and where copies of its record's field `child` stand in the file."""
-        data = file.read()
         lines = (self.nodes.directory / "first.jsonl").read_text().splitlines()
         applications = [i for i, line in enumerate(lines) if json.loads(line)["type"] == "application"]
         index = self.draw.choice(applications)
         child = bytes.fromhex(json.loads(lines[index])["child"])
-        offsets = [match.start() for match in re.finditer(re.escape(child), data)]
-        demand(offsets, "an application's child does not stand in the file")
-        return index + 1, offsets
+        return index + 1, cluster.wait_for(lambda: [match.start() for match in re.finditer(re.escape(child), file.read())],
+                                           what="the application to go from the journal into the file")
 
     def damage(self, kind: str, node: cluster.Node) -> str:
         file = File(node)

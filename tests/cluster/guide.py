@@ -162,8 +162,8 @@ def put_back(operator: Operator, town: int) -> None:
     operator.type(operator.machines[1], f"""
         kezek-audit follow --data live --cluster-file kezek.cluster --to {index}
         until kezek-audit digest --data {BACKUP} --at {index}; do sleep 0.2; done""")
-    for machine in operator.places("each"):
-        machine.run(f"systemctl stop kezekd; rm -r {DATA}; mv /root/copy {DATA}")
+    for machine in operator.places("each"):  # killed: leaders that hand over would show the portal newer terms
+        machine.run(f"systemctl kill --signal KILL kezekd; systemctl stop kezekd; rm -r {DATA}; mv /root/copy {DATA}")
     for machine in operator.places("each"):  # as at a boot
         machine.run("systemctl start --no-block kezekd")
     operator.wait_ready(1, 2, 3)

@@ -94,6 +94,8 @@ class Membership(unittest.TestCase):
         self.addCleanup(load.kill)
         leader = self.nodes.leader()
         lost = next(node for node in self.nodes if node is not leader)
+        old_file = self.nodes.directory / "old.kezek"
+        old_file.write_text(self.kezek("cluster", "describe").stdout)
         lost.kill()
         shutil.rmtree(lost.directory)
         lost.start()
@@ -109,6 +111,8 @@ class Membership(unittest.TestCase):
         self.assertRegex(done.stderr, rf"node {lost.number} is removed .*\n(.*\n)*node 4 votes")
         again = self.kezek(*said[2].split()[1:], "-o", "json")
         self.assertEqual(json.loads(again.stdout), json.loads(done.stdout))
+        health = run("kezek", "endpoint", "health", "--cluster-file", old_file, "--timeout", 60, "-o", "json")
+        self.assertEqual([row["healthy"] for row in json.loads(health.stdout)], [True] * 3)
 
         other = next(node for node in self.nodes if node not in (leader, lost, joiner))
         other.kill()  # now the new node is needed for every majority

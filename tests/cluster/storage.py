@@ -4,9 +4,9 @@
 
     storage.py --rounds 25
 
-What was acknowledged must be in the ledger after each kill. The slow disk (failing_calls.c) makes a kill meet a commit that
-has not ended, on a fast machine too. A node with a damaged entry that nobody else has must end, and name the entry or the
-journal that had it.
+What was acknowledged must be in the ledger after each kill. The kills come at each sync in turn (failing_calls.c), so they
+meet commits of LMDB and writes of the journal on every machine. The disk is slow, so that more writes are waiting then.
+A node whose journal lost an acknowledged entry must end, and name the journal.
 """
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ import http.client
 import json
 import pathlib
 import random
+import signal
 import sys
-import time
 
 import agreement
 import attack
@@ -27,31 +27,40 @@ RATE = 2_000
 SLOW_DISK = {"LD_PRELOAD": str(LIBRARY), "KZ_SLOW_MS": "20"}
 
 
-def kill_under_load(nodes: cluster.Cluster, options: argparse.Namespace, draw: random.Random) -> attack.Load:
-    """Kills the node and starts it again, round after round."""
+def kill_under_load(nodes: cluster.Cluster, options: argparse.Namespace) -> attack.Load:
+    """Starts the node and has it killed at its first sync, then at its second, and so on."""
+    node = nodes[1]
     with attack.Load(nodes, RATE, options.seed) as load:
-        for _ in attack.Budget(options):
-            attack.wait_progress(nodes)
-            time.sleep(draw.uniform(0.005, 0.3))
-            nodes[1].kill()
-            nodes[1].start().wait_ready()
+        node.kill()
+        for number in attack.Budget(options):
+            node.environment = SLOW_DISK | {"KZ_FAIL": f"sync:{number + 1}:kill"}
+            code, last_line = node.start().wait_exit(), node.log().splitlines()[-1]
+            is_killed = code == -signal.SIGKILL or "ended by signal 9" in last_line  # the child that opens the ledger first
+            attack.demand(is_killed, f"the node does not start after a kill at sync {number}: {last_line}")
+        node.environment = SLOW_DISK
+        node.start().wait_ready()
         attack.wait_progress(nodes)
         load.stop()
     return load
 
 
-def damage_last(node: cluster.Node, answers: pathlib.Path) -> str:
-    """Flips a bit in the last acknowledged entry, wherever its record stands. Returns: what the node has to name."""
-    last = max(map(json.loads, answers.read_text().splitlines()), key=lambda answer: answer["index"])
-    request, where = bytes.fromhex(last["request"]), ""
-    for name, path in ((str(last["index"]), node.directory / "ledger/data.mdb"), ("journal", node.directory / "journal")):
-        data, at = bytearray(path.read_bytes()), -1
-        while (at := data.find(request, at + 1)) >= 0:
-            data[at + len(request) + 12] ^= 1
-            where = where or name
-        path.write_bytes(data)
-    attack.demand(where != "", "the last entry is in no file")
-    return where
+def kill_before_lmdb(nodes: cluster.Cluster, draw: random.Random) -> bytes | None:
+    """Kills the node behind a short load. Returns: the last acknowledged request, unless LMDB got it in the meantime."""
+    nodes.start().wait_ready()
+    with attack.Load(nodes, RATE, draw.getrandbits(40), "more") as load:
+        attack.wait_progress(nodes)
+        load.stop()
+    nodes[1].kill()
+    last = max(map(json.loads, load.answers.read_text().splitlines()), key=lambda answer: answer["index"])
+    request = bytes.fromhex(last["request"])
+    return None if request in (nodes[1].directory / "ledger/data.mdb").read_bytes() else request
+
+
+def tear(journal: pathlib.Path, request: bytes) -> None:
+    """Makes the journal look as if the write of that request had been interrupted."""
+    data = journal.read_bytes()
+    attack.demand(request in data, "the last entry is in no file")
+    journal.write_bytes(data[:data.index(request)].ljust(len(data), b"\0"))
 
 
 def is_ready(node: cluster.Node) -> bool:
@@ -71,21 +80,17 @@ def store(options: argparse.Namespace, draw: random.Random, figures: dict) -> No
         node.environment = SLOW_DISK
         nodes.start().wait_ready()
         attack.found_town(nodes)
-        load = kill_under_load(nodes, options, draw)
+        load = kill_under_load(nodes, options)
         figures |= {"acknowledged": load.acknowledged}
         agreement.check(nodes, load.answers)
 
-        nodes.start().wait_ready()
-        with attack.Load(nodes, RATE, options.seed + 1, "more") as load:
-            attack.wait_progress(nodes)
-            load.stop()
-        node.kill()  # soon enough: results are stored up to 200 ms later
-        name = damage_last(node, load.answers)
+        request = cluster.wait_for(lambda: kill_before_lmdb(nodes, draw), what="an entry that only the journal has")
+        tear(node.directory / "journal", request)
         node.start()
         cluster.wait_for(lambda: not node.is_running() or is_ready(node), what="an end, or a node that serves")
         attack.demand(not node.is_running(), "the last entry is damaged, and the node goes on without it")
         attack.demand(node.wait_exit() in (1, 3), "the node does not end with 1 or 3")
-        attack.demand(name in node.log().splitlines()[-1], f"{name} is damaged, and the node says: {node.log()[-500:]}")
+        attack.demand("journal" in node.log().splitlines()[-1], f"the node does not name the journal: {node.log()[-500:]}")
 
 
 if __name__ == "__main__":

@@ -2,8 +2,8 @@
 /* A record of the journal is refused, or is what the encoder gives. The file is in memory, and
  * every input has the right checksum. The same record stands further behind: so a wrong one is
  * damage, and not the end. */
-#include "log/journal.h"
-#include "log/journal_file.h"
+#include "log/files/progress.h"
+#include "log/ledger/journal.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/checksum.h"
@@ -28,7 +28,7 @@ enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *o
     return KZ_OK;
 }
 
-void kz_journal_file_close(int file)
+void kz_progress_close(int file)
 {
     (void)file;
 }

@@ -41,7 +41,7 @@ static void greetings(const struct kz_frame *frame)
 static void submit(const struct kz_frame *frame)
 {
     struct kz_command_reader reader;
-    struct kz_submit_writer out;
+    struct kz_message_writer out;
     struct kz_writer writer = kz_writer_init(again, sizeof(again));
     if (kz_submit_decode(frame, &reader) != KZ_OK) return;
 
@@ -49,7 +49,7 @@ static void submit(const struct kz_frame *frame)
     kz_submit_begin(&out, &writer);
     while (kz_command_next(&reader, &command))
         KZ_ASSERT(kz_submit_add(&out, &command));
-    kz_submit_finish(&out, 0);
+    kz_message_finish(&out, 0);
     KZ_ASSERT(kz_reader_done(&reader.reader));
     is_the_same(&writer, frame);
 }
@@ -89,7 +89,7 @@ static void query(const struct kz_frame *frame)
 static void entries(const struct kz_frame *frame)
 {
     struct kz_entries_reader reader;
-    struct kz_entries_writer out;
+    struct kz_message_writer out;
     struct kz_writer writer = kz_writer_init(again, sizeof(again));
     if (kz_entries_decode(frame, &reader) != KZ_OK) return;
 
@@ -100,7 +100,7 @@ static void entries(const struct kz_frame *frame)
     const uint8_t *record;
     while ((record = kz_entries_next(&reader, &term, &result, &size)) != NULL)
         KZ_ASSERT(kz_entries_add(&out, term, result, record, size));
-    kz_entries_finish(&out, 0);
+    kz_message_finish(&out, 0);
     is_the_same(&writer, frame);
 }
 
@@ -142,10 +142,10 @@ static void answer(const struct kz_frame *frame)
     struct kz_members_view members;
     if (kz_answer_decode(frame, &header, &content) != KZ_OK) return;
 
-    struct kz_answer_writer out;
+    struct kz_message_writer out;
     struct kz_writer writer = kz_writer_init(again, sizeof again);
     kz_answer_begin(&out, &writer, &header);
-    kz_answer_finish(&out, 0);
+    kz_message_finish(&out, 0);
     KZ_ASSERT(memcmp(again + KZ_FRAME_HEADER_SIZE, frame->body,
                      kz_writer_size(&writer) - KZ_FRAME_HEADER_SIZE) == 0);
     for (uint32_t version = 1; version <= KZ_PROTOCOL_VERSION; version++) {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an operator writes: by the first byte a configuration file, an address, a roster, a
  * demonstration's clock, or a whole command line. What is accepted stays within its bounds. */
-#include "node/shell/options/command_line.h"
-#include "node/shell/options/config.h"
+#include "node/shell/options/options.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
@@ -20,7 +19,7 @@ static void fuzz_file(const uint8_t *data, size_t size)
     memcpy(copy, data, size);
     file = fmemopen(copy, size, "r");
     if (file != NULL) {
-        enum kz_status status = kz_config_parse(file, "FILE", &options, &error);
+        enum kz_status status = kz_options_parse_file(file, "FILE", &options, &error);
         KZ_ASSERT(status == KZ_OK || (status == KZ_USAGE && strncmp(error.text, "FILE:", 5) == 0));
         KZ_ASSERT(options.cluster.count <= KZ_MEMBERS_MAX);
         fclose(file);
@@ -64,7 +63,7 @@ static void fuzz_flags(char *text)
     if (strstr(text, "--config") != strstr(text, "--config\n/dev/null\n")) return;
     for (char *word = strtok(text, "\n"); word != NULL && count < 64; word = strtok(NULL, "\n"))
         words[count++] = word;
-    enum kz_status status = kz_command_line_read(count, words, &options, &error);
+    enum kz_status status = kz_options_read(count, words, &options, &error);
     KZ_ASSERT(status == KZ_OK || (status == KZ_USAGE && error.text[0] != '\0'));
     KZ_ASSERT(status != KZ_OK || options.help || options.version || options.data[0] != '\0');
 }

@@ -94,8 +94,8 @@ static void check_round_trip(const struct kz_frame *frame)
     kz_batch_release(batch);
     if (message.type == RAFT_APPEND_ENTRIES) return;
 
-    uint8_t again[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(&message, again);
+    uint8_t again[KZ_RAFT_APPEND_HEADER_SIZE];
+    size_t size = kz_raft_message_encode(&message, 0, again);
     KZ_ASSERT(size == KZ_FRAME_HEADER_SIZE + frame->body_size);
     KZ_ASSERT(memcmp(again + KZ_FRAME_HEADER_SIZE, frame->body, frame->body_size) == 0);
 }

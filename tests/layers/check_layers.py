@@ -23,7 +23,7 @@ ALLOWED = {
     "statemachine/positions": ["statemachine", "log/merkle"],
     "log/merkle": ["statemachine/base", "log/merkle"],
     "log/store": ["statemachine/base", "log/store"],
-    "log": ["statemachine/base", "statemachine/record", "log"],
+    "log": ["statemachine/base", "statemachine/image", "statemachine/record", "log"],
     "node/core": ["statemachine", "log", "client/replies", "client/tls", "client/wire", "node/core"],
     "node/shell": ["statemachine", "log", "client/tls", "client/wire", "node/core", "node/shell"],
     "client/tls": ["statemachine/base", "log/merkle", "client/tls"],
@@ -63,11 +63,11 @@ TOPS = ["statemachine", "log", "node", "client", "ops"]
 FLOORS = {
     "statemachine/rules": ["version", "memory", "numbers", "directory", "digest", "calendar", "requests", "prefetch", "queues",
                            "places", "plans", "turns", "applications", "bulletins", "wishes", "claims", "actors", "permission",
-                           "territories", "kindergartens", "clockwork", "machine.c", "questions", "inventory"],
+                           "territories", "kindergartens", "clockwork", "machine.c", "questions"],
     "node/core": ["notices", "raft", "peers", "ledger", "repair", "clients", "step"],
     "client/gateway": ["journal", "http", "sockets", "identity", "options", "pages", "trials", "views", "calls", "messages", "serving",
                        "main"],
-    "node/shell": ["base", "options", "disk", "images", "sockets", "admin", "checker", "hasher", "loop", "main"],
+    "node/shell": ["base", "options", "disk", "images", "sockets", "admin", "checker", "loop", "main"],
 }
 
 # A library's header → the only folders or files that may include it.
@@ -79,7 +79,7 @@ LIBRARIES = {
     "openssl/": ["log/merkle", "client/tls"],
     "jansson.h": ["client/lines", "client/known", "client/words", "client/cli", "client/audit/explain.c",
                   "client/gateway", "ops/bench"],
-    "ini.h": ["node/shell/options/config", "client/gateway/options", "client/snapshot/configuration.c"],
+    "ini.h": ["node/shell/options/options.c", "client/gateway/options", "client/snapshot/configuration.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
     "curl/": ["client/gateway/messages"],
     "xxhash.h": ["statemachine/base/checksum.c"],

@@ -8,3 +8,6 @@ endforeach()
 foreach(name failures small_file)
     kz_test(test_log_${name} test_${name}.c fixture.c failing.c LINKS kz_log)
 endforeach()
+if(KZ_SANITIZE) # Every third byte still meets each number of four bytes, and each bit of a byte.
+    target_compile_definitions(test_log_damage PRIVATE FLIP_STEP=3)
+endif()

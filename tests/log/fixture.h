@@ -11,8 +11,8 @@
 /* cmocka wants the headers above first. */
 #include <cmocka.h>
 
+#include "log/files/node_files.h"
 #include "log/log.h"
-#include "log/node_files.h"
 
 #define PATH_SIZE 256
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Damage to the ledger's file: one bit in each byte of it, and whole pages. Each case opens the
- * ledger and reads all of it, and must find the damage or give exactly what was written. A child
- * does it, as LMDB trusts its pages: none of them may end the process. */
-#include "log/reached.h"
+/* Damage to the ledger's file: one bit in each used byte of it, and whole pages. Each case opens
+ * the ledger and reads all of it, and must find the damage or give exactly what was written. A
+ * child does it, as LMDB trusts its pages: none of them may end the process. */
+#include "log/files/progress.h"
 #include "tests/log/written.h"
 
 #include <fcntl.h>
@@ -20,6 +20,11 @@
 #define RESULT_COUNT 120
 #define FIRST_TERM_2 41
 #define MAP_SIZE     (UINT64_C(1) << 20)
+#define UNUSED_STEP  61 /* of so many unused bytes one is damaged */
+
+#ifndef FLIP_STEP
+#define FLIP_STEP 1 /* from one damaged byte to the next */
+#endif
 
 enum outcome { UNKNOWN, HARMLESS, FOUND_OPENING, FOUND_READING, WRONG, OUTCOME_END };
 
@@ -163,26 +168,49 @@ static struct progress try_cases(size_t count, damage_function *damage)
     return progress;
 }
 
-static bool flip_a_bit(size_t number)
-{
-    flip(number);
-    return true;
-}
-
-static void a_flipped_bit_is_never_read_as_truth(void **state)
-{
-    (void)state;
-    struct progress progress = try_cases(image_size, flip_a_bit);
-    assert_int_equal(progress.counts[WRONG], 0);
-    assert_true(progress.counts[FOUND_READING] > ENTRY_COUNT * 32);
-}
-
 static bool clear_a_page(size_t number)
 {
     static const uint8_t zeros[PAGE_SIZE];
     if (memcmp(image + number * PAGE_SIZE, zeros, PAGE_SIZE) == 0) return false;
     write_at(number * PAGE_SIZE, zeros, PAGE_SIZE);
     return true;
+}
+
+/* Returns: whether the ledger reads the same without that page. */
+static bool is_free(size_t page)
+{
+    static size_t tried = SIZE_MAX;
+    static bool is_harmless;
+    if (page == tried) return is_harmless;
+
+    tried = page;
+    is_harmless = !clear_a_page(page) || try_ledger() == HARMLESS;
+    write_at(0, image, image_size);
+    return is_harmless;
+}
+
+/* Most of the file is free pages, or the room in others: zeros, far from any other byte. */
+static bool is_unused(size_t offset)
+{
+    static const uint8_t zeros[128];
+    size_t half = sizeof zeros / 2;
+    return is_free(offset / PAGE_SIZE) || (offset >= half && offset + half <= image_size &&
+                                           memcmp(image + offset - half, zeros, sizeof zeros) == 0);
+}
+
+static bool flip_a_bit(size_t number)
+{
+    if (number % UNUSED_STEP != 0 && is_unused(number * FLIP_STEP)) return false;
+    flip(number * FLIP_STEP);
+    return true;
+}
+
+static void a_flipped_bit_is_never_read_as_truth(void **state)
+{
+    (void)state;
+    struct progress progress = try_cases(image_size / FLIP_STEP, flip_a_bit);
+    assert_int_equal(progress.counts[WRONG], 0);
+    assert_true(progress.counts[FOUND_READING] > ENTRY_COUNT * 32 / FLIP_STEP);
 }
 
 static void a_cleared_page_is_never_read_as_truth(void **state)

@@ -3,6 +3,7 @@
 #include "log/digests.h"
 
 #include "log/merkle/sha256.h"
+#include "tests/image/support.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,6 +15,7 @@
 
 #define INTERVAL 10
 #define ENTRIES  3000
+#define TAG      1
 
 static uint32_t chance;
 
@@ -51,7 +53,7 @@ static void note(struct kz_digests *digests, struct model *model, enum kz_entry_
     model->results[index] = (uint8_t)result;
     model->is_point[index] = index % INTERVAL == 0 ||
                              (result == KZ_RESULT_OK && (type == KZ_PUBLISH || type == KZ_MORNING));
-    assert_true(kz_digests_note(digests, index, type, result));
+    kz_digests_note(digests, index, type, result);
     assert_int_equal(kz_digests_is_point(digests, 2), model->is_point[index]);
     if (!model->is_point[index]) return;
     uint8_t state[KZ_ID_SIZE];
@@ -82,12 +84,29 @@ static void check_next(const struct kz_digests *digests, const struct model *mod
     assert_memory_equal(value.results, fields.results, KZ_HASH_SIZE);
 }
 
+/* Returns: the notes in IMAGE, which is freed; NULL when they are refused. */
+static struct kz_digests *open_notes(struct memory image)
+{
+    uint64_t seed;
+    struct kz_image_reader reader;
+    struct kz_digests *digests = kz_digests_create(INTERVAL);
+
+    assert_int_equal(kz_image_reader_init(&reader, image.bytes, image.size, &seed), KZ_OK);
+    bool is_open = kz_digests_open(digests, TAG, &reader);
+    free(image.bytes);
+    if (is_open) return digests;
+    kz_digests_destroy(digests);
+    return NULL;
+}
+
 static struct kz_digests *clone_of(const struct kz_digests *digests)
 {
-    struct kz_digests_bytes bytes;
-    struct kz_digests *clone = kz_digests_create(INTERVAL);
-    kz_digests_save(digests, &bytes);
-    assert_int_equal(kz_digests_restore(clone, &bytes), KZ_OK);
+    struct memory image = memory_empty();
+    struct kz_image_writer writer;
+
+    kz_image_writer_init(&writer, &image, memory_write, 0);
+    kz_digests_save(digests, TAG, &writer);
+    struct kz_digests *clone = open_notes(image);
     assert_int_equal(kz_digests_noted(clone), kz_digests_noted(digests));
     return clone;
 }
@@ -188,7 +207,7 @@ static void the_oldest_points_make_room(void **state)
     struct kz_digests *digests = kz_digests_create(1000000);
     uint8_t digest[KZ_ID_SIZE] = {0};
     for (uint64_t index = 1; index <= KZ_DIGEST_POINTS_MAX + 5; index++) {
-        assert_true(kz_digests_note(digests, index, KZ_CLAIM, KZ_RESULT_OK));
+        kz_digests_note(digests, index, KZ_CLAIM, KZ_RESULT_OK);
         kz_digests_note_point(digests, 1, digest);
     }
     assert_int_equal(kz_digests_points(digests), KZ_DIGEST_POINTS_MAX);
@@ -203,51 +222,34 @@ static void the_oldest_points_make_room(void **state)
     kz_digests_destroy(digests);
 }
 
-static enum kz_status restore(const struct kz_digests_bytes *bytes)
+static void counts_that_do_not_fit_their_blocks_are_refused(void **state)
 {
-    struct kz_digests *restored = kz_digests_create(INTERVAL);
-    enum kz_status status = kz_digests_restore(restored, bytes);
-    kz_digests_destroy(restored);
-    return status;
-}
-
-static void bytes_that_were_not_saved_are_refused(void **state)
-{
+    static const uint8_t zeros[(KZ_DIGEST_POINTS_MAX + 1) * 28];
+    static const struct {
+        uint64_t head[4]; /* last, noted, points, moved */
+        size_t points;
+        size_t results;
+        bool opens;
+    } cases[] = {
+        {{0, 35, 3}, 3, 35, true},
+        {{0, 35, 3}, 2, 35, false},
+        {{0, 35, 3}, 3, 34, false},
+        {{36, 35, 0}, 0, 0, false},
+        {{0, 0, KZ_DIGEST_POINTS_MAX}, KZ_DIGEST_POINTS_MAX, 0, true},
+        {{0, 0, KZ_DIGEST_POINTS_MAX + 1}, KZ_DIGEST_POINTS_MAX + 1, 0, false},
+    };
     (void)state;
-    struct model model;
-    struct kz_digests_bytes saved;
-    struct kz_digests *digests = some(&model);
-    kz_digests_save(digests, &saved);
-    assert_int_equal(saved.points_size, 3 * 28);
-    assert_int_equal(saved.results_size, 35);
-    assert_int_equal(restore(&saved), KZ_OK);
-
-    struct kz_digests_bytes bytes = saved;
-    bytes.points_size = 2 * 28;
-    assert_int_equal(restore(&bytes), KZ_MALFORMED);
-    bytes = saved;
-    bytes.results_size = 34;
-    assert_int_equal(restore(&bytes), KZ_MALFORMED);
-    const struct {
-        size_t offset;
-        uint8_t value;
-    } heads[] = {{0, 36}, {0, 10}, {8, 29}, {15, 128}, {16, 4},
-                 {19, 1}, {20, 1}, {23, 1}, {24, 36}};
-    for (size_t i = 0; i < sizeof heads / sizeof heads[0]; i++) {
-        bytes = saved;
-        bytes.head[heads[i].offset] = heads[i].value;
-        assert_int_equal(restore(&bytes), KZ_MALFORMED);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct memory image = memory_empty();
+        struct kz_image_writer writer;
+        kz_image_writer_init(&writer, &image, memory_write, 0);
+        kz_image_write(&writer, TAG, cases[i].head, sizeof cases[i].head);
+        kz_image_write(&writer, TAG, zeros, cases[i].points * 28);
+        kz_image_write(&writer, TAG, zeros, cases[i].results);
+        struct kz_digests *digests = open_notes(image);
+        assert_int_equal(digests != NULL, cases[i].opens);
+        kz_digests_destroy(digests);
     }
-    const uint8_t indexes[] = {0, 10, 30, 36}; /* of the second of three points */
-    for (size_t i = 0; i < sizeof indexes; i++) {
-        uint8_t points[3 * 28];
-        memcpy(points, saved.points, sizeof points);
-        points[28] = indexes[i];
-        bytes = saved;
-        bytes.points = points;
-        assert_int_equal(restore(&bytes), KZ_MALFORMED);
-    }
-    kz_digests_destroy(digests);
 }
 
 /* From version 3 on barriers alone are points, and the newest is the next one. */
@@ -260,7 +262,7 @@ static void checkpoints_are_about_the_newest_barrier(void **state)
     struct kz_digest_value value;
     const uint8_t digest[KZ_ID_SIZE] = {1};
     for (uint64_t index = 1; index <= 5; index++) {
-        assert_true(kz_digests_note(digests, index, types[index - 1], KZ_RESULT_OK));
+        kz_digests_note(digests, index, types[index - 1], KZ_RESULT_OK);
         assert_int_equal(kz_digests_is_point(digests, 3), types[index - 1] == KZ_BARRIER);
         assert_true(kz_digests_has_positions(digests, UINT64_MAX));
         if (kz_digests_is_point(digests, 3)) kz_digests_note_point(digests, 3, digest);
@@ -309,7 +311,7 @@ int main(void)
         cmocka_unit_test(a_digest_of_what_is_no_point_is_unknown),
         cmocka_unit_test(an_index_is_not_judged_twice),
         cmocka_unit_test(the_oldest_points_make_room),
-        cmocka_unit_test(bytes_that_were_not_saved_are_refused),
+        cmocka_unit_test(counts_that_do_not_fit_their_blocks_are_refused),
         cmocka_unit_test(checkpoints_are_about_the_newest_barrier),
         cmocka_unit_test(values_are_compared_whole),
     };

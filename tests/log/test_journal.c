@@ -2,7 +2,8 @@
 /* The journal: what it says is there after a crash, whatever the crash interrupted. */
 #include "tests/log/fixture.h"
 
-#include "log/journal.h"
+#include "log/files/progress.h"
+#include "log/ledger/journal.h"
 #include "log/log_state.h"
 
 #include <fcntl.h>
@@ -111,7 +112,7 @@ static void an_interrupted_record_is_the_end(void **state)
     append(log, 1, 1);
     append(log, 1, 1);
     append(log, 1, 1);
-    kz_reached_note(&log->reached, log->transaction, 1); /* the last one was told to nobody */
+    kz_reached_note(log->reached, log->transaction, 1); /* the last one was told to nobody */
     const char *copy = crash();
     damage(copy, STEP + 40);
     expect_entries(copy, 2);
@@ -139,7 +140,7 @@ static void damage_to_what_was_durable_is_found(void **state)
     snprintf(path, sizeof path, "%s/journal", copy);
     assert_int_equal(unlink(path), 0);
     assert_int_equal(status_of(copy, &error), KZ_CORRUPT);
-    assert_non_null(strstr(error.text, "a copy needs the whole directory"));
+    assert_non_null(strstr(error.text, "copy the whole directory"));
     kz_log_close(log);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/log/fixture.h"
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 #include "statemachine/base/bytes.h"
 
 #include <stdio.h>

@@ -3,10 +3,9 @@
  * of it is read, and it is repaired by nothing but what stood there. */
 #include "tests/log/written.h"
 
-#include "log/damage.h"
-#include "log/entries.h"
-#include "log/head.h"
-#include "log/repair.h"
+#include "log/ledger/head.h"
+#include "log/ledger/tables.h"
+#include "log/log.h"
 
 #include <fcntl.h>
 #include <stdio.h>

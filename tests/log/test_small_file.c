@@ -4,7 +4,7 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
-#include "log/node_files.h"
+#include "log/files/node_files.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/checksum.h"
 

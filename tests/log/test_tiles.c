@@ -33,7 +33,7 @@ static int set_up(void **state)
         uint8_t record[4];
         kz_put_u32(record, i);
         kz_hash_leaf(record, sizeof record, leaves[i]);
-        if (!kz_tiles_add(tiles, leaves[i])) return 1;
+        kz_tiles_add(tiles, leaves[i]);
     }
     return 0;
 }
@@ -124,10 +124,10 @@ static void a_tree_goes_on_from_its_full_tiles(void **state)
                                          .width = (uint32_t)(n % KZ_TILE_WIDTH) + 1};
             uint8_t hashes[KZ_TILE_WIDTH][HASH];
             assert_int_equal(kz_tiles_read(tiles, &tile, hashes), KZ_OK);
-            assert_true(kz_tiles_add_full(again, hashes[n % KZ_TILE_WIDTH]));
+            kz_tiles_add_full(again, hashes[n % KZ_TILE_WIDTH]);
         }
         for (uint64_t leaf = full * KZ_TILE_WIDTH; leaf < sizes[i]; leaf++)
-            assert_true(kz_tiles_add(again, leaves[leaf]));
+            kz_tiles_add(again, leaves[leaf]);
         assert_int_equal(kz_tiles_size(again), sizes[i]);
         kz_tiles_root(again, root);
         root_of(0, sizes[i], expected);

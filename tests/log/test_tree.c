@@ -87,11 +87,59 @@ static void every_size_has_the_root_of_the_definition(void **state)
     }
 }
 
+/* Sizes on both sides of each end of a block meet in one group. */
+static void a_group_has_the_hashes_of_its_leaves(void **state)
+{
+    uint8_t bytes[200 + KZ_HASH_GROUP];
+    (void)state;
+    for (size_t i = 0; i < sizeof bytes; i++)
+        bytes[i] = (uint8_t)(i * 37 + 11);
+    for (uint32_t size = 0; size < 200; size++) {
+        for (uint32_t count = 0; count <= KZ_HASH_GROUP; count++) {
+            struct kz_hash_input inputs[KZ_HASH_GROUP];
+            uint8_t hashes[KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE];
+            for (uint32_t i = 0; i < count; i++)
+                inputs[i] = (struct kz_hash_input){bytes + i, (size + 29 * i) % 200};
+            kz_hash_group(KZ_HASH_LEAF, inputs, count, hashes);
+            for (uint32_t i = 0; i < count; i++) {
+                uint8_t expected[KZ_LEAF_HASH_SIZE];
+                kz_hash_leaf(inputs[i].bytes, inputs[i].size, expected);
+                assert_memory_equal(hashes[i], expected, sizeof expected);
+            }
+        }
+    }
+}
+
+static void leaves_that_come_together_make_the_same_tree(void **state)
+{
+    uint8_t leaves[SIZE_MAX_TRIED][KZ_LEAF_HASH_SIZE];
+    (void)state;
+    for (uint8_t i = 0; i < SIZE_MAX_TRIED; i++)
+        kz_hash_leaf(&i, 1, leaves[i]);
+    for (size_t size = 1; size <= SIZE_MAX_TRIED; size++) {
+        uint8_t expected[KZ_LEAF_HASH_SIZE];
+        hash_naively(leaves, size, expected);
+        for (size_t first = 0; first <= size; first++) {
+            struct kz_tree tree = {0};
+            uint8_t given[SIZE_MAX_TRIED][KZ_LEAF_HASH_SIZE];
+            uint8_t root[KZ_LEAF_HASH_SIZE];
+            memcpy(given, leaves, sizeof given);
+            kz_tree_add_all(&tree, given, first);
+            kz_tree_add_all(&tree, given + first, size - first);
+            kz_tree_root(&tree, root);
+            assert_int_equal(tree.size, size);
+            assert_memory_equal(root, expected, sizeof root);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_roots_of_certificate_transparency_come_out),
         cmocka_unit_test(every_size_has_the_root_of_the_definition),
+        cmocka_unit_test(a_group_has_the_hashes_of_its_leaves),
+        cmocka_unit_test(leaves_that_come_together_make_the_same_tree),
     };
     return cmocka_run_group_tests_name("tree", tests, NULL, NULL);
 }

@@ -5,8 +5,8 @@ MUTANTS = [
     ("ack-before-sync: what is only ordered to be written counts as durable",
      "    kz_storing_begin_step(core);\n",
      """    if (core->phase == KZ_RUNNING) {
-        const struct kz_event early = {.ticket = core->storing.last_ticket};
-        kz_disk_on_stored(core, &early);
+        const struct kz_event early = {.type = KZ_EVENT_STORED, .ticket = core->storing.last_ticket};
+        kz_events_take(core, &early);
     }
     kz_storing_begin_step(core);
 """),
@@ -26,12 +26,13 @@ MUTANTS = [
     }
 """),
     ("two-transactions: entries and head are committed one after the other",
-     "    if (status == KZ_OK) status = append_results(change, write);\n",
-     """    if (status == KZ_OK) status = append_results(change, write);
+     "    return kz_blocks_append(transaction, head, write->results, write->result_count);\n",
+     """    status = kz_blocks_append(transaction, head, write->results, write->result_count);
     if (status == KZ_OK) status = kz_transaction_commit(&change->transaction);
     if (status == KZ_OK)
         status = kz_transaction_begin_write(change->log->store, 0, change->transaction.error,
                                             &change->transaction);
+    return status;
 """),
     ("commit-goes-back: libraft's commit index is believed when it falls",
      "if (raft_commit_index(&driver->raft) > driver->commit)", "if (true)"),
@@ -56,7 +57,7 @@ MUTANTS = [
     ("anybody-signs: a signature may be by any key, and not by the actor's alone",
      "return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;", "return actor->number > 0;"),
     ("signature-unread: the actor's key is enough, whatever it signed",
-     "return asked->checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);", "return none;"),
+     "return checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);", "return none;"),
     ("code-unread: a portal acts for a family without its code",
      "return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? none : object(KZ_REASON_CODE);", "return none;"),
     ("signs-at-once: a node signs its checkpoint before a majority has the same",

@@ -11,9 +11,9 @@ set(portal ${PROJECT_SOURCE_DIR}/client/portal)
 add_test(NAME portal_units COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
 add_test(NAME portal_types COMMAND ${NPM} run check --silent WORKING_DIRECTORY ${portal})
 # COST: the longest tests of all begin first, so that no core idles at the end.
-foreach(name families live pages public register settings staff)
+foreach(name families live pages public register settings staff telling)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
 endforeach()
-set_tests_properties(portal_families PROPERTIES ENVIRONMENT "CHROMIUM=${CHROMIUM};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
+set_tests_properties(portal_telling PROPERTIES ENVIRONMENT "CHROMIUM=${CHROMIUM};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")

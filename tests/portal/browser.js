@@ -53,9 +53,11 @@ export async function visit(path, answers, act, { remembers = {}, width = 360, .
   }
 }
 
-/** What axe finds, a line each. */
+/** What axe finds, a line each. It describes only what is wrong: to describe all that is right takes longer than to look. */
 export async function findBarriers(page) {
   await page.evaluate(AXE);
-  const { violations } = await page.evaluate(() => axe.run());
-  return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+  return page.evaluate(async () => {
+    const { violations } = await axe.run({ resultTypes: ["violations"] });
+    return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+  });
 }

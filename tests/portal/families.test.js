@@ -5,7 +5,6 @@ import { test } from "node:test";
 
 import { FAMILY, visit } from "./browser.js";
 import "./codes.js";
-import "./telling.js";
 import "./wishes.js";
 import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
 

@@ -63,6 +63,23 @@ static void the_schema_says_how_large_a_record_is(void **state)
     assert_int_equal(kz_schema_of(KZ_APPLICATION)->record_size, KZ_APPLICATION_SIZE);
 }
 
+static void the_field_application_is_the_one_that_an_entry_names(void **state)
+{
+    (void)state;
+    assert_int_equal(kz_record_application(&(struct kz_entry){.application_only = {7}}), 0);
+    for (int type = KZ_TERRITORY; type < KZ_ENTRY_TYPE_END; type++) {
+        struct kz_entry entry = {.type = (enum kz_entry_type)type, .application_only = {7}};
+        const struct kz_schema *schema = kz_schema_of(entry.type);
+        uint64_t named = 0;
+        for (unsigned i = 0; i < schema->count; i++) {
+            if (strcmp(schema->fields[i].name, "application") != 0) continue;
+            assert_int_equal(schema->fields[i].offset, offsetof(struct kz_entry, application_only));
+            named = 7;
+        }
+        assert_int_equal(kz_record_application(&entry), named);
+    }
+}
+
 static void the_header_is_read_and_stamped_in_place(void **state)
 {
     (void)state;
@@ -496,6 +513,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(random_entries_come_back),
         cmocka_unit_test(the_schema_says_how_large_a_record_is),
+        cmocka_unit_test(the_field_application_is_the_one_that_an_entry_names),
         cmocka_unit_test(the_header_is_read_and_stamped_in_place),
         cmocka_unit_test(one_byte_makes_a_request_id),
         cmocka_unit_test(each_type_is_the_clocks_the_clusters_or_a_persons),

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tells stories to the state machine: command lines in, results, orders and states out.
 
-    story.py KZ_REPLAY FILE.script…
+    story.py [--first] KZ_REPLAY FILE.script…     --first: ends with the first story that goes otherwise
 
 A line is a command, with the result that it is to have (`ok` when none is written), or a claim about what is so then:
 
@@ -22,6 +22,7 @@ from __future__ import annotations
 
 import datetime
 import hashlib
+import itertools
 import json
 import re
 import subprocess
@@ -211,8 +212,9 @@ class Story:
 
 def main() -> int:
     """Plays every script; the first line that differs of each is printed."""
-    program, *paths = sys.argv[1:]
-    differences = [difference for difference in (Story(path).run(program) for path in paths) if difference]
+    program, *paths = (word for word in sys.argv[1:] if word != "--first")
+    found = filter(None, (Story(path).run(program) for path in paths))
+    differences = list(itertools.islice(found, 1 if "--first" in sys.argv else None))
     print("\n".join(differences) or f"{len(paths)} stories: as told")
     return 1 if differences else 0
 

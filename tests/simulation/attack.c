@@ -2,8 +2,8 @@
 #include "tests/simulation/attack.h"
 
 #include "node/core/bounds.h"
-#include "node/core/memory.h"
 #include "node/core/state.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/beyond.h"
 #include "tests/simulation/checks.h"
 #include "tests/simulation/harm.h"

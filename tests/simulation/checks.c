@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/checks.h"
 
-#include "node/core/memory.h"
+#include "node/core/state.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/checksum.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/verdict.h"
 
 #include <inttypes.h>
@@ -211,7 +212,7 @@ static void compare_digest(const struct kz_checks *checks, const struct kz_sim_n
 {
     uint8_t digest[KZ_ID_SIZE];
     if (applied == 0) return;
-    kz_machine_digest(kz_core_machine(node->core), digest);
+    kz_machine_digest(node->core->machine, digest);
     if (memcmp(digest, checks->committed[applied - 1].digest, KZ_ID_SIZE) != 0)
         kz_broken("node %" PRIu64 " has another state behind entry %" PRIu64 " than a replay",
                   node->id, applied);

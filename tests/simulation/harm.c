@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/harm.h"
 
-#include "node/core/memory.h"
 #include "node/core/state.h"
 #include "node/core/step/hellos.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"
 #include "tests/simulation/sim_store.h"

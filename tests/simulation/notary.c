@@ -2,7 +2,7 @@
 #include "tests/simulation/notary.h"
 
 #include "log/checkpoint.h"
-#include "node/core/memory.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/sim_keys.h"
 
 void kz_notary_init(struct kz_notary *notary, uint32_t digest_interval)
@@ -92,8 +92,7 @@ const char *kz_notary_take(struct kz_notary *notary, const struct kz_machine *ma
     if (entry->type == KZ_MEMBERSHIP) kz_members_copy(&notary->members, &entry->membership);
 
     const char *wrong = judge(notary, machine, entry);
-    if (!kz_digests_note(notary->digests, notary->tree.size, entry->type, result))
-        return "finds no memory";
+    kz_digests_note(notary->digests, notary->tree.size, entry->type, result);
     if (kz_digests_is_point(notary->digests, kz_machine_rules(machine)))
         note_point(notary, machine);
     return wrong;

@@ -3,8 +3,9 @@
 
 #include "node/core/ledger/hashing.h"
 #include "node/core/ledger/image.h"
-#include "node/core/memory.h"
+#include "node/core/state.h"
 #include "statemachine/base/checksum.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_image.h"
 #include "tests/simulation/sim_keys.h"
@@ -133,9 +134,10 @@ static void complete_repair(struct kz_sim_node *node, const struct kz_repair_ord
 
 static void hash(struct kz_sim_node *node, struct kz_hash_order order)
 {
+    static const atomic_bool never;
     struct kz_error error;
     struct kz_hashes *hashes = kz_memory_zeroed(sizeof(*hashes));
-    (void)kz_hashing_work(&order, node->disk.log, &node->tree, hashes, &error);
+    (void)kz_hashing_work(&order, node->disk.log, &node->tree, &never, hashes, &error);
     hashes->root[0] ^= node->lies;
     const struct kz_event event = {.type = KZ_EVENT_HASHED, .hashes = hashes};
     kz_sim_event(node, &event, hashes);
@@ -175,7 +177,7 @@ static void interrupt_writes(struct kz_sim *sim, struct kz_sim_node *node)
 static void check_digest(struct kz_sim *sim, const struct kz_sim_node *node)
 {
     if (node->damaged) return;
-    const struct kz_machine *machine = kz_core_machine(node->core);
+    const struct kz_machine *machine = node->core->machine;
     uint64_t applied = kz_machine_applied(machine);
     static const uint8_t unknown[KZ_ID_SIZE];
     if (applied >= sim->digests_capacity) {

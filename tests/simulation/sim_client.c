@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/tls/key.h"
-#include "node/core/memory.h"
+#include "statemachine/base/memory.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"
 
@@ -67,12 +67,12 @@ static uint64_t submit_command(struct kz_sim_client *client, const struct kz_ent
     }
 
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     kz_submit_add(&submit, &(struct kz_command){record, (uint16_t)size, independent,
                                                 client->forges ? wrong_code : client->code});
     uint64_t tag = client->next_tag++;
-    kz_submit_finish(&submit, tag);
+    kz_message_finish(&submit, tag);
     kz_sim_send(client, &writer);
     return tag;
 }

@@ -4,9 +4,9 @@
 #include "client/tls/key.h"
 #include "log/merkle/sha256.h"
 #include "node/core/bounds.h"
-#include "node/core/memory.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/memory.h"
 
 #include <stdlib.h>
 #include <string.h>

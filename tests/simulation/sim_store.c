@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_store.h"
 
-#include "log/journal_file.h"
-#include "log/reached.h"
-#include "node/core/memory.h"
+#include "log/files/progress.h"
+#include "statemachine/base/memory.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -55,9 +54,9 @@ struct kz_sim_medium {
     bool fails_next;
     bool reaches_disk;
     bool writing;
-    uint64_t reached; /* log/reached.h */
+    uint64_t reached; /* log/files/progress.h */
     uint64_t reached_records;
-    uint8_t *journal; /* log/journal_file.h, NULL: none */
+    uint8_t *journal; /* log/files/progress.h, NULL: none */
     int number;
     char directory[32];
     char path[48];
@@ -484,7 +483,7 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     return used;
 }
 
-/* ---- How far it came (log/reached.h) ---- */
+/* ---- How far it came (log/files/progress.h) ---- */
 
 static struct kz_sim_medium *medium_of(int number)
 {
@@ -503,20 +502,17 @@ static struct kz_sim_medium *medium_in(const char *directory)
     return medium;
 }
 
-enum kz_status kz_reached_open(const char *directory, uint64_t transaction,
-                               struct kz_reached *out_reached, struct kz_error *error)
+enum kz_status kz_reached_open(const char *directory, int *out_file, struct kz_error *error)
 {
-    const struct kz_sim_medium *medium = medium_in(directory);
-    if (medium->reached > transaction)
-        return kz_error_set(error, KZ_MISMATCH, "%s is an older copy", directory);
-    out_reached->file = medium->number;
+    (void)error;
+    *out_file = medium_in(directory)->number;
     return KZ_OK;
 }
 
-uint64_t kz_reached_records(const char *directory, uint64_t transaction)
+struct kz_reached kz_reached_read(const char *directory)
 {
     const struct kz_sim_medium *medium = medium_in(directory);
-    return medium->reached == transaction ? medium->reached_records : 0;
+    return (struct kz_reached){medium->reached, medium->reached_records};
 }
 
 enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
@@ -526,20 +522,15 @@ enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
     return KZ_OK;
 }
 
-void kz_reached_close(struct kz_reached *reached)
+void kz_reached_note(int file, uint64_t transaction, uint64_t records)
 {
-    reached->file = -1;
-}
-
-void kz_reached_note(const struct kz_reached *reached, uint64_t transaction, uint64_t records)
-{
-    struct kz_sim_medium *medium = medium_of(reached->file);
+    struct kz_sim_medium *medium = medium_of(file);
     if (medium == NULL) return;
     medium->reached = transaction;
     medium->reached_records = records;
 }
 
-/* ---- The journal (log/journal_file.h) ---- */
+/* ---- The journal (log/files/progress.h) ---- */
 
 enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *out_file,
                                     size_t *out_size, struct kz_error *error)
@@ -556,7 +547,7 @@ enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *o
     return KZ_OK;
 }
 
-void kz_journal_file_close(int file)
+void kz_progress_close(int file)
 {
     (void)file;
 }

@@ -20,7 +20,7 @@ _Noreturn void kz_broken(const char *format, ...)
 }
 
 /* In the place of the one of statemachine/base/assert.c: a broken assertion is a verdict too. */
-_Noreturn void kz_panic(const char *file, int line, const char *message)
+void kz_panic(const char *file, int line, const char *message)
 {
     kz_broken("%s:%d: %s", file, line, message);
 }

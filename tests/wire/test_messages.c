@@ -134,7 +134,7 @@ static void a_sentence_with_control_characters_is_malformed(void **state)
 
 /* ---- SUBMIT, RESULTS ---- */
 
-static bool add(struct kz_submit_writer *submit, const void *record, size_t size, bool independent)
+static bool add(struct kz_message_writer *submit, const void *record, size_t size, bool independent)
 {
     const struct kz_command command = {
         .record = record, .size = (uint16_t)size, .independent = independent};
@@ -145,12 +145,12 @@ static void commands_come_back_in_order(void **state)
 {
     (void)state;
     struct kz_writer writer = fresh();
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     assert_true(add(&submit, "first", 5, false));
     assert_true(add(&submit, "", 0, true));
     assert_true(add(&submit, "third!", 6, false));
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     is_exactly_one_message(&writer, takes_submit);
 
     static const char *const records[] = {"first", "", "third!"};
@@ -173,7 +173,7 @@ static void a_family_s_code_comes_back_behind_its_command(void **state)
     static const uint8_t code[KZ_CODE_SIZE] = {1, 2, 3, 16};
     static const uint8_t flags[] = {2, 0, 3};
     struct kz_writer writer = fresh();
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     for (size_t i = 0; i < 3; i++) {
         const struct kz_command command = {.record = (const uint8_t *)"abc",
@@ -182,7 +182,7 @@ static void a_family_s_code_comes_back_behind_its_command(void **state)
                                            .code = i == 1 ? NULL : code};
         assert_true(kz_submit_add(&submit, &command));
     }
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     is_exactly_one_message(&writer, takes_submit);
 
     struct kz_frame frame = parsed(&writer);
@@ -206,11 +206,11 @@ static void a_submit_has_the_bytes_of_the_protocol(void **state)
     (void)state;
     static const uint8_t body[] = {2, 0, 0, 0, 3, 0, 1, 0, 'a', 'b', 'c', 1, 0, 0, 0, 'd'};
     struct kz_writer writer = fresh();
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     assert_true(add(&submit, "abc", 3, true));
     assert_true(add(&submit, "d", 1, false));
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     struct kz_frame frame = parsed(&writer);
     assert_int_equal(frame.body_size, sizeof(body));
     assert_memory_equal(frame.body, body, sizeof(body));
@@ -233,12 +233,12 @@ static void a_submit_takes_no_more_than_its_bounds(void **state)
     (void)state;
     static uint8_t record[KZ_RECORD_SIZE_MAX + 1];
     struct kz_writer writer = fresh();
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     for (unsigned i = 0; i < KZ_COMMANDS_MAX; i++)
         assert_true(add(&submit, record, 32, false));
     assert_false(add(&submit, record, 32, false));
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     struct kz_frame frame = parsed(&writer);
     assert_true(takes_submit(&frame));
 
@@ -247,7 +247,7 @@ static void a_submit_takes_no_more_than_its_bounds(void **state)
     assert_false(add(&submit, record, KZ_RECORD_SIZE_MAX + 1, false));
     while (add(&submit, record, KZ_RECORD_SIZE_MAX, false)) {
     }
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     assert_true(kz_writer_size(&writer) <= KZ_CLIENT_FRAME_SIZE_MAX);
     assert_int_equal(submit.count, 15);
     frame = parsed(&writer);
@@ -259,11 +259,11 @@ static void a_full_writer_refuses_a_command_and_stays_good(void **state)
     (void)state;
     uint8_t small[KZ_FRAME_HEADER_SIZE + 4 + 4 + 32 + 10], record[32] = {0};
     struct kz_writer writer = kz_writer_init(small, sizeof(small));
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
     assert_true(add(&submit, record, 32, false));
     assert_false(add(&submit, record, 32, false));
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     struct kz_frame frame = parsed(&writer);
     assert_true(takes_submit(&frame));
 }
@@ -272,9 +272,9 @@ static void a_submit_without_commands_is_malformed(void **state)
 {
     (void)state;
     struct kz_writer writer = fresh();
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, &writer);
-    kz_submit_finish(&submit, TAG);
+    kz_message_finish(&submit, TAG);
     struct kz_frame frame = parsed(&writer);
     assert_false(takes_submit(&frame));
 }
@@ -367,11 +367,11 @@ static void entries_come_back_in_order(void **state)
 {
     (void)state;
     struct kz_writer writer = fresh();
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     kz_entries_begin(&entries, &writer, 41);
     assert_true(kz_entries_add(&entries, 3, KZ_RESULT_OK, (const uint8_t *)"one", 3));
     assert_true(kz_entries_add(&entries, 4, KZ_RESULT_DUPLICATE, (const uint8_t *)"second", 6));
-    kz_entries_finish(&entries, TAG);
+    kz_message_finish(&entries, TAG);
     is_exactly_one_message(&writer, takes_entries);
 
     struct kz_frame frame = parsed(&writer);
@@ -396,9 +396,9 @@ static void no_entries_is_a_message_too(void **state)
 {
     (void)state;
     struct kz_writer writer = fresh();
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     kz_entries_begin(&entries, &writer, 7);
-    kz_entries_finish(&entries, TAG);
+    kz_message_finish(&entries, TAG);
     is_exactly_one_message(&writer, takes_entries);
 }
 
@@ -407,11 +407,11 @@ static void entries_stay_within_the_frame_bound(void **state)
     (void)state;
     static uint8_t record[KZ_RECORD_SIZE_MAX];
     struct kz_writer writer = fresh();
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     kz_entries_begin(&entries, &writer, 1);
     while (kz_entries_add(&entries, 1, KZ_RESULT_OK, record, sizeof(record))) {
     }
-    kz_entries_finish(&entries, TAG);
+    kz_message_finish(&entries, TAG);
     assert_true(kz_writer_size(&writer) <= KZ_NODE_FRAME_SIZE_MAX);
     assert_true(kz_writer_size(&writer) > KZ_NODE_FRAME_SIZE_MAX - 5000);
     struct kz_frame frame = parsed(&writer);

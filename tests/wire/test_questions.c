@@ -92,11 +92,11 @@ static void an_answer_header_and_content_come_back(void **state)
     struct kz_answer_header again;
     struct kz_request_view request = {55, KZ_RESULT_CLOSED}, request_again;
     struct kz_reader content;
-    struct kz_answer_writer answer;
+    struct kz_message_writer answer;
     struct kz_writer writer = fresh();
     kz_answer_begin(&answer, &writer, &header);
     kz_item_write(&writer, KZ_ITEM_REQUEST, KZ_PROTOCOL_VERSION, &request);
-    kz_answer_finish(&answer, TAG);
+    kz_message_finish(&answer, TAG);
 
     struct kz_frame frame = parsed(&writer);
     assert_int_equal(frame.type, KZ_MESSAGE_ANSWER);

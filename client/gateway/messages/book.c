@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/messages/book.h"
 
-#include "log/directory.h"
+#include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/queue/index.h"

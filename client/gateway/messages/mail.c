@@ -2,7 +2,7 @@
 #include "client/gateway/messages/mail.h"
 
 #include "client/gateway/journal.h"
-#include "log/directory.h"
+#include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"

@@ -10,7 +10,7 @@
 #include "client/gateway/messages/program.h"
 #include "client/gateway/messages/push.h"
 #include "client/gateway/sockets/asker.h"
-#include "log/directory.h"
+#include "log/files/directory.h"
 
 #include <kezek/kezek_uv.h>
 #include <signal.h>

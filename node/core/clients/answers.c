@@ -4,6 +4,7 @@
  * applied at their indexes. */
 #include "node/core/clients/answers.h"
 
+#include "node/core/clients/askers.h"
 #include "node/core/clients/inflight.h"
 #include "node/core/peers/links.h"
 #include "node/core/state.h"
@@ -11,14 +12,13 @@
 
 #include <stdlib.h>
 
-uint32_t kz_answers_actor(const struct kz_core *core, const struct kz_entry *entry)
+void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
+                          const struct kz_answer *answer)
 {
-    struct kz_actor_fields actor;
-    return kz_machine_actor(core->machine, entry->actor, &actor) ? entry->actor : 0;
-}
+    KZ_ASSERT(submission->waiting > 0);
+    submission->answers[slot] = *answer;
+    if (--submission->waiting > 0) return;
 
-static void send_results(struct kz_core *core, struct kz_submission *submission)
-{
     struct kz_link_state *link = kz_links_find(&core->links, submission->link);
     if (link != NULL) {
         size_t size = KZ_FRAME_HEADER_SIZE + 4 + (size_t)submission->count * 24;
@@ -29,19 +29,6 @@ static void send_results(struct kz_core *core, struct kz_submission *submission)
     }
     core->figures.answers += submission->count;
     free(submission);
-}
-
-void kz_submission_settle(struct kz_core *core, struct kz_submission *submission)
-{
-    KZ_ASSERT(submission->waiting > 0);
-    if (--submission->waiting == 0) send_results(core, submission);
-}
-
-void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
-                          const struct kz_answer *answer)
-{
-    submission->answers[slot] = *answer;
-    kz_submission_settle(core, submission);
 }
 
 static struct kz_answer repeated(const struct kz_outcome *outcome)
@@ -89,7 +76,7 @@ void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
                            const struct kz_entry *entry, const struct kz_outcome *outcome)
 {
     if (outcome->result != KZ_RESULT_OK && outcome->result != KZ_RESULT_REPEATED)
-        kz_quota_count(&core->quota, kz_answers_actor(core, entry), entry->time);
+        kz_quota_count(&core->quota, kz_quota_actor(core, entry), entry->time);
 
     const struct kz_waiter *waiter = kz_inflight_front(&core->inflight);
     if (waiter == NULL || waiter->index != index) return;

@@ -8,9 +8,7 @@
 
 #define KZ_RETRY_MS 50 /* told to a client that has to come back */
 
-/* One slot less of SUBMISSION waits. After the last one its answers are sent, and it is freed. */
-void kz_submission_settle(struct kz_core *core, struct kz_submission *submission);
-/* Fills one slot and settles it. */
+/* Fills one slot of SUBMISSION. After the last one its answers are sent, and it is freed. */
 void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
                           const struct kz_answer *answer);
 
@@ -23,9 +21,5 @@ bool kz_answers_repeat(const struct kz_core *core, const struct kz_entry *entry,
 /* Answers all who wait for entries behind KEEP with CODE and REASON. */
 void kz_answers_fail_after(struct kz_core *core, uint64_t keep, enum kz_answer_code code,
                            enum kz_reason reason);
-
-/* Returns: whose quota a refusal of ENTRY counts for (quota.h). Actors that do not exist share that
- * of actor 0: else each made-up number would bring a quota of its own. */
-uint32_t kz_answers_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

@@ -7,28 +7,21 @@
 #include "client/tls/key.h"
 #include "log/merkle/sha256.h"
 #include "node/core/bounds.h"
+#include "node/core/clients/inflight.h"
 #include "node/core/notices.h"
 #include "node/core/state.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
 #include <string.h>
 
-/* What a role may do, besides commands, which are R30's. */
-enum {
-    MAY_ASK = 1,         /* all questions */
-    MAY_SEE_MEMBERS = 2, /* STATUS is for everybody */
-    MAY_WATCH = 4,
-    MAY_CHANGE = 8,
-    MAY_ACCEPT_CLOCKS = 16,
-};
-
 static const uint8_t rights_of[KZ_ROLE_END] = {
-    [KZ_ADMINISTRATOR] = MAY_ASK | MAY_SEE_MEMBERS,
-    [KZ_CLERK] = MAY_ASK | MAY_SEE_MEMBERS,
-    [KZ_ROLE_KINDERGARTEN] = MAY_ASK | MAY_SEE_MEMBERS,
-    [KZ_PORTAL] = MAY_ASK | MAY_SEE_MEMBERS | MAY_WATCH,
-    [KZ_AUDITOR] = MAY_ASK | MAY_SEE_MEMBERS | MAY_WATCH,
-    [KZ_OPERATOR] = MAY_SEE_MEMBERS | MAY_WATCH | MAY_CHANGE | MAY_ACCEPT_CLOCKS,
+    [KZ_ADMINISTRATOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_CLERK] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_ROLE_KINDERGARTEN] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_PORTAL] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_AUDITOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_OPERATOR] = KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH | KZ_MAY_CHANGE | KZ_MAY_ACCEPT_CLOCKS,
 };
 
 /* ---- Who it is ---- */
@@ -55,7 +48,7 @@ static struct kz_asker look_up(const struct kz_core *core,
         if (actor.role == KZ_OPERATOR && asker.operator_number == 0)
             asker.operator_number = actor.number;
         if (!is_chief(&actor)) continue;
-        asker.rights |= MAY_ACCEPT_CLOCKS;
+        asker.rights |= KZ_MAY_ACCEPT_CLOCKS;
         if (asker.chief_number == 0) asker.chief_number = actor.number;
     }
     return asker;
@@ -90,33 +83,17 @@ uint32_t kz_askers_share(const struct kz_core *core, struct kz_link_state *link,
 
 /* ---- Questions, entries, members ---- */
 
-static enum kz_reason judge(const struct kz_core *core, struct kz_link_state *link, uint8_t right)
+enum kz_reason kz_askers_demand(struct kz_core *core, struct kz_link_state *link,
+                                enum kz_right right)
 {
     const struct kz_asker *asker = kz_askers_who(core, link);
     if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* not all actors are known yet */
-    if (!asker->has_actors) return link->is_local ? KZ_REASON_NONE : KZ_REASON_NOT_LOCAL;
-    if ((asker->rights & right) != 0) return KZ_REASON_NONE;
-    return asker->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
-}
+    if (asker->has_actors ? (asker->rights & right) != 0 : link->is_local) return KZ_REASON_NONE;
 
-enum kz_reason kz_askers_may_ask(const struct kz_core *core, struct kz_link_state *link,
-                                 enum kz_query_what what)
-{
-    if (what == KZ_QUERY_STATUS) return KZ_REASON_NONE;
-    return judge(core, link, what == KZ_QUERY_MEMBERS ? MAY_SEE_MEMBERS : MAY_ASK);
-}
-
-enum kz_reason kz_askers_may_watch(const struct kz_core *core, struct kz_link_state *link)
-{
-    return judge(core, link, MAY_WATCH);
-}
-
-enum kz_reason kz_askers_may_change(const struct kz_core *core, struct kz_link_state *link,
-                                    enum kz_change_what what, uint32_t *out_actor)
-{
-    const struct kz_asker *asker = kz_askers_who(core, link);
-    *out_actor = asker->operator_number != 0 ? asker->operator_number : asker->chief_number;
-    return judge(core, link, what == KZ_CHANGE_CLOCK ? MAY_ACCEPT_CLOCKS : MAY_CHANGE);
+    enum kz_reason reason = asker->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
+    if (!asker->has_actors) reason = KZ_REASON_NOT_LOCAL;
+    kz_askers_refused(core, link, asker->actor, reason);
+    return reason;
 }
 
 /* ---- Commands ---- */
@@ -131,11 +108,11 @@ static struct kz_objection object(enum kz_reason reason)
 }
 
 /* A signature goes into the ledger, so it is right whoever signed. */
-static struct kz_objection judge_signature(const struct kz_asked *asked)
+static struct kz_objection judge_signature(const struct kz_entry *entry, enum kz_check checked)
 {
-    if (!kz_has_request(asked->entry->request)) return object(KZ_REASON_NO_REQUEST);
-    if (asked->checked == KZ_CHECK_STALE) return object(KZ_REASON_SIGNED_AT);
-    return asked->checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);
+    if (!kz_has_request(entry->request)) return object(KZ_REASON_NO_REQUEST);
+    if (checked == KZ_CHECK_STALE) return object(KZ_REASON_SIGNED_AT);
+    return checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);
 }
 
 static bool signed_by(const struct kz_signature *signature, const struct kz_actor_fields *actor)
@@ -145,8 +122,8 @@ static bool signed_by(const struct kz_signature *signature, const struct kz_acto
     return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;
 }
 
-/* Returns: whether a portal needs the family's code for ENTRY; then OUT_APPLICATION is its. */
-static bool needs_code(const struct kz_entry *entry, uint64_t *out_application)
+/* Returns: whether a portal needs the family's code for ENTRY. */
+static bool needs_code(const struct kz_entry *entry)
 {
     switch (entry->type) {
     case KZ_CLAIM:
@@ -154,33 +131,32 @@ static bool needs_code(const struct kz_entry *entry, uint64_t *out_application)
     case KZ_DECLINE:
     case KZ_READY:
     case KZ_REST:
-    case KZ_WISH: *out_application = kz_record_application(entry); return true;
+    case KZ_WISH: return true;
     default: return false;
     }
 }
 
 /* An application that does not exist yet may do so when the entry is applied, and then nobody would
  * have asked for its code: so this is no entry either. */
-static struct kz_objection judge_code(const struct kz_core *core, const struct kz_asked *asked)
+static struct kz_objection judge_code(const struct kz_core *core, const struct kz_entry *entry,
+                                      const uint8_t *code)
 {
-    uint64_t application;
     uint8_t secret[KZ_ID_SIZE]; /* the beginning of the hash */
     uint8_t hash[KZ_SHA256_SIZE];
-    if (!needs_code(asked->entry, &application)) return none;
-    if (!kz_machine_secret(core->machine, application, secret))
+    if (!needs_code(entry)) return none;
+    if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))
         return (struct kz_objection){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
-    if (asked->code == NULL) return object(KZ_REASON_CODE);
-    kz_sha256(asked->code, KZ_CODE_SIZE, hash);
+    if (code == NULL) return object(KZ_REASON_CODE);
+    kz_sha256(code, KZ_CODE_SIZE, hash);
     return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? none : object(KZ_REASON_CODE);
 }
 
 static struct kz_objection judge_actor(const struct kz_core *core, const struct kz_link_state *link,
-                                       const struct kz_asked *asked)
+                                       const struct kz_entry *entry, const uint8_t *code)
 {
-    const struct kz_signature *signature = &asked->entry->signature;
+    const struct kz_signature *signature = &entry->signature;
     struct kz_actor_fields actor;
-    if (!kz_machine_actor(core->machine, asked->entry->actor, &actor))
-        return object(KZ_REASON_OTHER_KEY);
+    if (!kz_machine_actor(core->machine, entry->actor, &actor)) return object(KZ_REASON_OTHER_KEY);
     if (signature->key_size > 0 && !signed_by(signature, &actor))
         return object(KZ_REASON_OTHER_KEY);
     switch ((enum kz_role)actor.role) {
@@ -190,21 +166,21 @@ static struct kz_objection judge_actor(const struct kz_core *core, const struct 
     case KZ_PORTAL:
         if (memcmp(link->key_hash, actor.key_hash, KZ_HASH_SIZE) != 0)
             return object(KZ_REASON_OTHER_KEY);
-        return judge_code(core, asked);
+        return judge_code(core, entry, code);
     default: return object(KZ_REASON_ROLE);
     }
 }
 
 struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_state *link,
-                                     const struct kz_asked *asked)
+                                     const struct kz_submitted *asked, const struct kz_entry *entry)
 {
     const struct kz_asker *asker = kz_askers_who(core, link);
     struct kz_objection objection = none;
     if (!asker->has_actors && !link->is_local) return object(KZ_REASON_NOT_LOCAL);
     if (asker->has_actors && asker->actors == 0) return object(KZ_REASON_NO_ACTOR);
-    if (asker->has_actors) objection = judge_actor(core, link, asked);
-    if (objection.result != KZ_RESULT_OK || asked->entry->signature.key_size == 0) return objection;
-    return judge_signature(asked);
+    if (asker->has_actors) objection = judge_actor(core, link, entry, asked->command.code);
+    if (objection.result != KZ_RESULT_OK || entry->signature.key_size == 0) return objection;
+    return judge_signature(entry, asked->checked);
 }
 
 /* ---- Refused ---- */
@@ -225,4 +201,42 @@ void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, u
                    kz_reason_text((uint8_t)reason));
     refused->untold = 0;
     refused->tell_ms = core->now_ms + KZ_REFUSED_AGAIN_MS;
+}
+
+/* ---- Quotas ---- */
+
+#define MINUTE_MS 60000
+
+static uint32_t counter_of(uint32_t actor)
+{
+    return actor == 0 ? 0 : 1 + actor % (KZ_QUOTA_COUNTERS - 1);
+}
+
+void kz_quota_init(struct kz_quota *quota, uint32_t per_minute)
+{
+    KZ_ASSERT(per_minute > 0);
+    memset(quota, 0, sizeof(*quota));
+    quota->per_minute = per_minute;
+}
+
+void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time)
+{
+    int64_t minute = time / MINUTE_MS;
+    KZ_ASSERT(minute >= quota->minute);
+    if (minute > quota->minute) memset(quota->refused, 0, sizeof(quota->refused));
+    quota->minute = minute;
+    quota->refused[counter_of(actor)]++;
+}
+
+uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time)
+{
+    bool is_over = quota->refused[counter_of(actor)] >= quota->per_minute;
+    if (!is_over || time / MINUTE_MS != quota->minute) return 0;
+    return (uint32_t)(MINUTE_MS - time % MINUTE_MS);
+}
+
+uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry)
+{
+    struct kz_actor_fields actor;
+    return kz_machine_actor(core->machine, entry->actor, &actor) ? entry->actor : 0;
 }

@@ -4,35 +4,33 @@
 #ifndef KZ_ASKERS_H
 #define KZ_ASKERS_H
 
-#include "client/wire/members.h"
 #include "node/core/core.h"
 
 struct kz_asker;
 struct kz_link_state;
+struct kz_submitted;
+
+/* What a role may do, besides commands, which are R30's. STATUS is for everybody. */
+enum kz_right {
+    KZ_MAY_ASK = 1, /* all questions */
+    KZ_MAY_SEE_MEMBERS = 2,
+    KZ_MAY_WATCH = 4,
+    KZ_MAY_CHANGE = 8,
+    KZ_MAY_ACCEPT_CLOCKS = 16,
+};
 
 /* Returns: who is at the other end of the client's LINK; valid until the next entry is applied. */
 const struct kz_asker *kz_askers_who(const struct kz_core *core, struct kz_link_state *link);
 
-/* Each returns why LINK may not do it, or NONE. STARTING: the node does not know yet. */
-enum kz_reason kz_askers_may_ask(const struct kz_core *core, struct kz_link_state *link,
-                                 enum kz_query_what what);
-enum kz_reason kz_askers_may_watch(const struct kz_core *core, struct kz_link_state *link);
-/* OUT_ACTOR: the operator who changes the cluster, or the administrator who accepts its clocks; 0
- * before the first actor. */
-enum kz_reason kz_askers_may_change(const struct kz_core *core, struct kz_link_state *link,
-                                    enum kz_change_what what, uint32_t *out_actor);
+/* Returns: why LINK lacks RIGHT, which is counted as a refusal; NONE: it has it; STARTING: the node
+ * does not know yet. */
+enum kz_reason kz_askers_demand(struct kz_core *core, struct kz_link_state *link,
+                                enum kz_right right);
 
 /* Returns: how much of a BOUND that all clients share LINK may fill: all of it, or a quarter if
  * nobody knows the client: it is no actor, or before the first one not on this machine. So
  * strangers keep nobody else out. */
 uint32_t kz_askers_share(const struct kz_core *core, struct kz_link_state *link, uint32_t bound);
-
-/* A command that came on a client's link. */
-struct kz_asked {
-    const struct kz_entry *entry;
-    const uint8_t *code;   /* the family's, NULL: none */
-    enum kz_check checked; /* of its signature; KZ_CHECK_END: not checked */
-};
 
 struct kz_objection {
     enum kz_reason reason; /* NONE: see `result` */
@@ -40,9 +38,11 @@ struct kz_objection {
     bool is_of_state;      /* another leader may know better */
 };
 
-/* Returns: why LINK may not ask for this command. The rules judge it besides. */
+/* Returns: why LINK may not ask for the command ASKED, which is ENTRY. The rules judge it besides.
+ */
 struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_state *link,
-                                     const struct kz_asked *asked);
+                                     const struct kz_submitted *asked,
+                                     const struct kz_entry *entry);
 
 /* What the journal was not told yet, so that nobody fills it. */
 struct kz_refused_askers {
@@ -53,5 +53,34 @@ struct kz_refused_askers {
 /* Counts a refusal of who asks, and tells it in the journal. ACTOR: who the client says to be. */
 void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, uint32_t actor,
                        enum kz_reason reason);
+
+/* ---- Quotas ---- */
+
+/* Counts the refused entries of each actor in the present minute, so that nobody fills the ledger
+ * with refusals. The minute is one of the ledger's time: all nodes count the same, and an actor has
+ * no more left with the next leader.
+ *
+ * Actors whose numbers differ by a multiple of KZ_QUOTA_COUNTERS − 1 share a counter, which keeps
+ * the memory bounded. Actor 0 has one of its own. */
+#define KZ_QUOTA_COUNTERS 65536
+
+struct kz_quota {
+    uint32_t per_minute;
+    int64_t minute; /* since 1970 */
+    uint32_t refused[KZ_QUOTA_COUNTERS];
+};
+
+/* PER_MINUTE > 0. */
+void kz_quota_init(struct kz_quota *quota, uint32_t per_minute);
+
+/* Counts an entry of ACTOR that was refused. Its TIME is not before the last one's. */
+void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time);
+
+/* Returns: 0 when ACTOR may append at TIME, else the milliseconds until it may again. */
+uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time);
+
+/* Returns: whose quota a refusal of ENTRY counts for. Actors that do not exist share that
+ * of actor 0: else each made-up number would bring a quota of its own. */
+uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

@@ -16,8 +16,8 @@
 #include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/askers.h"
-#include "node/core/clients/batching.h"
-#include "node/core/clients/gate.h"
+#include "node/core/clients/health.h"
+#include "node/core/clients/proposals.h"
 #include "node/core/clients/reads.h"
 #include "node/core/clients/sessions.h"
 #include "node/core/clients/verdicts.h"
@@ -25,6 +25,7 @@
 #include "node/core/ledger/succession.h"
 #include "node/core/peers/distance.h"
 #include "node/core/peers/links.h"
+#include "node/core/peers/pins.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 
@@ -32,19 +33,20 @@
 
 /* ---- Answers ---- */
 
-static void answer(struct kz_core *core, kz_link number, uint64_t tag,
-                   const struct kz_changed *changed)
+static void answer(struct kz_core *core, const struct kz_change_waiting *asked,
+                   struct kz_changed changed, const char *sentence)
 {
-    struct kz_link_state *link = kz_links_find(&core->links, number);
+    struct kz_link_state *link = kz_links_find(&core->links, asked->link);
     if (link == NULL) return;
 
-    struct kz_changed told = *changed;
-    told.leader = core->leader;
+    changed.leader = core->leader;
+    changed.sentence = (struct kz_text){sentence, (uint16_t)strlen(sentence)};
     struct kz_writer writer = kz_links_writer(link, KZ_CHANGE_FRAME_SIZE_MAX);
-    kz_changed_encode(&writer, tag, &told);
+    kz_changed_encode(&writer, asked->tag, &changed);
     kz_links_written(&core->links, link, &writer);
 }
 
+/* The change holds once entry INDEX is applied; 0: it needs none. */
 static struct kz_changed done(uint64_t index)
 {
     return (struct kz_changed){.code = KZ_ANSWER_APPLIED, .index = index};
@@ -57,63 +59,10 @@ static struct kz_changed not_now(enum kz_answer_code code, enum kz_reason reason
         .code = (uint8_t)code, .reason = (uint8_t)reason, .retry_ms = KZ_RETRY_MS};
 }
 
-/* One change, being judged. */
-struct judgement {
-    struct kz_core *core;
-    struct kz_link_state *link;
-    uint64_t tag;
-    struct kz_change change;
-    uint32_t actor; /* the operator who asks */
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX];
-};
-
-static void conclude(struct judgement *judgement, struct kz_changed changed)
+static struct kz_changed refused(enum kz_reason reason, enum kz_result result)
 {
-    changed.sentence = (struct kz_text){judgement->sentence, (uint16_t)strlen(judgement->sentence)};
-    answer(judgement->core, judgement->link->number, judgement->tag, &changed);
-}
-
-/* Lets the change wait. Returns: its place, for the caller to say what it waits for; NULL when too
- * many wait, which is answered. */
-static struct kz_change_waiting *wait(struct judgement *judgement)
-{
-    struct kz_core *core = judgement->core;
-    struct kz_changes *changes = &core->changes;
-    if (changes->waiting_count >= kz_askers_share(core, judgement->link, KZ_CHANGES_MAX)) {
-        conclude(judgement, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING));
-        return NULL;
-    }
-    struct kz_change_waiting *waiting = &changes->waiting[changes->waiting_count++];
-    *waiting = (struct kz_change_waiting){
-        .link = judgement->link->number,
-        .tag = judgement->tag,
-        .node = judgement->change.node,
-    };
-    return waiting;
-}
-
-/* Lets the change wait until entry INDEX is applied, or, with 0, until its node leads. */
-static void wait_for(struct judgement *judgement, uint64_t index)
-{
-    const struct kz_core *core = judgement->core;
-    struct kz_change_waiting *waiting = wait(judgement);
-    if (waiting == NULL) return;
-    uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_distance_to(core, waiting->node);
-    waiting->index = index;
-    waiting->deadline_ms =
-        core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
-}
-
-/* A refusal is final. It is told once a majority has confirmed that this node leads: another leader
- * may know better. */
-static void refuse(struct judgement *judgement, enum kz_reason reason, enum kz_result result)
-{
-    struct kz_change_waiting *waiting = wait(judgement);
-    if (waiting == NULL) return;
-    waiting->round = kz_reads_order_round(judgement->core);
-    waiting->refusal = (struct kz_changed){
+    return (struct kz_changed){
         .code = KZ_ANSWER_REFUSED, .reason = (uint8_t)reason, .result = (uint8_t)result};
-    memcpy(waiting->sentence, judgement->sentence, sizeof(waiting->sentence));
 }
 
 /* ---- Who waits ---- */
@@ -122,21 +71,17 @@ static void refuse(struct judgement *judgement, enum kz_reason reason, enum kz_r
 static bool is_settled(struct kz_core *core, const struct kz_change_waiting *waiting, bool lost,
                        struct kz_changed *out_changed)
 {
-    if (waiting->round > 0) {
-        *out_changed = waiting->refusal;
-        out_changed->sentence =
-            (struct kz_text){waiting->sentence, (uint16_t)strlen(waiting->sentence)};
+    *out_changed = waiting->changed;
+    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* another leader may know better */
         if (kz_reads_confirmed_round(core) >= waiting->round) return true;
         *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
         return lost;
     }
-    if (waiting->index > 0) {
-        *out_changed = done(waiting->index);
-        if (core->applied >= waiting->index) return true;
+    if (waiting->changed.index > 0) {
+        if (core->applied >= waiting->changed.index) return true;
         *out_changed = not_now(KZ_ANSWER_UNKNOWN, KZ_REASON_NONE);
-        return lost && waiting->index > kz_driver_committed(core->driver);
+        return lost && waiting->changed.index > kz_driver_committed(core->driver);
     }
-    *out_changed = done(0);
     if (core->leader == waiting->node) return true;
 
     *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
@@ -154,128 +99,151 @@ void kz_changes_settle(struct kz_core *core, bool lost)
         const struct kz_change_waiting waiting = changes->waiting[i];
         struct kz_changed changed;
         if (is_settled(core, &waiting, lost, &changed))
-            answer(core, waiting.link, waiting.tag, &changed);
+            answer(core, &waiting, changed,
+                   changed.code == KZ_ANSWER_REFUSED ? waiting.sentence : "");
         else
             changes->waiting[kept++] = waiting;
     }
     changes->waiting_count = kept;
 }
 
-/* ---- Memberships ---- */
+/* ---- Judging: each returns the answer, which may have to wait ---- */
 
-/* Appends ENTRY; the change waits for it. */
-static void propose(struct judgement *judgement, struct kz_entry *entry)
+static struct kz_changed propose(struct kz_core *core, const struct kz_entry *entry)
 {
-    struct kz_core *core = judgement->core;
-    entry->actor = judgement->actor;
-    if (kz_batching_submit_alone(core, entry))
-        wait_for(judgement, kz_driver_last_index(core->driver));
-    else
-        conclude(judgement, not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER));
+    if (kz_proposals_alone(core, entry)) return done(kz_driver_last_index(core->driver));
+    return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
 }
 
 /* Appends NEXT, unless an earlier change is on its way. It repeats the last entry's time (R1), so
  * it needs no clock. */
-static void change_to(struct judgement *judgement, const struct kz_membership_fields *next)
+static struct kz_changed change_to(struct kz_core *core, uint32_t actor,
+                                   const struct kz_membership_fields *next)
 {
-    struct kz_core *core = judgement->core;
-    if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver)) {
-        conclude(judgement, not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING));
-        return;
-    }
-    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = kz_stamping_last(core)};
+    if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver))
+        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING);
+
+    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = kz_stamping_last(core), .actor = actor};
     entry.membership = *next;
-    propose(judgement, &entry);
+    return propose(core, &entry);
 }
 
-static void move_leader(struct judgement *judgement)
+static struct kz_changed move_leader(struct kz_core *core, uint64_t node)
 {
-    struct kz_core *core = judgement->core;
-    uint64_t node = judgement->change.node;
-    if (!kz_driver_transfer(core->driver, core->now_ms, node)) {
-        conclude(judgement, not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER));
-        return;
-    }
+    if (node == core->options.id) return done(0);
+    if (!kz_driver_transfer(core->driver, core->now_ms, node))
+        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
+
     kz_succession_on_moved(core, node);
-    wait_for(judgement, 0);
+    return done(0);
 }
 
-/* Does what the change comes to by its verdict. */
-static void carry_out(struct judgement *judgement)
+static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
 {
-    struct kz_verdict verdict;
-    const struct kz_change *change = &judgement->change;
-    kz_verdicts_judge(judgement->core, change, &verdict);
-    memcpy(judgement->sentence, verdict.sentence, sizeof(judgement->sentence));
-    switch (verdict.kind) {
-    case KZ_VERDICT_HOLDS:
-        wait_for(judgement, change->what == KZ_CHANGE_LEADER
-                                ? 0
-                                : kz_driver_membership_index(judgement->core->driver));
-        break;
-    case KZ_VERDICT_APPEND: change_to(judgement, &verdict.next); break;
-    case KZ_VERDICT_MOVE: move_leader(judgement); break;
-    case KZ_VERDICT_REFUSED: refuse(judgement, verdict.reason, KZ_RESULT_OK); break;
-    case KZ_VERDICT_LATER:
-        conclude(judgement, not_now(KZ_ANSWER_UNAVAILABLE, verdict.reason));
-        break;
-    }
-}
+    if (core->clock_trouble == KZ_REASON_NONE) return done(0);
+    if (core->clock_trouble != KZ_REASON_CLOCK_STEP)
+        return not_now(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
 
-static void accept_clock(struct judgement *judgement)
-{
-    struct kz_core *core = judgement->core;
-    switch (core->clock_trouble) {
-    case KZ_REASON_NONE: conclude(judgement, done(0)); return;
-    case KZ_REASON_CLOCK_STEP: break;
-    default: conclude(judgement, not_now(KZ_ANSWER_UNAVAILABLE, core->clock_trouble)); return;
-    }
-    struct kz_entry entry = {.type = KZ_VERSION_ENTRY, .time = kz_stamping_time(core)};
+    struct kz_entry entry = {
+        .type = KZ_VERSION_ENTRY, .time = kz_stamping_time(core), .actor = actor};
     entry.version.rules = kz_machine_rules(core->machine);
-    propose(judgement, &entry);
+    return propose(core, &entry);
 }
 
-/* ---- Judging ---- */
-
-/* Returns: whether who asks may change this; if not, the change was answered. */
-static bool is_allowed(struct judgement *judgement)
+/* SENTENCE, which is empty, gets the words for what stands in the way, if there are any. */
+static struct kz_changed judge(struct kz_core *core, struct kz_link_state *link,
+                               const struct kz_change *change,
+                               char sentence[static KZ_CHANGE_SENTENCE_SIZE_MAX])
 {
-    struct kz_core *core = judgement->core;
-    struct kz_link_state *link = judgement->link;
-    enum kz_reason reason = kz_askers_may_change(
-        core, link, (enum kz_change_what)judgement->change.what, &judgement->actor);
-    if (reason == KZ_REASON_NONE) return true;
-    kz_askers_refused(core, link, link->asker.actor, reason);
-    refuse(judgement, reason, KZ_RESULT_NOT_ALLOWED);
-    return false;
+    /* The gate looks at the clock last, and a change needs none. */
+    const struct kz_gate gate = kz_gate_of(core);
+    enum kz_reason reason = gate.reason;
+    bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
+    if (gate.code != KZ_ANSWER_APPLIED && !lacks_clock) {
+        if (gate.node != 0) kz_reason_write((uint8_t)reason, gate.node, sentence);
+        return not_now(gate.code, reason);
+    }
+    if (core->inflight.actors > 0) /* they may say what this actor may do */
+        return not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
+
+    bool is_of_clock = change->what == KZ_CHANGE_CLOCK;
+    reason = kz_askers_demand(core, link, is_of_clock ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+    if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
+
+    const struct kz_asker *asker = kz_askers_who(core, link);
+    uint32_t actor = asker->operator_number != 0 ? asker->operator_number : asker->chief_number;
+    if (is_of_clock) return accept_clock(core, actor);
+
+    struct kz_verdict verdict;
+    kz_verdicts_judge(core, change, &verdict);
+    memcpy(sentence, verdict.sentence, sizeof(verdict.sentence));
+    reason = verdict.reason;
+    if (reason == KZ_REASON_BEHIND || reason == KZ_REASON_CHANGING || reason == KZ_REASON_NO_LEADER)
+        return not_now(KZ_ANSWER_UNAVAILABLE, reason); /* these pass by themselves */
+    if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_OK);
+    if (change->what == KZ_CHANGE_LEADER) return move_leader(core, change->node);
+    if (verdict.next.count > 0) return change_to(core, actor, &verdict.next);
+    return done(kz_driver_membership_index(core->driver));
 }
 
 void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
 {
-    struct judgement judgement = {.core = core, .link = link, .tag = frame->tag};
-    if (kz_change_decode(frame, &judgement.change) != KZ_OK) {
+    struct kz_changes *changes = &core->changes;
+    struct kz_change change;
+    if (kz_change_decode(frame, &change) != KZ_OK) {
         kz_sessions_dismiss(core, link, "the CHANGE is malformed: see PROTOCOL.md");
         return;
     }
-    const struct kz_gate gate = kz_gate_of(core);
+    struct kz_change_waiting asked = {.link = link->number, .tag = frame->tag, .node = change.node};
+    asked.changed = judge(core, link, &change, asked.sentence);
 
-    /* The gate looks at the clock last, and a change needs none. */
-    const struct kz_obstacle *obstacle = &gate.obstacle;
-    bool lacks_clock =
-        obstacle->reason != KZ_REASON_NONE && obstacle->reason == core->clock_trouble;
-    if (gate.code != KZ_ANSWER_APPLIED && !lacks_clock) {
-        if (obstacle->node != 0)
-            kz_reason_write((uint8_t)obstacle->reason, obstacle->node, judgement.sentence);
-        conclude(&judgement, not_now(gate.code, obstacle->reason));
-        return;
+    bool is_refused = asked.changed.code == KZ_ANSWER_REFUSED;
+    bool is_under_way = asked.changed.index > 0 || (asked.changed.code == KZ_ANSWER_APPLIED &&
+                                                    change.what == KZ_CHANGE_LEADER);
+    if (!is_refused && !is_under_way) {
+        answer(core, &asked, asked.changed, asked.sentence);
+    } else if (changes->waiting_count >= kz_askers_share(core, link, KZ_CHANGES_MAX)) {
+        answer(core, &asked, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING), asked.sentence);
+    } else {
+        uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_distance_to(core, change.node);
+        asked.deadline_ms =
+            core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
+        if (is_refused) asked.round = kz_reads_order_round(core);
+        changes->waiting[changes->waiting_count++] = asked;
     }
-    if (core->inflight.actors > 0) { /* they may say what this actor may do */
-        conclude(&judgement, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING));
-        return;
+}
+
+/* ---- What a leader changes by itself ---- */
+
+/* Returns: whether NEXT, the present membership, lacked a key that is known. It is filled in, one
+ * at a time, as memberships change. */
+static bool add_key(const struct kz_core *core, struct kz_membership_fields *next)
+{
+    for (unsigned i = 0; i < next->count; i++) {
+        struct kz_member *member = &next->members[i];
+        const uint8_t *key =
+            member->id == core->options.id ? core->options.self.key : kz_pins_key(core, member->id);
+        if (key == NULL || memcmp(member->key, key, KZ_PUBLIC_KEY_SIZE) == 0) continue;
+        memcpy(member->key, key, KZ_PUBLIC_KEY_SIZE);
+        return true;
     }
-    if (!is_allowed(&judgement)) return;
-    if (judgement.change.what == KZ_CHANGE_CLOCK)
-        accept_clock(&judgement);
-    else
-        carry_out(&judgement);
+    return false;
+}
+
+/* What raft does not take now is tried again in the next step. */
+void kz_changes_complete(struct kz_core *core)
+{
+    if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;
+    if (!kz_driver_established(core->driver)) return;
+
+    struct kz_entry entry = {.time = kz_stamping_last(core)};
+    if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS) {
+        entry.type = KZ_VERSION_ENTRY;
+        entry.version.rules = KZ_RULES_WITH_CHECKPOINTS;
+        if (core->applied == kz_driver_last_index(core->driver)) kz_proposals_alone(core, &entry);
+    } else if (kz_driver_membership_index(core->driver) <= core->applied) {
+        entry.type = KZ_MEMBERSHIP;
+        entry.membership = *kz_driver_membership(core->driver);
+        if (add_key(core, &entry.membership)) kz_proposals_alone(core, &entry);
+    }
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* CHANGE: the members and the leader as an operator wants them. */
+/* Changes of the cluster: those that an operator wants by CHANGE, and those that a leader makes by
+ * itself. */
 #ifndef KZ_CORE_CHANGES_H
 #define KZ_CORE_CHANGES_H
 
@@ -12,12 +13,11 @@ struct kz_link_state;
 struct kz_change_waiting {
     kz_link link;
     uint64_t tag;
-    uint64_t index;       /* of the membership entry to be applied; 0: a leader's */
-    uint64_t node;        /* which is to lead */
-    uint64_t deadline_ms; /* of its taking over */
-    uint64_t round;       /* of reads.h, which must confirm `refusal` first; 0: not refused */
-    struct kz_changed refusal;
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX]; /* of `refusal` */
+    struct kz_changed changed; /* its answer, if nothing comes between: APPLIED or REFUSED */
+    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX];
+    uint64_t node;        /* which is to lead, if the change has no entry … */
+    uint64_t deadline_ms; /* … by then */
+    uint64_t round;       /* of reads.h, which must confirm a refusal first */
 };
 
 struct kz_changes {
@@ -31,5 +31,8 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link,
                      const struct kz_frame *frame);
 /* Answers the changes that can be. LOST: this node leads no more, so nothing else is known. */
 void kz_changes_settle(struct kz_core *core, bool lost);
+/* Appends what a leader appends before all else: version 3 of the rules, which every node knows,
+ * and the nodes' keys, which a restored ledger may lack. */
+void kz_changes_complete(struct kz_core *core);
 
 #endif

@@ -1,18 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/core/clients/figures.h"
-
+/* What a node tells of itself in numbers: kz_core_figures() of core.h. */
 #include "node/core/clients/inflight.h"
 #include "node/core/core.h"
 #include "node/core/ledger/agreement.h"
+#include "node/core/ledger/extent.h"
 #include "node/core/ledger/stamping.h"
 #include "node/core/peers/distance.h"
 #include "node/core/peers/members.h"
-#include "node/core/peers/peers.h"
-#include "node/core/peers/pins.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
-
-#include <string.h>
 
 static bool serves(const struct kz_core *core)
 {
@@ -24,32 +20,23 @@ static bool serves(const struct kz_core *core)
 
 static void raft_figures(const struct kz_core *core, struct kz_core_figures *out)
 {
-    if (core->phase != KZ_RUNNING) {
-        out->role = 3;
-        out->last_index = core->options.ledger.last_index;
-        out->stored_index = core->options.ledger.last_index;
-        return;
-    }
+    out->role = 3;
+    out->last_index = out->stored_index = kz_extent_last(core);
+    if (core->phase != KZ_RUNNING) return;
+
+    struct kz_entry due;
     out->role = (uint8_t)core->role;
     out->term = core->term;
     out->leader = core->leader;
-    out->last_index = kz_driver_last_index(core->driver);
     out->stored_index = kz_driver_stored_index(core->driver);
     out->commit_index = kz_driver_commit_index(core->driver);
-}
-
-/* Returns: whether a publication, a morning or a call is due that is not applied here. */
-static bool is_due(const struct kz_core *core)
-{
-    struct kz_entry entry;
-    return core->phase == KZ_RUNNING && kz_machine_due(core->machine, core->wall_ms, &entry, 1) > 0;
+    out->is_due = kz_machine_due(core->machine, core->wall_ms, &due, 1) > 0;
 }
 
 static void member_figures(const struct kz_core *core, struct kz_core_figures *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     out->voters = kz_member_voters(members);
-    out->trip_count = 0;
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         out->standbys += member->role == KZ_STANDBY;
@@ -74,7 +61,6 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_fig
     out_figures->clock_off_ms = kz_stamping_off(core);
     out_figures->serves = serves(core);
     out_figures->clock_trouble = core->clock_trouble;
-    out_figures->is_due = is_due(core);
     out_figures->disk_full = core->own.disk_full;
     out_figures->memory_full = core->own.memory_full;
     out_figures->ledger_large = out_figures->last_index > core->options.entries_max / 2;
@@ -84,46 +70,4 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_fig
     kz_agreement_figures(core, out_figures);
     kz_machine_figures(core->machine, &out_figures->machine);
     out_figures->machine.bytes += core->image_size;
-}
-
-static uint64_t match_of(const struct kz_core *core, uint64_t id)
-{
-    if (core->phase != KZ_RUNNING || core->role != KZ_LEADER) return 0;
-    if (id == core->options.id) return kz_driver_stored_index(core->driver);
-    return kz_driver_match(core->driver, id);
-}
-
-void kz_figures_members(struct kz_core *core, struct kz_members_view *out)
-{
-    const struct kz_membership_fields *members = &core->members.fields;
-    struct kz_core_figures figures;
-    kz_core_figures(core, &figures);
-    *out = (struct kz_members_view){
-        .node = core->options.id,
-        .leader = figures.leader,
-        .term = figures.term,
-        .last_index = figures.last_index,
-        .clock_trouble = figures.clock_trouble,
-        .count = members->count,
-    };
-    for (unsigned i = 0; i < members->count; i++) {
-        struct kz_member_view *view = &out->members[i];
-        view->member = members->members[i];
-        const uint8_t *key = kz_pins_key(core, view->member.id);
-        if (key != NULL) memcpy(view->member.key, key, KZ_PUBLIC_KEY_SIZE);
-        view->member.client = kz_peers_client(core, view->member.id);
-        view->connected = kz_peers_is_connected(core, view->member.id);
-        view->match = match_of(core, view->member.id);
-        view->trip_ms = kz_distance_to(core, view->member.id);
-        const struct kz_clock_reading *clock =
-            kz_clock_read(&core->clock, core->now_ms, view->member.id);
-        if (clock == NULL) continue;
-        view->clock_ms = core->wall_ms + clock->ahead_ms;
-        view->synchronized = clock->synchronized;
-    }
-}
-
-const struct kz_machine *kz_core_machine(const struct kz_core *core)
-{
-    return core->machine;
 }

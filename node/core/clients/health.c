@@ -3,7 +3,8 @@
  * in kz_core_health() explains what follows, so the first reason is told. */
 #include "node/core/clients/health.h"
 
-#include "node/core/clients/gate.h"
+#include "node/core/ledger/storing.h"
+#include "node/core/notices.h"
 #include "node/core/peers/clock.h"
 #include "node/core/peers/distance.h"
 #include "node/core/peers/members.h"
@@ -16,11 +17,54 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Adds to the sentence. */
-static void say(struct kz_health *health, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+/* ---- The gate ---- */
 
-static void say(struct kz_health *health, const char *format, ...)
+static struct kz_gate closed(enum kz_reason reason)
+{
+    return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, reason, 0};
+}
+
+static void notice_ledger_size(struct kz_core *core, uint64_t last_index)
+{
+    if (core->ledger_noticed || last_index <= core->options.entries_max / 2) return;
+    core->ledger_noticed = true;
+    kz_core_notice(
+        core, KZ_NOTICE_WARNING,
+        "ledger_large last_index=%llu max=%llu hint=\"at the largest nothing is taken any more\"",
+        (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
+}
+
+/* Returns: what any node knows to stand in the way of the present leader. */
+static struct kz_gate gate_of_cluster(struct kz_core *core)
+{
+    uint64_t full = kz_storing_full_node(core);
+    if (full != 0) return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, KZ_REASON_DISK_FULL, full};
+    if (kz_driver_last_index(core->driver) >= core->options.entries_max)
+        return closed(KZ_REASON_LEDGER_FULL);
+    if (core->clock_trouble != KZ_REASON_NONE) return closed(core->clock_trouble);
+    return (struct kz_gate){.code = KZ_ANSWER_APPLIED};
+}
+
+struct kz_gate kz_gate_of(struct kz_core *core)
+{
+    if (core->stopping) return closed(KZ_REASON_STOPPING);
+    if (core->phase != KZ_RUNNING) return closed(KZ_REASON_STARTING);
+    if (core->leader == 0) return closed(KZ_REASON_NO_LEADER);
+    if (core->role != KZ_LEADER) return (struct kz_gate){.code = KZ_ANSWER_NOT_LEADER};
+    if (!kz_driver_established(core->driver) || core->applied_term != core->term)
+        return closed(KZ_REASON_NO_LEADER); /* a majority has not followed it yet */
+    if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
+        return closed(KZ_REASON_NO_LEADER); /* it begins with them (changes.h) */
+
+    notice_ledger_size(core, kz_driver_last_index(core->driver));
+    return gate_of_cluster(core);
+}
+
+/* ---- Readiness ---- */
+
+/* Adds to the sentence. */
+__attribute__((format(printf, 2, 3))) static void say(struct kz_health *health, const char *format,
+                                                      ...)
 {
     size_t used = strlen(health->text);
     va_list arguments;
@@ -153,9 +197,9 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
 static bool is_closed(struct kz_core *core, struct kz_health *out)
 {
     char why[KZ_REASON_SIZE_MAX];
-    const struct kz_obstacle obstacle = kz_gate_obstacle(core);
-    if (obstacle.reason != KZ_REASON_NONE) {
-        kz_reason_write((uint8_t)obstacle.reason, obstacle.node, why);
+    const struct kz_gate gate = gate_of_cluster(core);
+    if (gate.reason != KZ_REASON_NONE) {
+        kz_reason_write((uint8_t)gate.reason, gate.node, why);
         say(out, "no writes: %s", why);
         return true;
     }

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/clients/inflight.h"
 
-#include "node/core/memory.h"
 #include "statemachine/base/checksum.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
-
-#define RING_SIZE_MIN 1024
 
 /* ---- The request ids in flight ---- */
 
@@ -15,50 +13,21 @@ static uint64_t hash_of(const struct kz_inflight *inflight, const uint8_t *reque
     return kz_hash64(request, KZ_ID_SIZE, inflight->seed);
 }
 
-/* Returns: the waiter with that REQUEST; NULL when there is none. */
-static struct kz_waiter *find(const struct kz_inflight *inflight, const uint8_t *request)
+bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE])
 {
     struct kz_index_search search = kz_index_look(&inflight->places, hash_of(inflight, request));
     uint32_t place;
     while ((place = kz_index_next(&search)) != KZ_NO_SLOT)
-        if (memcmp(inflight->ring[place].request, request, KZ_ID_SIZE) == 0)
-            return &inflight->ring[place];
-    return NULL;
-}
-
-static void remember(struct kz_inflight *inflight, uint32_t place)
-{
-    const struct kz_waiter *waiter = &inflight->ring[place];
-    if (kz_has_request(waiter->request))
-        kz_index_add(&inflight->places, hash_of(inflight, waiter->request), place);
+        if (memcmp(inflight->ring[place].request, request, KZ_ID_SIZE) == 0) return true;
+    return false;
 }
 
 /* ---- The ring ---- */
 
 static uint32_t place_of(const struct kz_inflight *inflight, uint32_t i)
 {
-    return (inflight->front + i) & (inflight->ring_size - 1);
-}
-
-static struct kz_waiter *waiter_at(const struct kz_inflight *inflight, uint32_t i)
-{
-    return &inflight->ring[place_of(inflight, i)];
-}
-
-static void make_room(struct kz_inflight *inflight, uint32_t ring_size)
-{
-    struct kz_waiter *ring = kz_memory_resize(NULL, ring_size * sizeof(*ring));
-    for (uint32_t i = 0; i < inflight->waiters; i++)
-        ring[i] = *waiter_at(inflight, i);
-    free(inflight->ring);
-    inflight->ring = ring;
-    inflight->ring_size = ring_size;
-    inflight->front = 0;
-
-    kz_index_finish(&inflight->places);
-    kz_index_init(&inflight->places, &kz_allocator_system);
-    for (uint32_t i = 0; i < inflight->waiters; i++)
-        remember(inflight, i);
+    uint32_t place = inflight->front + i;
+    return place < inflight->capacity ? place : place - inflight->capacity;
 }
 
 void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t seed)
@@ -66,7 +35,7 @@ void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t 
     KZ_ASSERT(capacity > 0 && capacity <= UINT32_C(1) << 24);
     *inflight = (struct kz_inflight){.capacity = capacity, .seed = seed};
     kz_index_init(&inflight->places, &kz_allocator_system);
-    make_room(inflight, RING_SIZE_MIN);
+    inflight->ring = kz_memory_resize(NULL, capacity * sizeof(inflight->ring[0]));
 }
 
 static void drop(struct kz_submission *submission)
@@ -98,11 +67,6 @@ struct kz_submission *kz_submission_create(kz_link link, uint64_t tag, uint16_t 
 uint32_t kz_inflight_count(const struct kz_inflight *inflight)
 {
     return inflight->waiters + inflight->deferred;
-}
-
-bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE])
-{
-    return find(inflight, request) != NULL;
 }
 
 void kz_inflight_defer(struct kz_inflight *inflight, struct kz_deferred *deferred)
@@ -141,30 +105,32 @@ static void count_actor(struct kz_inflight *inflight, const struct kz_waiter *wa
 void kz_inflight_add(struct kz_inflight *inflight, const struct kz_waiter *waiter)
 {
     KZ_ASSERT(inflight->waiters == 0 || kz_inflight_back(inflight)->index < waiter->index);
-    if (inflight->waiters == inflight->ring_size) make_room(inflight, inflight->ring_size * 2);
+    KZ_ASSERT(inflight->waiters < inflight->capacity);
 
     uint32_t place = place_of(inflight, inflight->waiters++);
     inflight->ring[place] = *waiter;
     count_actor(inflight, waiter, 1);
-    remember(inflight, place);
+    if (kz_has_request(waiter->request))
+        kz_index_add(&inflight->places, hash_of(inflight, waiter->request), place);
 }
 
 const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight)
 {
-    return inflight->waiters == 0 ? NULL : waiter_at(inflight, 0);
+    return inflight->waiters == 0 ? NULL : &inflight->ring[inflight->front];
 }
 
 const struct kz_waiter *kz_inflight_back(const struct kz_inflight *inflight)
 {
-    return inflight->waiters == 0 ? NULL : waiter_at(inflight, inflight->waiters - 1);
+    return inflight->waiters == 0 ? NULL
+                                  : &inflight->ring[place_of(inflight, inflight->waiters - 1)];
 }
 
-/* Forgets WAITER, which leaves the ring. Returns: it. */
-static struct kz_waiter take(struct kz_inflight *inflight, const struct kz_waiter *waiter)
+/* Forgets the waiter at PLACE, which leaves the ring. Returns: it. */
+static struct kz_waiter take(struct kz_inflight *inflight, uint32_t place)
 {
+    const struct kz_waiter *waiter = &inflight->ring[place];
     if (kz_has_request(waiter->request))
-        kz_index_remove(&inflight->places, hash_of(inflight, waiter->request),
-                        (uint32_t)(waiter - inflight->ring));
+        kz_index_remove(&inflight->places, hash_of(inflight, waiter->request), place);
     count_actor(inflight, waiter, -1);
     inflight->waiters--;
     return *waiter;
@@ -172,12 +138,12 @@ static struct kz_waiter take(struct kz_inflight *inflight, const struct kz_waite
 
 struct kz_waiter kz_inflight_pop_front(struct kz_inflight *inflight)
 {
-    struct kz_waiter waiter = take(inflight, waiter_at(inflight, 0));
+    struct kz_waiter waiter = take(inflight, inflight->front);
     inflight->front = place_of(inflight, 1);
     return waiter;
 }
 
 struct kz_waiter kz_inflight_pop_back(struct kz_inflight *inflight)
 {
-    return take(inflight, waiter_at(inflight, inflight->waiters - 1));
+    return take(inflight, place_of(inflight, inflight->waiters - 1));
 }

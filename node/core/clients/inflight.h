@@ -62,8 +62,7 @@ struct kz_deferred {
 #define KZ_CHANGING_COUNTERS 256
 
 struct kz_inflight {
-    struct kz_waiter *ring; /* a power of two */
-    uint32_t ring_size;
+    struct kz_waiter *ring; /* of `capacity` places */
     uint32_t front;
     uint32_t waiters;
     uint32_t deferred;

@@ -20,20 +20,20 @@
 #include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/askers.h"
-#include "node/core/clients/batching.h"
-#include "node/core/clients/gate.h"
+#include "node/core/clients/health.h"
 #include "node/core/clients/inflight.h"
 #include "node/core/clients/reads.h"
 #include "node/core/clients/sessions.h"
 #include "node/core/ledger/agreement.h"
 #include "node/core/ledger/applying.h"
 #include "node/core/ledger/clockwork.h"
+#include "node/core/ledger/stamping.h"
 #include "node/core/ledger/storing.h"
-#include "node/core/memory.h"
 #include "node/core/peers/links.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
 
@@ -41,11 +41,78 @@
 
 #define MEMORY_RETRY_MS 10000 /* somebody has to add memory before it is of use */
 
+#define DUE_SIZE_MAX (KZ_RECORD_HEADER_SIZE + 16) /* of what the clock makes due: a grant */
+
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
     core->submits = kz_memory_room(core->submits, core->submit_count, &core->submit_capacity,
                                    sizeof(core->submits[0]));
     core->submits[core->submit_count++] = submit;
+}
+
+/* ---- The batch ---- */
+
+struct proposal {
+    struct kz_batch *batch; /* NULL: nothing was added yet */
+    uint64_t last_index;    /* of the ledger with what was added */
+    uint64_t term;
+    int64_t time;
+    uint64_t confirmed; /* the last round of reads.h that a majority confirmed */
+    bool lacks_memory;  /* for new applications */
+    bool lacks_reserve; /* for everything else */
+    uint32_t count_max; /* upper bounds, for the batch's one allocation */
+    size_t size_max;
+};
+
+/* Returns: a proposal for TIME with room for one entry of any size. */
+static struct proposal begin(const struct kz_core *core, int64_t time)
+{
+    return (struct proposal){.last_index = kz_driver_last_index(core->driver),
+                             .term = kz_driver_term(core->driver),
+                             .time = time,
+                             .count_max = 1,
+                             .size_max = KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX};
+}
+
+/* Appends a copy of the SIZE bytes at RECORD, with the proposal's time. */
+static void append(struct proposal *proposal, const uint8_t *record, size_t size)
+{
+    uint64_t index = ++proposal->last_index;
+    if (proposal->batch == NULL)
+        proposal->batch = kz_batch_create(index, proposal->count_max, proposal->size_max);
+    uint8_t *room = kz_batch_add(proposal->batch, proposal->term, (uint32_t)size);
+    KZ_ASSERT(room != NULL);
+    memcpy(room, record, size);
+    kz_record_set_time(room, proposal->time);
+}
+
+static void append_entry(struct proposal *proposal, const struct kz_entry *entry)
+{
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    size_t size = kz_record_encode(entry, record, sizeof(record));
+    KZ_ASSERT(size > 0);
+    append(proposal, record, size);
+}
+
+/* Gives the batch to raft. If this node leads no more, whoever waits for an entry of it is told.
+ * Returns: whether it was appended. */
+static bool propose(struct kz_core *core, const struct proposal *proposal)
+{
+    bool is_appended = kz_driver_submit(core->driver, core->now_ms, proposal->batch);
+    if (is_appended)
+        core->stamped = proposal->time;
+    else
+        kz_answers_fail_after(core, proposal->batch->first_index - 1, KZ_ANSWER_UNAVAILABLE,
+                              KZ_REASON_NO_LEADER);
+    kz_batch_release(proposal->batch);
+    return is_appended;
+}
+
+bool kz_proposals_alone(struct kz_core *core, const struct kz_entry *entry)
+{
+    struct proposal proposal = begin(core, entry->time);
+    append_entry(&proposal, entry);
+    return propose(core, &proposal);
 }
 
 /* ---- Judging one command ---- */
@@ -58,6 +125,9 @@ struct command {
     bool confirmed; /* since it was refused, a majority said that this node leads */
 };
 
+/* Stands for the answer of a command that waits. */
+static const struct kz_answer later = {.code = KZ_ANSWER_APPLIED};
+
 static struct kz_answer answer_with(enum kz_answer_code code, enum kz_reason reason,
                                     uint32_t retry_ms)
 {
@@ -65,13 +135,12 @@ static struct kz_answer answer_with(enum kz_answer_code code, enum kz_reason rea
         .code = (uint8_t)code, .reason = (uint8_t)reason, .retry_ms = retry_ms};
 }
 
-static void append_command(struct kz_core *core, struct kz_proposal *proposal,
-                           const struct command *command, const struct kz_entry *entry)
+static struct kz_answer append_command(struct kz_core *core, struct proposal *proposal,
+                                       const struct command *command, const struct kz_entry *entry)
 {
-    kz_batching_append(proposal, command->submitted.command.record,
-                       command->submitted.command.size);
+    append(proposal, command->submitted.command.record, command->submitted.command.size);
     struct kz_waiter waiter = {
-        .index = kz_batch_end(proposal->batch) - 1,
+        .index = proposal->last_index,
         .term = proposal->term,
         .submission = command->submitted.submission,
         .slot = command->submitted.slot,
@@ -80,18 +149,17 @@ static void append_command(struct kz_core *core, struct kz_proposal *proposal,
     memcpy(waiter.request, entry->request, KZ_ID_SIZE);
     kz_inflight_add(&core->inflight, &waiter);
     core->figures.proposals++;
+    return later;
 }
 
 /* Keeps COMMAND until a majority has confirmed that this node leads, and judges it again then. What
  * is on its way to the ledger is waited for if COMMAND REPEATS some of it, or if there are actors:
  * one may be who asks. */
-static void defer(struct kz_core *core, const struct kz_proposal *proposal,
-                  const struct command *command, bool repeats)
+static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
+                              const struct command *command, bool repeats)
 {
     uint64_t index = kz_driver_commit_index(core->driver);
-    if (repeats || core->inflight.actors > 0)
-        index =
-            proposal->batch != NULL ? kz_batch_end(proposal->batch) - 1 : proposal->first_index - 1;
+    if (repeats || core->inflight.actors > 0) index = proposal->last_index;
     const struct kz_command *given = &command->submitted.command;
     struct kz_deferred *deferred =
         kz_memory_resize(NULL, sizeof(*deferred) + KZ_CODE_SIZE + given->size);
@@ -103,6 +171,7 @@ static void defer(struct kz_core *core, const struct kz_proposal *proposal,
     if (given->code != NULL) kept->code = memcpy(deferred->bytes, given->code, KZ_CODE_SIZE);
     kept->record = memcpy(deferred->bytes + KZ_CODE_SIZE, given->record, given->size);
     kz_inflight_defer(&core->inflight, deferred);
+    return later;
 }
 
 /* Returns: what stands against COMMAND: who asks, or the rules. */
@@ -110,8 +179,7 @@ static struct kz_objection object(struct kz_core *core, const struct command *co
                                   const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
-    const struct kz_asked asked = {entry, submitted->command.code, submitted->checked};
-    struct kz_objection objection = kz_askers_object(core, command->link, &asked);
+    struct kz_objection objection = kz_askers_object(core, command->link, submitted, entry);
     if (objection.result != KZ_RESULT_OK || !submitted->command.independent) return objection;
     return (struct kz_objection){KZ_REASON_NONE, kz_machine_judge(core->machine, entry), true};
 }
@@ -128,56 +196,6 @@ static struct kz_answer refused(struct kz_core *core, const struct command *comm
                               .index = core->applied};
 }
 
-/* Judges ENTRY, which is a well-formed command. Returns: whether it is answered, in OUT_ANSWER;
- * else it waits. */
-static bool judge_entry(struct kz_core *core, struct kz_proposal *proposal,
-                        const struct command *command, const struct kz_entry *entry,
-                        struct kz_answer *out_answer)
-{
-    if (kz_has_request(entry->request)) {
-        if (kz_answers_repeat(core, entry, proposal->time, out_answer)) return true;
-        if (kz_inflight_has(&core->inflight, entry->request)) {
-            defer(core, proposal, command, true);
-            return false;
-        }
-    }
-    if (kz_machine_rules(core->machine) < kz_record_rules(entry)) {
-        *out_answer = answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
-        return true;
-    }
-    const struct kz_objection objection = object(core, command, entry);
-    if (objection.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END) {
-        /* Who asks was not known yet. */
-        *out_answer = answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
-        return true;
-    }
-    /* Another leader may know better, and an `actor` entry in flight may bring another key. */
-    bool is_refused = objection.result != KZ_RESULT_OK;
-    bool may_change = is_refused ? objection.is_of_state && !command->confirmed
-                                 : kz_inflight_changes(&core->inflight, entry->actor);
-    if (may_change) {
-        defer(core, proposal, command, false);
-        return false;
-    }
-    if (is_refused) {
-        *out_answer = refused(core, command, entry, objection);
-        return true;
-    }
-    if (entry->type == KZ_APPLICATION ? proposal->lacks_memory : proposal->lacks_reserve) {
-        *out_answer = answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_MEMORY_FULL, MEMORY_RETRY_MS);
-        return true;
-    }
-    uint32_t wait_ms =
-        kz_quota_wait_ms(&core->quota, kz_answers_actor(core, entry), proposal->time);
-    if (wait_ms > 0) {
-        core->figures.over_quota++;
-        *out_answer = answer_with(KZ_ANSWER_BUSY, KZ_REASON_REFUSALS, wait_ms);
-        return true;
-    }
-    append_command(core, proposal, command, entry);
-    return false;
-}
-
 /* The more commands of a step are told to come back, the later each: else they all come back at
  * once, and again. */
 static struct kz_answer turned_away(struct kz_core *core)
@@ -186,21 +204,51 @@ static struct kz_answer turned_away(struct kz_core *core)
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, retry_ms);
 }
 
+/* Returns: the answer to COMMAND, by the steps at the head of this file; or `later`. */
+static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
+                               const struct command *command, const struct kz_entry *entry)
+{
+    struct kz_inflight *inflight = &core->inflight;
+    if (kz_inflight_count(inflight) >= kz_askers_share(core, command->link, inflight->capacity))
+        return turned_away(core);
+    if (command->status != KZ_OK) return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_RECORD, 0);
+    if (kz_type_is_clock(entry->type) || kz_type_is_cluster(entry->type))
+        return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_TYPE, 0);
+    if (kz_has_request(entry->request)) {
+        struct kz_answer repeated;
+        if (kz_answers_repeat(core, entry, proposal->time, &repeated)) return repeated;
+        if (kz_inflight_has(inflight, entry->request)) return defer(core, proposal, command, true);
+    }
+    if (kz_machine_rules(core->machine) < kz_record_rules(entry))
+        return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
+
+    /* Without a check of the signature, who asks was not known yet. */
+    const struct kz_objection objection = object(core, command, entry);
+    if (objection.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
+        return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
+
+    /* Another leader may know better, and an `actor` entry in flight may bring another key. */
+    bool is_refused = objection.result != KZ_RESULT_OK;
+    bool may_change = is_refused ? objection.is_of_state && !command->confirmed
+                                 : kz_inflight_changes(inflight, entry->actor);
+    if (may_change) return defer(core, proposal, command, false);
+    if (is_refused) return refused(core, command, entry, objection);
+    if (entry->type == KZ_APPLICATION ? proposal->lacks_memory : proposal->lacks_reserve)
+        return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_MEMORY_FULL, MEMORY_RETRY_MS);
+
+    uint32_t wait_ms = kz_quota_wait_ms(&core->quota, kz_quota_actor(core, entry), proposal->time);
+    if (wait_ms == 0) return append_command(core, proposal, command, entry);
+    core->figures.over_quota++;
+    return answer_with(KZ_ANSWER_BUSY, KZ_REASON_REFUSALS, wait_ms);
+}
+
 /* Judges COMMAND and answers it, unless it waits. */
-static void judge(struct kz_core *core, struct kz_proposal *proposal, const struct command *command,
+static void judge(struct kz_core *core, struct proposal *proposal, const struct command *command,
                   const struct kz_entry *entry)
 {
-    struct kz_answer answer;
-    if (kz_inflight_count(&core->inflight) >=
-        kz_askers_share(core, command->link, core->inflight.capacity))
-        answer = turned_away(core);
-    else if (command->status != KZ_OK)
-        answer = answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_RECORD, 0);
-    else if (kz_type_is_clock(entry->type) || kz_type_is_cluster(entry->type))
-        answer = answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_TYPE, 0);
-    else if (!judge_entry(core, proposal, command, entry, &answer))
-        return;
-    kz_submission_answer(core, command->submitted.submission, command->submitted.slot, &answer);
+    const struct kz_answer answer = decide(core, proposal, command, entry);
+    if (answer.code != later.code)
+        kz_submission_answer(core, command->submitted.submission, command->submitted.slot, &answer);
 }
 
 /* Decodes COMMAND as an entry of TIME. */
@@ -218,15 +266,14 @@ static void decode(struct command *command, int64_t time, struct kz_entry *out_e
 
 /* Judges all commands of a SUBMIT. KZ_AHEAD at a time are decoded, so that the memory can be asked
  * for what they will look at. */
-static void judge_all(struct kz_core *core, struct kz_proposal *proposal,
+static void judge_all(struct kz_core *core, struct proposal *proposal,
                       struct kz_submission *submission, struct kz_command_reader *reader,
                       struct kz_link_state *link, const uint8_t *verdicts)
 {
     struct command commands[KZ_AHEAD];
     struct kz_entry entries[KZ_AHEAD];
-    uint32_t count;
-    submission->waiting++; /* this keeps it while its commands are judged */
-    do {
+    while (reader->taken < reader->count) { /* the last answer frees SUBMISSION */
+        uint32_t count;
         for (count = 0; count < KZ_AHEAD; count++) {
             struct kz_submitted next = {.submission = submission, .slot = reader->taken};
             if (!kz_command_next(reader, &next.command)) break;
@@ -237,8 +284,7 @@ static void judge_all(struct kz_core *core, struct kz_proposal *proposal,
         kz_machine_prefetch(core->machine, entries, count);
         for (uint32_t i = 0; i < count; i++)
             judge(core, proposal, &commands[i], &entries[i]);
-    } while (count == KZ_AHEAD);
-    kz_submission_settle(core, submission);
+    }
 }
 
 /* Gives all commands of SUBMISSION the same ANSWER. */
@@ -255,13 +301,14 @@ static struct kz_answer shut_out(const struct kz_gate *gate, const struct kz_lin
 {
     bool names_node = link != NULL && link->version > 1;
     return (struct kz_answer){.code = (uint8_t)gate->code,
-                              .reason = (uint8_t)gate->obstacle.reason,
+                              .reason = (uint8_t)gate->reason,
                               .retry_ms = KZ_RETRY_MS,
-                              .index = names_node ? gate->obstacle.node : 0};
+                              .index = names_node ? gate->node : 0};
 }
 
-static void take_submit(struct kz_core *core, const struct kz_gate *gate,
-                        struct kz_proposal *proposal, const struct kz_event *submit)
+/* PROPOSAL: NULL when GATE is closed. */
+static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct proposal *proposal,
+                        const struct kz_event *submit)
 {
     struct kz_command_reader commands;
     struct kz_link_state *link = kz_links_find(&core->links, submit->link);
@@ -274,7 +321,7 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate,
         kz_submission_create(link->number, submit->frame.tag, commands.count);
     link->pending += commands.count;
 
-    if (gate->code != KZ_ANSWER_APPLIED)
+    if (proposal == NULL)
         answer_all(core, submission, shut_out(gate, link));
     else if (submit->status != KZ_OK || link->pending > KZ_PENDING_PER_LINK_MAX)
         answer_all(core, submission, answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS));
@@ -284,13 +331,13 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate,
 
 /* ---- Deferred commands ---- */
 
-static bool is_confirmed(const struct kz_core *core, const struct kz_proposal *proposal,
+static bool is_confirmed(const struct kz_core *core, const struct proposal *proposal,
                          const struct kz_deferred *deferred)
 {
     return deferred->round <= proposal->confirmed && deferred->index <= core->applied;
 }
 
-static void take_deferred(struct kz_core *core, struct kz_proposal *proposal)
+static void take_deferred(struct kz_core *core, struct proposal *proposal)
 {
     struct kz_inflight *inflight = &core->inflight;
     while (inflight->deferred > 0 && is_confirmed(core, proposal, inflight->first_deferred)) {
@@ -312,33 +359,28 @@ static void take_deferred(struct kz_core *core, struct kz_proposal *proposal)
     }
 }
 
-/* Answers all deferred commands: nothing may be appended, so nothing can be said of them. */
-static void give_up_deferred(struct kz_core *core, const struct kz_gate *gate)
+/* Nothing may be appended, so nothing can be said of the deferred commands. */
+void kz_proposals_lose(struct kz_core *core)
 {
+    const struct kz_gate gate = kz_gate_of(core);
+    KZ_ASSERT(gate.code != KZ_ANSWER_APPLIED);
     while (core->inflight.deferred > 0) {
         struct kz_deferred *deferred = kz_inflight_pop_deferred(&core->inflight);
         struct kz_submission *submission = deferred->submitted.submission;
-        struct kz_answer answer = shut_out(gate, kz_links_find(&core->links, submission->link));
+        struct kz_answer answer = shut_out(&gate, kz_links_find(&core->links, submission->link));
         if (deferred->repeats) answer.code = KZ_ANSWER_UNKNOWN;
         kz_submission_answer(core, submission, deferred->submitted.slot, &answer);
         free(deferred);
     }
 }
 
-void kz_proposals_lose(struct kz_core *core)
-{
-    struct kz_gate gate = kz_gate_of(core);
-    KZ_ASSERT(gate.code != KZ_ANSWER_APPLIED);
-    give_up_deferred(core, &gate);
-}
-
 /* ---- The step ---- */
 
-static void measure(const struct kz_core *core, struct kz_proposal *proposal)
+/* Makes room in PROPOSAL for DUE entries of the clock, and for all commands of this step. */
+static void measure(const struct kz_core *core, struct proposal *proposal, uint32_t due)
 {
-    proposal->count_max = proposal->due + 1;
-    proposal->size_max = (size_t)proposal->due * (KZ_ENTRY_PREFIX_SIZE + KZ_DUE_SIZE_MAX);
-    if (proposal->has_agreed) proposal->size_max += KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX;
+    proposal->count_max += due;
+    proposal->size_max += (size_t)due * (KZ_ENTRY_PREFIX_SIZE + DUE_SIZE_MAX);
     const struct kz_deferred *deferred = core->inflight.first_deferred;
     for (uint32_t left = core->inflight.deferred; left > 0; left--, deferred = deferred->next) {
         if (!is_confirmed(core, proposal, deferred)) break;
@@ -354,31 +396,43 @@ static void measure(const struct kz_core *core, struct kz_proposal *proposal)
     }
 }
 
+/* Proposes what the clock has made due, then an entry on which the voters have agreed, then the
+ * commands. */
+static void propose_all(struct kz_core *core, const struct kz_gate *gate)
+{
+    struct proposal proposal = begin(core, kz_stamping_time(core));
+    proposal.lacks_memory = kz_storing_lacks_memory(core);
+    proposal.lacks_reserve = kz_storing_lacks_reserve(core);
+    proposal.confirmed = kz_reads_confirmed_round(core);
+    uint32_t due = kz_clockwork_due(core, proposal.time);
+    uint64_t last_due = proposal.last_index + due;
+    struct kz_entry agreed;
+    bool has_agreed = kz_agreement_due(core, &agreed);
+    if (!has_agreed) proposal.size_max = 0; /* no spare room: batches stay in memory */
+    measure(core, &proposal, due);
+
+    for (uint32_t i = 0; i < due; i++)
+        append_entry(&proposal, &core->clockwork.entries[i]);
+    if (has_agreed) append_entry(&proposal, &agreed);
+    take_deferred(core, &proposal);
+    for (uint32_t i = 0; i < core->submit_count; i++)
+        take_submit(core, gate, &proposal, core->submits[i]);
+    if (proposal.batch == NULL || !propose(core, &proposal)) return;
+    if (due > 0) core->clockwork.last_index = last_due;
+    if (has_agreed) core->agreement.appended_index = last_due + 1;
+}
+
 void kz_proposals_run(struct kz_core *core)
 {
     bool leads = core->phase == KZ_RUNNING && core->role == KZ_LEADER;
     if (core->submit_count == 0 && !leads) return;
 
-    struct kz_gate gate = kz_gate_of(core);
-    struct kz_proposal proposal = {.time = gate.time};
+    const struct kz_gate gate = kz_gate_of(core);
     if (gate.code == KZ_ANSWER_APPLIED) {
-        proposal.first_index = kz_driver_last_index(core->driver) + 1;
-        proposal.term = core->term;
-        proposal.lacks_memory = kz_storing_lacks_memory(core);
-        proposal.lacks_reserve = kz_storing_lacks_reserve(core);
-        proposal.confirmed = kz_reads_confirmed_round(core);
-        proposal.due = kz_clockwork_due(core, gate.time);
-        struct kz_entry agreed;
-        proposal.has_agreed = kz_agreement_due(core, &agreed);
-        measure(core, &proposal);
-        for (uint32_t i = 0; i < proposal.due; i++)
-            kz_batching_append_entry(&proposal, &core->clockwork.entries[i]);
-        if (proposal.has_agreed) kz_batching_append_entry(&proposal, &agreed);
-        take_deferred(core, &proposal);
-    } else {
-        give_up_deferred(core, &gate);
+        propose_all(core, &gate);
+        return;
     }
+    kz_proposals_lose(core);
     for (uint32_t i = 0; i < core->submit_count; i++)
-        take_submit(core, &gate, &proposal, core->submits[i]);
-    if (proposal.batch != NULL) kz_batching_submit(core, &proposal);
+        take_submit(core, &gate, NULL, core->submits[i]);
 }

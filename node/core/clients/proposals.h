@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SUBMITs of this step, and the one batch of entries that is proposed for them. */
+/* What a leader appends in one step: the clock's entries, a checkpoint, and clients' commands, all
+ * in one batch and with the same time. Changes of the cluster have batches of their own. */
 #ifndef KZ_PROPOSALS_H
 #define KZ_PROPOSALS_H
 
@@ -9,8 +10,10 @@
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit);
 /* Proposes in one batch: first what the clock makes due, then this step's SUBMITs. */
 void kz_proposals_run(struct kz_core *core);
-/* Answers the commands that were deferred: this node leads no more, or not yet in its new
- * term. */
+/* Proposes ENTRY, a membership or a version, in a batch of its own. Returns: whether it was
+ * appended. */
+bool kz_proposals_alone(struct kz_core *core, const struct kz_entry *entry);
+/* Answers the commands that were deferred: this node leads no more, or may append nothing now. */
 void kz_proposals_lose(struct kz_core *core);
 
 #endif

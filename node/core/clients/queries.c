@@ -5,9 +5,14 @@
 #include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/askers.h"
-#include "node/core/clients/figures.h"
 #include "node/core/core.h"
+#include "node/core/ledger/extent.h"
+#include "node/core/peers/clock.h"
+#include "node/core/peers/distance.h"
 #include "node/core/peers/links.h"
+#include "node/core/peers/peers.h"
+#include "node/core/peers/pins.h"
+#include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 
@@ -15,83 +20,108 @@
 
 #define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24) /* frame, answer's header */
 
-/* One answer under way. */
-struct reply {
-    struct kz_core *core;
-    struct kz_link_state *link;
-    uint64_t tag;
-    uint8_t what;
-    struct kz_writer writer;
-    struct kz_answer_writer answer;
-};
+/* ---- Contents ---- */
 
-static void begin(struct reply *reply, bool found, size_t content_max)
-{
-    const struct kz_answer_header header = {
-        .code = KZ_ANSWER_APPLIED,
-        .what = reply->what,
-        .found = found,
-        .applied = reply->core->applied,
-        .time = kz_machine_time(reply->core->machine),
-    };
-    reply->writer = kz_links_writer(reply->link, PREAMBLE_SIZE + content_max);
-    kz_answer_begin(&reply->answer, &reply->writer, &header);
-}
-
-static void finish(struct reply *reply)
-{
-    kz_answer_finish(&reply->answer, reply->tag);
-    kz_links_written(&reply->core->links, reply->link, &reply->writer);
-}
-
-/* ---- By what is asked: each begins the reply and writes its content ---- */
-
-static void answer_status(struct reply *reply)
+static void write_status(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
     struct kz_core_figures figures;
     struct kz_health health;
-    kz_core_figures(reply->core, &figures);
-    kz_core_health(reply->core, &health);
+    kz_core_figures(core, &figures);
+    kz_core_health(core, &health);
     struct kz_status_view view = {
-        .node = reply->core->options.id,
+        .node = core->options.id,
         .leader = figures.leader,
         .term = figures.term,
         .last_index = figures.last_index,
         .commit_index = figures.commit_index,
         .applied_index = figures.applied_index,
-        .used_bytes = reply->core->used_bytes,
+        .used_bytes = core->used_bytes,
         .waiting = figures.machine.waiting,
         .role = figures.role,
         .ready = health.ready,
         .health = {health.text, (uint16_t)strlen(health.text)},
     };
-    kz_machine_digest(reply->core->machine, view.digest);
-    memcpy(view.cluster, reply->core->identity.cluster, KZ_ID_SIZE);
-    begin(reply, true, kz_item_size_max(KZ_ITEM_STATUS, reply->link->version));
-    kz_item_write(&reply->writer, KZ_ITEM_STATUS, reply->link->version, &view);
+    kz_machine_digest(core->machine, view.digest);
+    memcpy(view.cluster, core->identity.cluster, KZ_ID_SIZE);
+    kz_item_write(writer, KZ_ITEM_STATUS, version, &view);
 }
 
-static void answer_members(struct reply *reply)
+static uint64_t match_of(const struct kz_core *core, uint64_t id)
 {
-    uint32_t version = reply->link->version;
-    struct kz_members_view view;
-    kz_figures_members(reply->core, &view);
-    begin(reply, true,
-          kz_item_size_max(KZ_ITEM_MEMBERS, version) + 1 +
-              view.count * kz_item_size_max(KZ_ITEM_MEMBER, version));
-    kz_item_write_members(&reply->writer, version, &view);
+    if (core->phase != KZ_RUNNING || core->role != KZ_LEADER) return 0;
+    if (id == core->options.id) return kz_driver_stored_index(core->driver);
+    return kz_driver_match(core->driver, id);
 }
 
-/* Answers what the state alone can tell. */
-static void answer_state(struct reply *reply, const struct kz_query *query)
+/* The applied members, and how far each of them is. A change that is only appended may still be
+ * lost, and clients forget the key of a removed node for ever. */
+static void write_members(struct kz_core *core, uint32_t version, struct kz_writer *writer)
+{
+    const struct kz_membership_fields *members = &core->members.fields;
+    struct kz_members_view all = {
+        .node = core->options.id,
+        .leader = core->leader,
+        .term = core->term,
+        .last_index = kz_extent_last(core),
+        .clock_trouble = core->clock_trouble,
+        .count = members->count,
+    };
+    for (unsigned i = 0; i < members->count; i++) {
+        struct kz_member_view *view = &all.members[i];
+        uint64_t id = members->members[i].id;
+        const uint8_t *key = kz_pins_key(core, id);
+        view->member = members->members[i];
+        if (key != NULL) memcpy(view->member.key, key, KZ_PUBLIC_KEY_SIZE);
+        view->member.client = kz_peers_client(core, id);
+        view->connected = kz_peers_is_connected(core, id);
+        view->match = match_of(core, id);
+        view->trip_ms = kz_distance_to(core, id);
+        const struct kz_clock_reading *clock = kz_clock_read(&core->clock, core->now_ms, id);
+        if (clock == NULL) continue;
+        view->clock_ms = core->wall_ms + clock->ahead_ms;
+        view->synchronized = clock->synchronized;
+    }
+    kz_item_write_members(writer, version, &all);
+}
+
+/* As kz_replies_find(), for the questions about this node too. */
+static bool find(const struct kz_core *core, const struct kz_query *query, size_t *out_size)
+{
+    if (query->what == KZ_QUERY_STATUS) {
+        *out_size = kz_item_size_max(KZ_ITEM_STATUS, query->version);
+    } else if (query->what == KZ_QUERY_MEMBERS) {
+        *out_size = kz_item_size_max(KZ_ITEM_MEMBERS, query->version) + 1 +
+                    core->members.fields.count * kz_item_size_max(KZ_ITEM_MEMBER, query->version);
+    } else {
+        return kz_replies_find(core->machine, query, out_size);
+    }
+    return true;
+}
+
+/* ---- Answers ---- */
+
+/* Sends HEADER, and the content that QUERY asks for; NULL: none. */
+static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
+                  struct kz_answer_header header, const struct kz_query *query)
 {
     size_t size = 0;
-    bool found = kz_replies_find(reply->core->machine, query, &size);
-    begin(reply, found, found ? size : 0);
-    if (found) kz_replies_write(reply->core->machine, query, &reply->writer);
-}
+    header.found = query != NULL && find(core, query, &size);
+    header.applied = core->applied;
+    header.time = kz_machine_time(core->machine);
 
-/* ---- Taking and answering ---- */
+    struct kz_message_writer answer;
+    struct kz_writer writer = kz_links_writer(link, PREAMBLE_SIZE + (header.found ? size : 0));
+    kz_answer_begin(&answer, &writer, &header);
+    if (header.found) {
+        switch (query->what) {
+        case KZ_QUERY_STATUS: write_status(core, query->version, &writer); break;
+        case KZ_QUERY_MEMBERS: write_members(core, query->version, &writer); break;
+        default: kz_replies_write(core->machine, query, &writer); break;
+        }
+    }
+    kz_message_finish(&answer, tag);
+    kz_links_written(&core->links, link, &writer);
+}
 
 uint32_t kz_queries_cost(const struct kz_core *core, const struct kz_query *query)
 {
@@ -114,39 +144,23 @@ void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_
         kz_queries_refuse(core, link, tag, query.what, KZ_ANSWER_BUSY, KZ_REASON_PENDING);
         return;
     }
-    enum kz_reason reason = kz_askers_may_ask(core, link, (enum kz_query_what)query.what);
-    if (reason != KZ_REASON_NONE) {
-        bool is_final = reason != KZ_REASON_STARTING;
-        if (is_final) kz_askers_refused(core, link, link->asker.actor, reason);
-        kz_queries_refuse(core, link, tag, query.what,
-                          is_final ? KZ_ANSWER_REFUSED : KZ_ANSWER_UNAVAILABLE, reason);
-        return;
-    }
-    struct reply reply = {.core = core, .link = link, .tag = tag, .what = query.what};
-    if (query.what == KZ_QUERY_STATUS) {
-        answer_status(&reply);
-    } else if (query.what == KZ_QUERY_MEMBERS) {
-        answer_members(&reply);
+    enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_ASK;
+    enum kz_reason reason =
+        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_askers_demand(core, link, right);
+    if (reason == KZ_REASON_NONE) {
+        const struct kz_answer_header header = {.code = KZ_ANSWER_APPLIED, .what = query.what};
+        reply(core, link, tag, header, &query);
+    } else if (reason == KZ_REASON_STARTING) {
+        kz_queries_refuse(core, link, tag, query.what, KZ_ANSWER_UNAVAILABLE, reason);
     } else {
-        answer_state(&reply, &query);
+        kz_queries_refuse(core, link, tag, query.what, KZ_ANSWER_REFUSED, reason);
     }
-    finish(&reply);
 }
 
 void kz_queries_refuse(struct kz_core *core, struct kz_link_state *link, uint64_t tag, uint8_t what,
                        enum kz_answer_code code, enum kz_reason reason)
 {
     const struct kz_answer_header header = {
-        .code = (uint8_t)code,
-        .what = what,
-        .reason = (uint8_t)reason,
-        .retry_ms = KZ_RETRY_MS,
-        .applied = core->applied,
-        .time = kz_machine_time(core->machine),
-    };
-    struct kz_answer_writer answer;
-    struct kz_writer writer = kz_links_writer(link, PREAMBLE_SIZE);
-    kz_answer_begin(&answer, &writer, &header);
-    kz_answer_finish(&answer, tag);
-    kz_links_written(&core->links, link, &writer);
+        .code = (uint8_t)code, .what = what, .reason = (uint8_t)reason, .retry_ms = KZ_RETRY_MS};
+    reply(core, link, tag, header, NULL);
 }

@@ -21,12 +21,12 @@
 #include "node/core/clients/askers.h"
 #include "node/core/clients/queries.h"
 #include "node/core/clients/sessions.h"
-#include "node/core/memory.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/members.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
 
@@ -86,14 +86,6 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
     return true;
 }
 
-/* READ waits no more. Returns: the link that it came on; NULL: it is closed. */
-static struct kz_link_state *settle(struct kz_core *core, const struct kz_read *read)
-{
-    struct kz_link_state *link = kz_links_find(&core->links, read->link);
-    if (link != NULL) link->pending -= read->lookups;
-    return link;
-}
-
 void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
 {
     struct kz_query query;
@@ -118,15 +110,36 @@ void kz_reads_ask_end(struct kz_core *core, struct kz_link_state *link)
         link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
-/* READ, which waited for the end of the ledger, waits no more. Without a leader the watcher is not
- * SURE, and asks again. */
-static void tell_watcher(struct kz_core *core, struct kz_link_state *link,
-                         const struct kz_read *read, bool is_sure)
+/* Unless it IS_SURE, nobody leads who could say what is committed: a query is refused, and a
+ * watcher asks again. */
+static void tell(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
+                 bool is_sure)
 {
-    if (link->watch.tag != read->tag) return; /* a later WATCH has taken its place */
-    link->watch.is_asked = false;
-    link->watch.is_sure = is_sure;
-    core->has_more |= is_sure; /* the watchers had their turn in this step */
+    if (read->size > 0 && is_sure) {
+        kz_queries_answer(core, link, read->tag, read->body, read->size);
+    } else if (read->size > 0) {
+        kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
+                          KZ_REASON_NO_LEADER);
+    } else if (link->watch.tag == read->tag) { /* else a later WATCH has taken its place */
+        link->watch.is_asked = false;
+        link->watch.is_sure = is_sure;
+        core->has_more |= is_sure; /* the watchers had their turn in this step */
+    }
+}
+
+/* The first read of QUEUE waits no more. Returns: how much had to be looked up. */
+static uint32_t end_first(struct kz_core *core, struct kz_read_queue *queue, bool is_sure)
+{
+    struct kz_read *read = pop(&core->reads, queue);
+    struct kz_link_state *link = kz_links_find(&core->links, read->link);
+    uint32_t lookups = link != NULL ? read->lookups : 0;
+    if (link != NULL) {
+        link->pending -= lookups;
+        tell(core, link, read, is_sure);
+    }
+    core->figures.reads += is_sure;
+    free(read);
+    return lookups;
 }
 
 /* ---- What other nodes say ---- */
@@ -164,20 +177,6 @@ void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz
 
 /* ---- Rounds ---- */
 
-/* Nobody leads who could say what is committed. */
-static void refuse_first(struct kz_core *core)
-{
-    struct kz_read *read = pop(&core->reads, &core->reads.waiting);
-    struct kz_link_state *link = settle(core, read);
-    if (link != NULL && read->size == 0) {
-        tell_watcher(core, link, read, false);
-    } else if (link != NULL) {
-        kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
-                          KZ_REASON_NO_LEADER);
-    }
-    free(read);
-}
-
 /* Another term or leader: no round of the last one counts any more. A leader that was one can not
  * know what is committed now. */
 static void start_anew(struct kz_core *core)
@@ -185,7 +184,7 @@ static void start_anew(struct kz_core *core)
     struct kz_reads *reads = &core->reads;
     if (reads->leader == core->options.id) {
         while (reads->waiting.first != NULL)
-            refuse_first(core);
+            end_first(core, &reads->waiting, false);
     }
     reads->unasked = reads->waiting.first;
     while (reads->unasked != NULL && reads->unasked->index != 0)
@@ -307,30 +306,14 @@ static bool may_answer_next(const struct kz_core *core)
     return core->role != KZ_LEADER || read->round <= core->reads.confirmed;
 }
 
-/* Answers the first read of QUEUE. Returns: how much had to be looked up. */
-static uint32_t answer_first(struct kz_core *core, struct kz_read_queue *queue)
-{
-    struct kz_read *read = pop(&core->reads, queue);
-    struct kz_link_state *link = settle(core, read);
-    uint32_t lookups = link != NULL ? read->lookups : 0;
-    if (link != NULL && read->size == 0) {
-        tell_watcher(core, link, read, true);
-    } else if (link != NULL) {
-        kz_queries_answer(core, link, read->tag, read->body, read->size);
-    }
-    core->figures.reads++;
-    free(read);
-    return lookups;
-}
-
 /* The two queues take turns, so that neither keeps the other waiting. */
 static void answer(struct kz_core *core)
 {
     struct kz_reads *reads = &core->reads;
     uint32_t lookups = 0;
     while (lookups < KZ_STEP_LOOKUPS_MAX && (reads->local.first != NULL || may_answer_next(core))) {
-        if (reads->local.first != NULL) lookups += answer_first(core, &reads->local);
-        if (may_answer_next(core)) lookups += answer_first(core, &reads->waiting);
+        if (reads->local.first != NULL) lookups += end_first(core, &reads->local, true);
+        if (may_answer_next(core)) lookups += end_first(core, &reads->waiting, true);
     }
     core->has_more |= lookups >= KZ_STEP_LOOKUPS_MAX;
 }
@@ -347,5 +330,5 @@ void kz_reads_run(struct kz_core *core)
     answer(core);
     while (reads->waiting.first != NULL && !may_answer_next(core) &&
            reads->waiting.first->deadline_ms <= core->now_ms)
-        refuse_first(core);
+        end_first(core, &reads->waiting, false);
 }

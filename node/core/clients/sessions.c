@@ -25,11 +25,13 @@ void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const
     dismiss(core, link, 0, sentence);
 }
 
-void kz_sessions_refuse_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
-                              enum kz_reason reason)
+bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
 {
-    kz_askers_refused(core, link, link->asker.actor, reason);
+    enum kz_reason reason = kz_askers_demand(core, link, KZ_MAY_WATCH);
+    if (reason == KZ_REASON_NONE || reason == KZ_REASON_STARTING) return true;
+
     dismiss(core, link, tag, kz_reason_text((uint8_t)reason));
+    return false;
 }
 
 static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
@@ -85,15 +87,12 @@ void kz_sessions_welcome_all(struct kz_core *core)
 /* Tells LINK who it is now if that has changed, and ends a watch that it may not have any more. */
 static void follow_actors(struct kz_core *core, struct kz_link_state *link)
 {
-    const struct kz_asker before = link->told;
+    const struct kz_asker *told = &link->told;
     const struct kz_asker *now = kz_askers_who(core, link);
-    bool is_same = now->actor == before.actor && now->actors == before.actors &&
-                   now->role == before.role && now->has_actors == before.has_actors;
+    bool is_same = now->actor == told->actor && now->actors == told->actors &&
+                   now->role == told->role && now->has_actors == told->has_actors;
     if (!is_same) welcome(core, link, 0);
-
-    enum kz_reason reason = kz_askers_may_watch(core, link);
-    if (link->watch.next == 0 || reason == KZ_REASON_NONE) return;
-    kz_sessions_refuse_watch(core, link, link->watch.tag, reason);
+    if (link->watch.next > 0) kz_sessions_admit_watch(core, link, link->watch.tag);
 }
 
 void kz_sessions_run(struct kz_core *core)

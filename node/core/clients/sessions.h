@@ -13,9 +13,9 @@ void kz_sessions_greet(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
 /* Says goodbye with SENTENCE, and closes LINK. */
 void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *sentence);
-/* Refuses the WATCH with TAG because of who asks. */
-void kz_sessions_refuse_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
-                              enum kz_reason reason);
+/* Returns: whether LINK may have the WATCH with TAG; if not, it is told why and closed. A node that
+ * starts admits any, and judges it when it runs. */
+bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag);
 /* Says WELCOME again to all clients: another node leads, or the members are others. */
 void kz_sessions_welcome_all(struct kz_core *core);
 /* Tells clients when the members have changed, or who they are. */

@@ -25,21 +25,18 @@ struct question {
     const struct kz_change *change;
     const struct kz_membership_fields *present;
     const struct kz_member *member; /* of `present`, whom the change is about; NULL: it is none */
+    const struct kz_peer *peer;     /* the same node; NULL: it was not met */
     struct kz_verdict *out;
 };
 
-/* Writes the verdict. Returns: false. */
-static bool decide(const struct question *it, enum kz_verdict_kind kind, enum kz_reason reason,
-                   const char *format, ...) __attribute__((format(printf, 4, 5)));
-
-static bool decide(const struct question *it, enum kz_verdict_kind kind, enum kz_reason reason,
-                   const char *format, ...)
+/* Writes the verdict that REASON is against the change. Returns: false. */
+__attribute__((format(printf, 3, 4))) static bool
+object(const struct question *it, enum kz_reason reason, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(it->out->sentence, sizeof(it->out->sentence), format, arguments);
     va_end(arguments);
-    it->out->kind = kind;
     it->out->reason = reason;
     return false;
 }
@@ -47,16 +44,15 @@ static bool decide(const struct question *it, enum kz_verdict_kind kind, enum kz
 /* Returns: the next membership, which is the present one so far. */
 static struct kz_membership_fields *append(const struct question *it)
 {
-    it->out->kind = KZ_VERDICT_APPEND;
     it->out->next = *it->present;
     return &it->out->next;
 }
 
-/* Returns: whether the member has the addresses already. */
-static bool is_there(const struct question *it)
+/* Returns: whether MEMBER has the addresses of CHANGE already. */
+static bool is_there(const struct kz_member *member, const struct kz_change *change)
 {
-    return kz_member_same_text(it->member->peer, it->change->peer) &&
-           kz_member_same_text(it->member->client, it->change->client);
+    return kz_member_same_text(member->peer, change->peer) &&
+           kz_member_same_text(member->client, change->client);
 }
 
 /* ---- New members ---- */
@@ -65,16 +61,16 @@ static bool check_number(const struct question *it)
 {
     number next = it->core->id_max + 1;
     if (it->present->count == KZ_MEMBERS_MAX) {
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
-                      "a cluster has at most %d members: remove one first", KZ_MEMBERS_MAX);
+        return object(it, KZ_REASON_MEMBERS, "a cluster has at most %d members: remove one first",
+                      KZ_MEMBERS_MAX);
     }
     if (it->change->node < next) {
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+        return object(it, KZ_REASON_MEMBERS,
                       "a new node's number is above all that were ever given, so at least %llu",
                       next);
     }
     if (it->change->node >= next + KZ_IDS_AHEAD_MAX) {
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+        return object(it, KZ_REASON_MEMBERS,
                       "a new node's number is one of the next %d: %llu to %llu", KZ_IDS_AHEAD_MAX,
                       next, next + KZ_IDS_AHEAD_MAX - 1);
     }
@@ -84,7 +80,7 @@ static bool check_number(const struct question *it)
 static bool refuse_as_taken(const struct question *it, const struct kz_member *member,
                             const char *hint)
 {
-    return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+    return object(it, KZ_REASON_MEMBERS,
                   "node %llu is a member already, at %.*s (peers) and %.*s (clients)%s",
                   (number)member->id, (int)member->peer.size, member->peer.bytes,
                   (int)member->client.size, member->client.bytes, hint);
@@ -121,7 +117,7 @@ static bool check_name(const struct question *it)
         const struct kz_peer *peer = kz_peers_find(it->core, id);
         uint32_t version = peer != NULL ? peer->state.version : 0;
         if (id == it->core->options.id || version >= KZ_PEER_VERSION_WITH_NAMES) continue;
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+        return object(it, KZ_REASON_MEMBERS,
                       "%.*s is a host name, and node %llu %s: install the new program there and "
                       "start it, or give an IP address",
                       (int)name.size, name.bytes, (number)id,
@@ -131,28 +127,24 @@ static bool check_name(const struct question *it)
     return true;
 }
 
-/* Fills in the KEY of who answers at the new node's address; he is dialed for some time. */
-static bool find_key(const struct question *it, uint8_t key[static KZ_PUBLIC_KEY_SIZE])
+/* Gives STANDBY the key of who answers at its address, which is dialed for some time. */
+static bool find_key(const struct question *it, struct kz_member *standby)
 {
     struct kz_core *core = it->core;
     const struct kz_change *change = it->change;
-    const struct kz_peer *peer = kz_peers_find(core, change->node);
-    const struct question dialed = {
-        .change = change, .member = kz_member_find(&core->dialed.fields, core->candidate)};
-    if (core->candidate == change->node && dialed.member != NULL && is_there(&dialed) &&
-        peer != NULL && peer->dialed != NULL) {
-        memcpy(key, peer->dialed->key, KZ_PUBLIC_KEY_SIZE);
+    const struct kz_member *dialed = kz_member_find(&core->dialed.fields, change->node);
+    if (core->candidate == change->node && dialed != NULL && is_there(dialed, change) &&
+        it->peer != NULL && it->peer->dialed != NULL) {
+        memcpy(standby->key, it->peer->dialed->key, KZ_PUBLIC_KEY_SIZE);
         return true;
     }
-    const struct kz_member wanted = {
-        .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
-    kz_members_dial_candidate(core, &wanted, CANDIDATE_MS);
+    kz_members_dial_candidate(core, standby, CANDIDATE_MS);
     if (change->what == KZ_CHANGE_FIND) {
-        return decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND,
+        return object(it, KZ_REASON_BEHIND,
                       "nobody answers at %.*s yet: start node %llu there with --join",
                       (int)change->peer.size, change->peer.bytes, (number)change->node);
     }
-    return decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND,
+    return object(it, KZ_REASON_BEHIND,
                   "nobody answers at %.*s yet: start node %llu there with --join, or give its key: "
                   "%llu=%.*s#KEY",
                   (int)change->peer.size, change->peer.bytes, (number)change->node,
@@ -166,13 +158,12 @@ static bool check_key(const struct question *it, const uint8_t key[static KZ_PUB
     for (unsigned i = 0; i < it->present->count; i++) {
         const struct kz_member *other = &it->present->members[i];
         if (memcmp(other->key, key, KZ_PUBLIC_KEY_SIZE) != 0) continue;
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
-                      "node %llu answers at %.*s, and is a member already", (number)other->id,
-                      (int)change->peer.size, change->peer.bytes);
+        return object(it, KZ_REASON_MEMBERS, "node %llu answers at %.*s, and is a member already",
+                      (number)other->id, (int)change->peer.size, change->peer.bytes);
     }
     if (!kz_member_is_key(change->key) || memcmp(change->key, key, KZ_PUBLIC_KEY_SIZE) == 0)
         return true;
-    return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+    return object(it, KZ_REASON_MEMBERS,
                   "who answers at %.*s has another key than the one that was given",
                   (int)change->peer.size, change->peer.bytes);
 }
@@ -184,14 +175,15 @@ static void add(const struct question *it)
     bool finds = change->what == KZ_CHANGE_FIND;
     struct kz_member standby = {
         .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
-    memcpy(standby.key, change->key, KZ_PUBLIC_KEY_SIZE);
 
     if (!check_number(it)) return;
     if (!finds && !check_addresses(it)) return; /* the lost node may have them */
     if (!check_name(it)) return;
-    if (finds || !kz_member_is_key(standby.key)) {
-        if (!find_key(it, standby.key)) return;
+    if (finds || !kz_member_is_key(change->key)) {
+        if (!find_key(it, &standby)) return;
         if (!check_key(it, standby.key) || finds) return;
+    } else {
+        memcpy(standby.key, change->key, KZ_PUBLIC_KEY_SIZE);
     }
     struct kz_membership_fields *next = append(it);
     next->members[next->count++] = standby;
@@ -204,14 +196,13 @@ static void add(const struct question *it)
 static void add_again(const struct question *it)
 {
     const struct kz_member *member = it->member;
-    const struct kz_peer *peer = kz_peers_find(it->core, member->id);
     bool is_given = kz_member_is_key(it->change->key) && kz_member_is_key(member->key) &&
                     memcmp(it->change->key, member->key, KZ_PUBLIC_KEY_SIZE) != 0;
     number next = kz_members_next_id(it->core);
-    if (!is_there(it))
+    if (!is_there(member, it->change))
         refuse_as_taken(it, member, "; `kezek member update` changes that");
-    else if (is_given || (peer != NULL && peer->has_other_key))
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+    else if (is_given || (it->peer != NULL && it->peer->has_other_key))
+        object(it, KZ_REASON_MEMBERS,
                "node %llu's directory was lost: start it empty, with --id %llu --join, then "
                "type: kezek member add %llu=… --client … --replaces %llu",
                (number)member->id, next, next, (number)member->id);
@@ -229,7 +220,7 @@ static bool check_signed(const struct question *it)
     if (changes->unsigned_index != last) changes->unsigned_ms = core->now_ms;
     changes->unsigned_index = last;
     if (core->now_ms >= changes->unsigned_ms + KZ_LOST_POINT_MS) return true;
-    return decide(it, KZ_VERDICT_LATER, KZ_REASON_CHANGING,
+    return object(it, KZ_REASON_CHANGING,
                   "a majority of the voters has yet to sign the last change, entry %llu: try again "
                   "in some seconds; after a minute it is done without",
                   (number)last);
@@ -242,15 +233,13 @@ static void promote(const struct question *it)
     uint64_t id = it->member->id;
     if (it->member->role == KZ_VOTER) return;
     if (!kz_driver_has_caught_up(driver, id))
-        decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries",
-               (number)id, (number)kz_driver_match(driver, id),
-               (number)kz_driver_last_index(driver));
+        object(it, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries", (number)id,
+               (number)kz_driver_match(driver, id), (number)kz_driver_last_index(driver));
     else if (!kz_peers_is_connected(it->core, id))
-        decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND, "node %llu is not connected: start it first",
+        object(it, KZ_REASON_BEHIND, "node %llu is not connected: start it first", (number)id);
+    else if (it->peer->state.disk_full)
+        object(it, KZ_REASON_DISK_FULL, "node %llu's disk is full: make room there first",
                (number)id);
-    else if (kz_peers_find(it->core, id)->state.disk_full)
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_DISK_FULL,
-               "node %llu's disk is full: make room there first", (number)id);
     else if (check_signed(it))
         append(it)->members[it->member - it->present->members].role = KZ_VOTER;
 }
@@ -287,12 +276,12 @@ static bool check_majority(const struct question *it)
     number id = it->member->id;
     if (others.able >= (kz_member_voters(it->present) - 1) / 2 + 1) return true;
     if (others.full != 0) {
-        return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_DISK_FULL,
+        return object(it, KZ_REASON_DISK_FULL,
                       "without node %llu nothing could be written, as node %llu's disk is full: "
                       "make room there first",
                       id, (number)others.full);
     }
-    return decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND,
+    return object(it, KZ_REASON_BEHIND,
                   "without node %llu nothing could be written, as node %llu is not connected: "
                   "start that one first",
                   id, (number)others.away);
@@ -304,7 +293,7 @@ static void take_out(const struct question *it)
     const struct kz_member *member = it->member;
     if (member->role == KZ_VOTER) {
         if (kz_member_voters(it->present) == 1) {
-            decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+            object(it, KZ_REASON_MEMBERS,
                    "node %llu is the only voter: add and promote another first",
                    (number)member->id);
             return;
@@ -313,7 +302,7 @@ static void take_out(const struct question *it)
     }
     if (member->id == core->options.id) { /* a leader is removed by its successor */
         kz_driver_transfer(core->driver, core->now_ms, kz_succession_find(core));
-        decide(it, KZ_VERDICT_LATER, KZ_REASON_NO_LEADER, "%s", "");
+        object(it, KZ_REASON_NO_LEADER, "%s", "");
         return;
     }
     struct kz_membership_fields *next = append(it);
@@ -327,15 +316,14 @@ static void take_out(const struct question *it)
 static bool check_reach(const struct question *it)
 {
     const struct kz_member *member = it->member;
-    const struct kz_peer *peer = kz_peers_find(it->core, member->id);
     struct kz_text own =
         member->id == it->core->options.id ? it->core->options.self.peer : member->peer;
-    if (peer != NULL && peer->peer.size > 0) own = peer->peer;
+    if (it->peer != NULL && it->peer->peer.size > 0) own = it->peer->peer;
     unsigned voters = kz_member_voters(it->present);
     if (member->role != KZ_VOTER || voters == 1 || kz_member_same_text(own, it->change->peer) ||
         kz_member_same_text(member->peer, it->change->peer) || count_others(it).able > voters / 2)
         return true;
-    return decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
+    return object(it, KZ_REASON_MEMBERS,
                   "without node %llu nothing could be written, and it says that it is at %.*s. If "
                   "it moves, write the new address below [cluster] on every machine first, and "
                   "restart the nodes",
@@ -344,7 +332,8 @@ static bool check_reach(const struct question *it)
 
 static void update(const struct question *it)
 {
-    if (is_there(it) || !check_addresses(it) || !check_name(it) || !check_reach(it)) return;
+    if (is_there(it->member, it->change)) return;
+    if (!check_addresses(it) || !check_name(it) || !check_reach(it)) return;
     struct kz_member *moved = &append(it)->members[it->member - it->present->members];
     moved->peer = it->change->peer;
     moved->client = it->change->client;
@@ -354,40 +343,36 @@ static void update(const struct question *it)
 
 static void move_leader(const struct question *it)
 {
-    const struct kz_peer *peer = kz_peers_find(it->core, it->member->id);
     const struct kz_peer_state *own = &it->core->own;
     number id = it->member->id;
 
     if (id == it->core->options.id) return;
     if (it->member->role != KZ_VOTER)
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
-               "node %llu does not vote: promote it first", id);
+        object(it, KZ_REASON_MEMBERS, "node %llu does not vote: promote it first", id);
     else if (!kz_peers_is_connected(it->core, id))
-        decide(it, KZ_VERDICT_LATER, KZ_REASON_BEHIND, "node %llu is not connected", id);
-    else if (peer->state.disk_full && !own->disk_full)
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_DISK_FULL, GIVES_BACK "its disk is full", id);
-    else if (peer->state.memory_full && !own->memory_full)
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMORY_FULL, GIVES_BACK "its memory is full", id);
-    else if (peer->state.lead == KZ_LEAD_NEVER && it->core->options.lead != KZ_LEAD_NEVER)
-        decide(it, KZ_VERDICT_REFUSED, KZ_REASON_MEMBERS,
-               GIVES_BACK "it has lead = never in its kezekd.conf", id);
-    else
-        it->out->kind = KZ_VERDICT_MOVE;
+        object(it, KZ_REASON_BEHIND, "node %llu is not connected", id);
+    else if (it->peer->state.disk_full && !own->disk_full)
+        object(it, KZ_REASON_DISK_FULL, GIVES_BACK "its disk is full", id);
+    else if (it->peer->state.memory_full && !own->memory_full)
+        object(it, KZ_REASON_MEMORY_FULL, GIVES_BACK "its memory is full", id);
+    else if (it->peer->state.lead == KZ_LEAD_NEVER && it->core->options.lead != KZ_LEAD_NEVER)
+        object(it, KZ_REASON_MEMBERS, GIVES_BACK "it has lead = never in its kezekd.conf", id);
 }
 
 void kz_verdicts_judge(struct kz_core *core, const struct kz_change *change,
                        struct kz_verdict *out_verdict)
 {
     const struct kz_membership_fields *present = kz_driver_membership(core->driver);
-    const struct question it = {core, change, present, kz_member_find(present, change->node),
-                                out_verdict};
+    const struct kz_member *member = kz_member_find(present, change->node);
+    const struct kz_peer *peer = kz_peers_find(core, change->node);
+    const struct question it = {core, change, present, member, peer, out_verdict};
     bool adds = change->what == KZ_CHANGE_ADD || change->what == KZ_CHANGE_FIND;
-    *out_verdict = (struct kz_verdict){.kind = KZ_VERDICT_HOLDS};
+    *out_verdict = (struct kz_verdict){.reason = KZ_REASON_NONE};
     if (it.member == NULL) {
         if (adds)
             add(&it);
         else if (change->what != KZ_CHANGE_REMOVE)
-            decide(&it, KZ_VERDICT_REFUSED, KZ_REASON_NO_MEMBER, "%s", "");
+            object(&it, KZ_REASON_NO_MEMBER, "%s", "");
         return;
     }
     switch (change->what) {

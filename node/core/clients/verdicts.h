@@ -14,19 +14,11 @@
 #include "client/wire/members.h"
 #include "node/core/core.h"
 
-enum kz_verdict_kind {
-    KZ_VERDICT_HOLDS = 0, /* it is so already */
-    KZ_VERDICT_APPEND,    /* `next` has to be appended */
-    KZ_VERDICT_MOVE,      /* the node can lead */
-    KZ_VERDICT_REFUSED,   /* it can not be so */
-    KZ_VERDICT_LATER,     /* not now: the client may ask again after a while */
-};
-
 struct kz_verdict {
-    enum kz_verdict_kind kind;
-    enum kz_reason reason;                      /* REFUSED, LATER */
+    enum kz_reason reason;                      /* what is against the change; NONE: nothing */
     char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX]; /* the same in words; may be empty */
-    struct kz_membership_fields next; /* its texts are those of the change and of the driver */
+    /* To be appended; count 0: nothing. Its texts are those of the change and of the driver. */
+    struct kz_membership_fields next;
 };
 
 /* Judges CHANGE, any but a CLOCK, by what this leader knows. */

@@ -12,7 +12,6 @@
 
 #include "log/merkle/hash.h"
 #include "node/core/bounds.h"
-#include "node/core/clients/askers.h"
 #include "node/core/clients/reads.h"
 #include "node/core/clients/sessions.h"
 #include "node/core/ledger/storing.h"
@@ -37,11 +36,8 @@ void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
         kz_sessions_dismiss(core, link, "the WATCH is malformed: see PROTOCOL.md");
         return;
     }
-    enum kz_reason reason = kz_askers_may_watch(core, link);
-    if (reason != KZ_REASON_NONE && reason != KZ_REASON_STARTING) { /* then sessions.c judges it */
-        kz_sessions_refuse_watch(core, link, frame->tag, reason);
-        return;
-    }
+    if (!kz_sessions_admit_watch(core, link, frame->tag)) return;
+
     kz_links_watch(&core->links, link, last == NULL ? first : first - 1, frame->tag);
     if (last == NULL) return;
     link->watch.has_next = true;
@@ -75,7 +71,7 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
     size_t size_max = HEADERS_SIZE + batch->size - batch->offsets[from];
     if (size_max > SEND_MAX) size_max = SEND_MAX;
 
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     struct kz_writer writer = kz_links_writer(link, size_max);
     kz_entries_begin(&entries, &writer, batch->first_index + from);
     for (uint32_t i = from; i < to; i++) {
@@ -88,7 +84,7 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
             break;
         if (!kz_entries_add(&entries, kz_batch_term(batch, i), result, record, size)) break;
     }
-    kz_entries_finish(&entries, link->watch.tag);
+    kz_message_finish(&entries, link->watch.tag);
     kz_links_written(&core->links, link, &writer);
     link->watch.next += entries.count;
     return entries.count;
@@ -97,11 +93,11 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
 /* Says that all was sent; or that the ledger ends before what the watcher has. */
 static void tell_end(struct kz_core *core, struct kz_link_state *link)
 {
-    struct kz_entries_writer entries;
+    struct kz_message_writer entries;
     struct kz_writer writer = kz_links_writer(link, HEADERS_SIZE);
     kz_entries_begin(&entries, &writer,
                      link->watch.has_next ? core->applied + 1 : link->watch.next);
-    kz_entries_finish(&entries, link->watch.tag);
+    kz_message_finish(&entries, link->watch.tag);
     kz_links_written(&core->links, link, &writer);
     link->watch.caught_up = true;
 }

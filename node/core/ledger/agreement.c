@@ -27,7 +27,6 @@
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/base/hex.h"
 
@@ -43,22 +42,8 @@
 
 struct kz_digests *kz_agreement_digests(const struct kz_core_options *options)
 {
-    uint32_t interval =
-        options->digest_interval > 0 ? options->digest_interval : KZ_DIGEST_INTERVAL;
-    struct kz_digests *digests = kz_digests_create(interval);
-    if (digests == NULL) kz_panic(__FILE__, __LINE__, "no memory is left");
-    return digests;
-}
-
-void kz_agreement_init(struct kz_core *core, struct kz_digests *digests)
-{
-    core->agreement = (struct kz_agreement){.digests = digests, .stale = true};
-}
-
-uint8_t kz_agreement_rules_known(void)
-{
-    uint32_t known = kz_rules_known();
-    return known < UINT8_MAX ? (uint8_t)known : UINT8_MAX;
+    return kz_digests_create(options->digest_interval > 0 ? options->digest_interval
+                                                          : KZ_DIGEST_INTERVAL);
 }
 
 /* ---- Halting ---- */
@@ -148,8 +133,7 @@ bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_
     const struct kz_digest_fields claim = kz_digests_claim(entry);
     if (claim.at > 0 && !judge_entry(core, index, entry, &claim)) return false;
     core->agreement.look |= entry->type == KZ_MEMBERSHIP; /* other voters */
-    if (!kz_digests_note(digests, index, entry->type, result))
-        kz_panic(__FILE__, __LINE__, "no memory is left");
+    kz_digests_note(digests, index, entry->type, result);
     kz_checkpoints_applied(core, entry);
     if (!kz_digests_is_point(digests, kz_machine_rules(core->machine))) return true;
 
@@ -311,21 +295,15 @@ void kz_agreement_judge(struct kz_core *core)
 
 /* ---- What is appended ---- */
 
-/* Returns: the newest version of the rules that MEMBER is known to know. */
-static uint32_t rules_of(struct kz_core *core, const struct kz_member *member)
-{
-    const struct kz_peer *peer = kz_peers_find(core, member->id);
-    if (member->id == core->options.id) return kz_agreement_rules_known();
-    return peer != NULL && peer->accepted != NULL ? peer->state.rules : 0;
-}
-
-/* Returns: the newest version of the rules that every member knows. */
+/* Returns: the newest version of the rules that every member is known to know. */
 static uint32_t common_rules(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    uint32_t common = kz_agreement_rules_known();
+    uint32_t common = kz_rules_known();
     for (unsigned i = 0; i < members->count; i++) {
-        uint32_t rules = rules_of(core, &members->members[i]);
+        if (members->members[i].id == core->options.id) continue;
+        const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
+        uint32_t rules = peer != NULL && peer->accepted != NULL ? peer->state.rules : 0;
         if (rules < common) common = rules;
     }
     return common;
@@ -359,7 +337,6 @@ void kz_agreement_figures(const struct kz_core *core, struct kz_core_figures *ou
 {
     out_figures->digest_at = kz_digests_last(core->agreement.digests);
     out_figures->digests_due = kz_digests_points(core->agreement.digests);
-    out_figures->digest_differs = 0;
     for (uint32_t i = 0; i < core->peer_count; i++)
         out_figures->digest_differs += difference(core, &core->peers[i]) != NULL;
     out_figures->rules = kz_machine_rules(core->machine);

@@ -23,10 +23,6 @@ struct kz_agreement {
 
 /* Returns: the notes of a node that applied nothing. */
 struct kz_digests *kz_agreement_digests(const struct kz_core_options *options);
-/* Begins with the notes DIGESTS, which it takes over. */
-void kz_agreement_init(struct kz_core *core, struct kz_digests *digests);
-/* Returns: the newest version of the rules that this build knows, as hellos tell it. */
-uint8_t kz_agreement_rules_known(void);
 /* Entry INDEX was applied with RESULT. Returns: false when the node halted. */
 bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                           enum kz_result result);

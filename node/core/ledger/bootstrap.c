@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The first start: of the nodes that found a cluster, and of a node that joins one.
+/* At its first start a node founds a cluster with the others, or joins one:
  *
  *   1. When an empty node met every node of --cluster, and all are empty and have the same list, it
  *      tells the hash of the first entry (all members with both addresses) in its hello.
@@ -16,7 +16,6 @@
  * mark. */
 #include "node/core/ledger/bootstrap.h"
 
-#include "node/core/ledger/raft_orders.h"
 #include "node/core/ledger/storing.h"
 #include "node/core/notices.h"
 #include "node/core/peers/members.h"
@@ -25,10 +24,14 @@
 #include "node/core/peers/pins.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
+#include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/base/hex.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#define CACHE_BYTES (UINT64_C(64) << 20) /* of the last entries, for followers and watchers */
 
 bool kz_bootstrap_is_empty(const struct kz_core *core)
 {
@@ -91,17 +94,60 @@ enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error)
     return KZ_OK;
 }
 
+/* ---- Raft's start, and what it orders (raft/driver.h) ---- */
+
+static void sink_vote(void *context, const struct kz_vote *vote)
+{
+    struct kz_core *core = context;
+    core->vote = *vote;
+    core->vote_changed = true;
+    core->greeted_ms = 0; /* the peers remember it (pins.h) */
+}
+
+static void sink_write(void *context, uint64_t drop_from, struct kz_batch *batch)
+{
+    kz_storing_write(context, drop_from, batch);
+}
+
+static void sink_send(void *context, uint64_t peer, const uint8_t *frame, size_t size)
+{
+    kz_peers_send(context, peer, frame, size);
+}
+
+static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t size_max)
+{
+    const struct kz_load_underway load = {
+        .purpose = KZ_LOAD_DRIVER,
+        .order = {.first = first, .count_max = count_max, .size_max = size_max}};
+    uint64_t ticket = kz_storing_load(context, &load);
+    KZ_ASSERT(ticket != 0); /* one for each peer at most */
+}
+
+void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start)
+{
+    const struct kz_driver_options options = {
+        .id = core->options.id,
+        .election_timeout_ms = core->options.election_timeout_ms,
+        .heartbeat_ms = core->options.heartbeat_ms,
+        .seed = core->options.seed,
+        .cache_bytes = CACHE_BYTES,
+        .sink = {core, sink_vote, sink_write, sink_send, sink_load},
+    };
+    struct kz_error error;
+    core->driver = kz_driver_create(&options);
+    if (start->last_index > 0) kz_pins_mark(core);
+    core->phase = KZ_RUNNING;
+    enum kz_status status = kz_driver_start(core->driver, core->now_ms, start, &error);
+    kz_core_check(core, status, &error);
+}
+
 /* ---- The first entry ---- */
 
-static void sort_by_id(struct kz_membership_fields *members)
+static int compare_ids(const void *one, const void *other)
 {
-    for (unsigned i = 1; i < members->count; i++) {
-        struct kz_member member = members->members[i];
-        unsigned at = i;
-        for (; at > 0 && members->members[at - 1].id > member.id; at--)
-            members->members[at] = members->members[at - 1];
-        members->members[at] = member;
-    }
+    const struct kz_member *a = one;
+    const struct kz_member *b = other;
+    return (a->id > b->id) - (a->id < b->id);
 }
 
 static void hash_members(const struct kz_membership_fields *members, uint8_t out[static KZ_ID_SIZE])
@@ -119,7 +165,7 @@ void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID
     memset(out, 0, KZ_ID_SIZE);
     if (list.count == 0) return;
 
-    sort_by_id(&list);
+    qsort(list.members, list.count, sizeof(list.members[0]), compare_ids);
     for (unsigned i = 0; i < list.count; i++) {
         list.members[i].role = KZ_VOTER;
         list.members[i].client = (struct kz_text){"", 0};
@@ -134,7 +180,7 @@ static bool first_members(struct kz_core *core, struct kz_membership_fields *out
 {
     *out = core->options.first;
     memcpy(out->cluster, core->identity.cluster, KZ_ID_SIZE);
-    sort_by_id(out);
+    qsort(out->members, out->count, sizeof(out->members[0]), compare_ids);
     for (unsigned i = 0; i < out->count; i++) {
         struct kz_member *member = &out->members[i];
         member->role = KZ_VOTER;
@@ -150,17 +196,6 @@ static bool first_members(struct kz_core *core, struct kz_membership_fields *out
     return true;
 }
 
-static bool all_agree(struct kz_core *core, const struct kz_membership_fields *members)
-{
-    for (unsigned i = 0; i < members->count; i++) {
-        uint64_t id = members->members[i].id;
-        if (id == core->options.id) continue;
-        const struct kz_peer *peer = kz_peers_find(core, id);
-        if (memcmp(peer->state.first, core->own.first, KZ_ID_SIZE) != 0) return false;
-    }
-    return true;
-}
-
 static void found(struct kz_core *core, const struct kz_membership_fields *members)
 {
     struct kz_members first;
@@ -172,7 +207,7 @@ static void found(struct kz_core *core, const struct kz_membership_fields *membe
     core->vote_changed = true;
     core->phase = KZ_STORING;
     kz_storing_write(core, 0, batch);
-    core->first_entry = batch;
+    kz_batch_release(batch);
     kz_core_notice(core, KZ_NOTICE_INFO, "founding members=%u", members->count);
 }
 
@@ -198,7 +233,12 @@ void kz_bootstrap_run(struct kz_core *core)
     memset(core->own.first, 0, KZ_ID_SIZE);
     if (!first_members(core, &members)) return;
     hash_members(&members, core->own.first);
-    if (all_agree(core, &members)) found(core, &members);
+    for (unsigned i = 0; i < members.count; i++) { /* all have to tell the same */
+        if (members.members[i].id == core->options.id) continue;
+        const struct kz_peer *peer = kz_peers_find(core, members.members[i].id);
+        if (memcmp(peer->state.first, core->own.first, KZ_ID_SIZE) != 0) return;
+    }
+    found(core, &members);
 }
 
 /* ---- Meeting a cluster that was founded ---- */
@@ -216,31 +256,23 @@ void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer)
     if (kz_peers_send(core, peer->id, frame, kz_writer_size(&writer))) peer->first_due = false;
 }
 
-/* Lets raft bring everything, the membership first: this node is added, and no voter yet. */
-static void join(struct kz_core *core)
-{
-    kz_core_notice(core, KZ_NOTICE_INFO, "joining");
-    const struct kz_driver_start start = {.vote = core->vote};
-    kz_raft_orders_start(core, &start);
-}
-
 void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *frame)
 {
     struct kz_membership_fields members;
     if (core->phase != KZ_FOUNDING) return;
     if (kz_peer_first_entry_decode(frame, &members) != KZ_OK) return;
 
-    if (members.count == 0 || core->options.join)
-        join(core);
-    else if (kz_member_find(&members, core->options.id) != NULL)
+    if (members.count == 0 || core->options.join) { /* raft brings everything */
+        kz_core_notice(core, KZ_NOTICE_INFO, "joining");
+        kz_bootstrap_start_raft(core, &(struct kz_driver_start){.vote = core->vote});
+    } else if (kz_member_find(&members, core->options.id) != NULL) {
         found(core, &members);
+    }
 }
 
-void kz_bootstrap_on_stored(struct kz_core *core)
+void kz_bootstrap_on_stored(struct kz_core *core, struct kz_batch *batch)
 {
     const struct kz_term_run run = {.first_index = 1, .term = 1};
-    struct kz_batch *batch = core->first_entry;
-    core->first_entry = NULL;
     const struct kz_driver_start start = {
         .vote = core->vote,
         .last_index = 1,
@@ -249,6 +281,5 @@ void kz_bootstrap_on_stored(struct kz_core *core)
         .tail = &batch,
         .tail_count = 1,
     };
-    kz_raft_orders_start(core, &start);
-    kz_batch_release(batch);
+    kz_bootstrap_start_raft(core, &start);
 }

@@ -43,21 +43,20 @@ static bool is_open(const struct kz_core *core)
     return core->checkpoints.point > kz_digests_last(core->agreement.digests);
 }
 
-/* Tells the journal that the point before this one got no checkpoint, though there was time. */
-static void tell_missing(struct kz_core *core)
+/* Returns: whether the last point got no checkpoint, though there was time. */
+static bool is_lost(const struct kz_core *core)
 {
-    const struct kz_checkpoints *checkpoints = &core->checkpoints;
-    if (!is_open(core) || core->now_ms < checkpoints->point_ms + KZ_LOST_POINT_MS) return;
-    kz_core_notice(core, KZ_NOTICE_WARNING,
-                   "checkpoint_missing at=%llu hint=\"another one is begun; if this comes again, "
-                   "look for hash_failed in the journals of the nodes\"",
-                   (unsigned long long)checkpoints->point);
+    return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_LOST_POINT_MS;
 }
 
 static void begin_point(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
-    tell_missing(core);
+    if (is_lost(core))
+        kz_core_notice(core, KZ_NOTICE_WARNING,
+                       "checkpoint_missing at=%llu hint=\"another one is begun; if this comes "
+                       "again, look for hash_failed in the journals of the nodes\"",
+                       (unsigned long long)checkpoints->point);
     checkpoints->point = core->applied;
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
@@ -94,20 +93,14 @@ static bool is_named(const struct kz_core *core)
            memcmp(self->key, core->options.self.key, KZ_PUBLIC_KEY_SIZE) == 0;
 }
 
-/* Returns: when a point is due because time passed; UINT64_MAX: not before an entry comes. */
-static uint64_t due_ms(const struct kz_core *core)
-{
-    const struct kz_checkpoints *checkpoints = &core->checkpoints;
-    if (is_open(core)) return checkpoints->point_ms + KZ_LOST_POINT_MS;
-    return checkpoints->unproven_ms == 0 ? UINT64_MAX : checkpoints->unproven_ms + KZ_UNPROVEN_MS;
-}
-
 bool kz_checkpoints_want_point(const struct kz_core *core)
 {
     const struct kz_digests *digests = core->agreement.digests;
+    uint64_t unproven_ms = core->checkpoints.unproven_ms;
     if (!is_named(core)) return false;
-    if (core->checkpoints.point == 0 || core->now_ms >= due_ms(core)) return true;
-    if (is_open(core)) return false;
+    if (core->checkpoints.point == 0) return true;
+    if (is_open(core)) return is_lost(core);
+    if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_UNPROVEN_MS) return true;
     if (kz_digests_has_moved(digests)) return kz_clockwork_rests(core);
     return kz_digests_is_due(digests);
 }

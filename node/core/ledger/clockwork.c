@@ -3,16 +3,11 @@
  * term is applied; no earlier clock-driven entry is in flight; something may have changed. */
 #include "node/core/ledger/clockwork.h"
 
-#include "node/core/memory.h"
 #include "node/core/state.h"
+#include "statemachine/base/memory.h"
 
 #define DUE_MAX         4096 /* entries at once */
 #define REFUSED_WAIT_MS 1000 /* after a batch of which nothing was accepted */
-
-void kz_clockwork_init(struct kz_clockwork *clockwork)
-{
-    *clockwork = (struct kz_clockwork){.look = true, .next_due = INT64_MAX, .accepted = true};
-}
 
 static bool in_flight(const struct kz_core *core)
 {

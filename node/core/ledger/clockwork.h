@@ -8,13 +8,12 @@
 struct kz_clockwork {
     struct kz_entry *entries; /* room for what is due at once */
     uint64_t last_index;      /* of the last clock-driven entry appended here */
-    bool look;                /* something may be due */
+    bool look;                /* something may be due; a new leader always looks */
     int64_t next_due;         /* wall time of the next publish or morning */
     uint64_t not_before_ms;   /* after a batch of which everything was refused */
     bool accepted;            /* whether one of the batch in flight was `ok` */
 };
 
-void kz_clockwork_init(struct kz_clockwork *clockwork);
 /* Fills `entries` with what is due at TIME. Returns: how many; 0 also when it is too early to ask.
  */
 uint32_t kz_clockwork_due(struct kz_core *core, int64_t time);

@@ -3,19 +3,18 @@
 
 #include "node/core/core.h"
 #include "node/core/ledger/agreement.h"
-#include "node/core/memory.h"
 #include "node/core/peers/members.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"
+#include "statemachine/base/memory.h"
 #include "statemachine/image/image.h"
 
 #include <string.h>
 
 #define TAG_PLACE   0x43414c50U /* "PLAC" */
 #define TAG_MEMBERS 0x424d454dU /* "MEMB" */
-/* "DIG2": the notes of digests, in three blocks (log/digests.h) */
-#define TAG_DIGESTS 0x32474944U
+#define TAG_DIGESTS 0x32474944U /* "DIG2" */
 
 /* Where in which ledger the state belongs. The first block holds these bytes as they are. */
 struct place {
@@ -74,6 +73,20 @@ static enum kz_status check_place(const struct place *place, const struct kz_cor
     return KZ_OK;
 }
 
+static bool read_place(struct kz_image_reader *reader, struct kz_core_image *image)
+{
+    struct kz_entry entry;
+    const void *place = kz_image_read(reader, TAG_PLACE, sizeof(image->place));
+    if (place == NULL) return false;
+
+    memcpy(&image->place, place, sizeof(image->place));
+    size_t size = image->place.members_size;
+    const uint8_t *record = kz_image_read(reader, TAG_MEMBERS, size);
+    if (record == NULL || kz_record_decode(record, size, &entry) != KZ_OK) return false;
+    image->members = entry.membership;
+    return entry.type == KZ_MEMBERSHIP;
+}
+
 /* Returns: whether MACHINE is what stands at PLACE. */
 static bool is_at(const struct kz_machine *machine, const struct place *place)
 {
@@ -84,55 +97,26 @@ static bool is_at(const struct kz_machine *machine, const struct place *place)
            memcmp(digest, place->digest, KZ_ID_SIZE) == 0;
 }
 
-static enum kz_status open_digests(struct kz_image_reader *reader,
-                                   const struct kz_core_options *options,
-                                   struct kz_core_image *image, struct kz_error *error)
+/* Fills IMAGE, which is to be closed after an error too. */
+static enum kz_status read_image(struct kz_core_image *image, void *area,
+                                 const struct kz_core_options *options,
+                                 const struct kz_batch *entry, struct kz_error *error)
 {
-    struct kz_digests_bytes bytes;
-    const uint8_t *head = kz_image_read(reader, TAG_DIGESTS, KZ_DIGESTS_HEAD_SIZE);
-    if (head == NULL) return damaged(error, reader->status);
-
-    memcpy(bytes.head, head, KZ_DIGESTS_HEAD_SIZE);
-    if (kz_digests_measure(&bytes) != KZ_OK) return damaged(error, KZ_CORRUPT);
-    bytes.points = kz_image_read(reader, TAG_DIGESTS, bytes.points_size);
-    bytes.results = kz_image_read(reader, TAG_DIGESTS, bytes.results_size);
-    if (reader->status != KZ_OK) return damaged(error, reader->status);
-
-    image->digests = kz_agreement_digests(options);
-    enum kz_status status = kz_digests_restore(image->digests, &bytes);
-    if (status == KZ_OK && kz_digests_noted(image->digests) == image->place.index) return KZ_OK;
-    kz_digests_destroy(image->digests);
-    return damaged(error, KZ_CORRUPT);
-}
-
-static enum kz_status open_machine(struct kz_image_reader *reader,
-                                   const struct kz_core_options *options,
-                                   struct kz_core_image *image, struct kz_error *error)
-{
-    enum kz_status status =
-        kz_machine_open(options->allocator, image->seed, reader, &image->machine);
-
+    struct kz_image_reader reader;
+    enum kz_status status = kz_image_reader_init(&reader, area, image->size, &image->seed);
     if (status != KZ_OK) return damaged(error, status);
-    if (kz_image_reader_finish(reader) == KZ_OK && is_at(image->machine, &image->place))
-        return KZ_OK;
-    kz_machine_destroy(image->machine);
-    return damaged(error, KZ_CORRUPT);
-}
+    if (!read_place(&reader, image)) return damaged(error, KZ_CORRUPT);
 
-static enum kz_status open_place(struct kz_image_reader *reader, struct kz_core_image *image,
-                                 struct kz_error *error)
-{
-    struct kz_entry entry;
-    const void *place = kz_image_read(reader, TAG_PLACE, sizeof(image->place));
-    if (place == NULL) return damaged(error, reader->status);
-
-    memcpy(&image->place, place, sizeof(image->place));
-    size_t size = image->place.members_size;
-    const uint8_t *record = kz_image_read(reader, TAG_MEMBERS, size);
-    if (record == NULL) return damaged(error, reader->status);
-    if (kz_record_decode(record, size, &entry) != KZ_OK || entry.type != KZ_MEMBERSHIP)
+    status = check_place(&image->place, options, entry, error);
+    if (status != KZ_OK) return status;
+    if (!kz_digests_open(image->digests, TAG_DIGESTS, &reader) ||
+        kz_digests_noted(image->digests) != image->place.index)
         return damaged(error, KZ_CORRUPT);
-    image->members = entry.membership;
+
+    status = kz_machine_open(options->allocator, image->seed, &reader, &image->machine);
+    if (status != KZ_OK) return damaged(error, status);
+    if (kz_image_reader_finish(&reader) != KZ_OK || !is_at(image->machine, &image->place))
+        return damaged(error, KZ_CORRUPT);
     return KZ_OK;
 }
 
@@ -140,24 +124,14 @@ enum kz_status kz_core_image_open(void *area, size_t size, const struct kz_core_
                                   const struct kz_batch *entry, struct kz_core_image **out_image,
                                   struct kz_error *error)
 {
-    struct kz_core_image image = {.size = size};
-    struct kz_image_reader reader;
-    enum kz_status status = kz_image_reader_init(&reader, area, size, &image.seed);
-    if (status != KZ_OK) return damaged(error, status);
-
-    status = open_place(&reader, &image, error);
-    if (status == KZ_OK) status = check_place(&image.place, options, entry, error);
-    if (status == KZ_OK) status = open_digests(&reader, options, &image, error);
-    if (status != KZ_OK) return status;
-    status = open_machine(&reader, options, &image, error);
-    if (status != KZ_OK) {
-        kz_digests_destroy(image.digests);
-        return status;
-    }
-
-    *out_image = kz_memory_resize(NULL, sizeof image);
-    **out_image = image;
-    return KZ_OK;
+    struct kz_core_image *image = kz_memory_resize(NULL, sizeof(*image));
+    *image = (struct kz_core_image){.digests = kz_agreement_digests(options), .size = size};
+    enum kz_status status = read_image(image, area, options, entry, error);
+    if (status == KZ_OK)
+        *out_image = image;
+    else
+        kz_core_image_close(image);
+    return status;
 }
 
 void kz_core_image_close(struct kz_core_image *image)
@@ -178,7 +152,7 @@ void kz_core_image_take(struct kz_core *core, struct kz_core_image *image)
     const struct place *place = &image->place;
 
     core->machine = image->machine;
-    kz_agreement_init(core, image->digests);
+    core->agreement.digests = image->digests;
     core->machine_seed = image->seed;
     core->image_size = image->size;
     core->applied = place->index;
@@ -193,7 +167,6 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
                             enum kz_status (*write)(void *context, const void *bytes, size_t size))
 {
     struct kz_image_writer writer;
-    struct kz_digests_bytes digests;
 
     KZ_ASSERT(entry->first_index == core->applied && entry->count == 1);
     struct place place = {
@@ -210,10 +183,7 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
     kz_image_writer_init(&writer, context, write, core->machine_seed);
     kz_image_write(&writer, TAG_PLACE, &place, sizeof place);
     kz_image_write(&writer, TAG_MEMBERS, core->members.record, core->members.record_size);
-    kz_digests_save(core->agreement.digests, &digests);
-    kz_image_write(&writer, TAG_DIGESTS, digests.head, sizeof digests.head);
-    kz_image_write(&writer, TAG_DIGESTS, digests.points, digests.points_size);
-    kz_image_write(&writer, TAG_DIGESTS, digests.results, digests.results_size);
+    kz_digests_save(core->agreement.digests, TAG_DIGESTS, &writer);
     kz_machine_save(core->machine, &writer);
     return kz_image_writer_finish(&writer);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An image of a node's state: what it restarts from, so that it applies the ledger's tail alone.
  *
- *   place (place.h) | notes of digests (log/digests.h) |
+ *   place and members | notes of digests (log/digests.h) |
  *   the machine's blocks (statemachine/rules/memory.c) | closing block
  *
  * Invariants:

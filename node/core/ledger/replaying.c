@@ -9,14 +9,14 @@
 #include "node/core/ledger/replaying.h"
 
 #include "node/core/ledger/applying.h"
-#include "node/core/ledger/raft_orders.h"
+#include "node/core/ledger/bootstrap.h"
 #include "node/core/ledger/storing.h"
-#include "node/core/memory.h"
 #include "node/core/notices.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #define PROGRESS_MS 2000 /* between two lines on a long replay */
 #define STRIDE      4096
@@ -49,32 +49,24 @@ static void keep_tail(struct kz_replay *replay, struct kz_batch *batch)
     replay->tail[replay->tail_count++] = kz_batch_retain(batch);
 }
 
-/* Returns: whether the machine gives RESULT for entry I of BATCH, as the ledger does. */
-static bool replay_one(struct kz_core *core, const struct kz_batch *batch, uint32_t i,
-                       const struct kz_entry *entry, uint8_t result)
-{
-    uint64_t index = batch->first_index + i;
-    struct kz_outcome outcome;
-    if (!kz_applying_apply(core, index, kz_batch_term(batch, i), entry, &outcome)) return false;
-    if (outcome.result == result) return true;
-
-    kz_core_halt(core, KZ_CORRUPT,
-                 "entry %llu gives %s, and the ledger says %s: run kezek-audit verify on this "
-                 "node's directory",
-                 (unsigned long long)index, kz_word(&kz_result_words, outcome.result),
-                 kz_word(&kz_result_words, result));
-    return false;
-}
-
+/* Applies BATCH. The machine has to give the RESULTS that the ledger has. */
 static void replay_batch(struct kz_core *core, const struct kz_batch *batch, const uint8_t *results)
 {
     struct kz_entry entries[KZ_AHEAD];
-    for (uint32_t from = 0; from < batch->count;) {
-        uint32_t count = kz_applying_decode(core, batch, from, batch->count, entries);
-        if (count == 0) return;
-        for (uint32_t i = from; i < from + count; i++)
-            if (!replay_one(core, batch, i, &entries[i - from], results[i])) return;
-        from += count;
+    for (uint32_t i = 0; i < batch->count; i++) {
+        uint64_t index = batch->first_index + i;
+        uint32_t at = i % KZ_AHEAD;
+        struct kz_outcome outcome;
+        if (at == 0 && kz_applying_decode(core, batch, i, batch->count, entries) == 0) return;
+        if (!kz_applying_apply(core, index, kz_batch_term(batch, i), &entries[at], &outcome))
+            return;
+        if (outcome.result == results[i]) continue;
+        kz_core_halt(core, KZ_CORRUPT,
+                     "entry %llu gives %s, and the ledger says %s: run kezek-audit verify on this "
+                     "node's directory",
+                     (unsigned long long)index, kz_word(&kz_result_words, outcome.result),
+                     kz_word(&kz_result_words, results[i]));
+        return;
     }
 }
 
@@ -82,11 +74,6 @@ static void finish_replay(struct kz_core *core)
 {
     struct kz_replay *replay = &core->replay;
     const struct kz_core_ledger *ledger = &core->options.ledger;
-    uint64_t last_term = ledger->runs[ledger->run_count - 1].term;
-    if (core->vote.term < last_term) { /* an imported ledger, which never voted: see the mark */
-        core->vote = (struct kz_vote){.term = last_term, .voted_for = 0};
-        core->vote_changed = true;
-    }
     const struct kz_driver_start start = {
         .vote = core->vote,
         .applied = core->applied,
@@ -102,7 +89,7 @@ static void finish_replay(struct kz_core *core)
     };
     kz_core_notice(core, KZ_NOTICE_INFO, "replayed applied=%llu last=%llu",
                    (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
-    kz_raft_orders_start(core, &start);
+    kz_bootstrap_start_raft(core, &start);
     kz_replaying_finish(core);
 }
 

@@ -3,9 +3,7 @@
 #ifndef KZ_REPLAYING_H
 #define KZ_REPLAYING_H
 
-#include "log/log.h"
 #include "node/core/core.h"
-#include "node/core/ledger/storing.h"
 
 struct kz_replay {
     uint64_t next;          /* the entry to take next; 0: it has not begun */

@@ -2,13 +2,13 @@
 #include "node/core/ledger/storing.h"
 
 #include "node/core/ledger/succession.h"
-#include "node/core/memory.h"
 #include "node/core/notices.h"
 #include "node/core/peers/members.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
 
@@ -42,23 +42,19 @@ void kz_storing_begin_step(struct kz_core *core)
 
 /* ---- Writes ---- */
 
-static void order_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
+void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
     struct kz_storing *storing = &core->storing;
     storing->orders = kz_memory_room(storing->orders, storing->order_count,
                                      &storing->order_capacity, sizeof(storing->orders[0]));
     storing->writes = kz_memory_room(storing->writes, storing->write_count,
                                      &storing->write_capacity, sizeof(storing->writes[0]));
+    if (batch != NULL) kz_batch_retain(batch);
     uint64_t ticket = ++storing->last_ticket;
     storing->orders[storing->order_count++] =
         (struct kz_write_order){.ticket = ticket, .drop_from = drop_from, .batch = batch};
     storing->writes[storing->write_count++] =
         (struct kz_write_underway){.ticket = ticket, .batch = batch};
-}
-
-void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
-{
-    order_write(core, drop_from, kz_batch_retain(batch));
 }
 
 static void set_disk_full(struct kz_core *core, bool full, bool stands)
@@ -196,7 +192,7 @@ void kz_storing_check(struct kz_core *core)
 
     if (storing->write_count > 0 || core->now_ms - storing->looked_ms < LOOK_MS) return;
     storing->looked_ms = core->now_ms;
-    order_write(core, 0, NULL);
+    kz_storing_write(core, 0, NULL);
 }
 
 /* ---- Results ---- */
@@ -224,7 +220,7 @@ void kz_storing_flush(struct kz_core *core, bool now)
     if (core->phase != KZ_RUNNING || count == 0) return;
     if (storing->order_count == 0) {
         if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
-        order_write(core, 0, NULL);
+        kz_storing_write(core, 0, NULL);
     }
     struct kz_write_order *order = &storing->orders[storing->order_count - 1];
     uint64_t first = results->ordered + 1;
@@ -239,22 +235,15 @@ void kz_storing_flush(struct kz_core *core, bool now)
 
 /* ---- Loads ---- */
 
-static struct kz_load_underway *place_for(struct kz_storing *storing, enum kz_load_purpose purpose)
-{
-    uint32_t end = purpose == KZ_LOAD_WATCH || purpose == KZ_LOAD_PEER
-                       ? KZ_LOADS_MAX - LOADS_RESERVED
-                       : KZ_LOADS_MAX;
-    for (uint32_t i = 0; i < end; i++) {
-        if (storing->loads[i].order.ticket == 0) return &storing->loads[i];
-    }
-    return NULL;
-}
-
 uint64_t kz_storing_load(struct kz_core *core, const struct kz_load_underway *load)
 {
     struct kz_storing *storing = &core->storing;
-    struct kz_load_underway *place = place_for(storing, load->purpose);
-    if (place == NULL || storing->load_order_count == KZ_LOADS_MAX) return 0;
+    struct kz_load_underway *place = storing->loads;
+    const struct kz_load_underway *end = place + KZ_LOADS_MAX;
+    if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
+    while (place < end && place->order.ticket != 0)
+        place++;
+    if (place == end || storing->load_order_count == KZ_LOADS_MAX) return 0;
 
     *place = *load;
     place->order.ticket = ++storing->last_load;

@@ -66,7 +66,7 @@ void kz_storing_init(struct kz_core *core, uint64_t applied);
 void kz_storing_finish(struct kz_core *core);
 void kz_storing_begin_step(struct kz_core *core);
 
-/* Orders to drop the entries from DROP_FROM on (0: none), then to append BATCH. */
+/* Orders to drop the entries from DROP_FROM on (0: none), then to append BATCH (NULL: none). */
 void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch);
 /* The writes up to EVENT's ticket are durable. Returns: the last batch among them, which the caller
  * releases; NULL when they were results alone. */

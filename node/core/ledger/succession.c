@@ -3,7 +3,7 @@
  * was elected by chance hands over a moment later.
  *
  *   - Each node judges itself: while it is not ready to lead, it tells its peers KZ_LEAD_NOT_NOW
- *     (step/greeting.c).
+ *     (step/hellos.c).
  *   - After each time a leader waits before it does so again: PAUSE_MS, then twice as long, up to
  *     CALM_MS, until it was calm for so long. So a node that takes over and fails again and again
  *     soon stops the cluster for no more than a moment in ten minutes.
@@ -22,12 +22,10 @@
 #define MOVED_MS    3600000
 #define GIVE_WAY_MS 5000
 
-static bool can_lead(struct kz_core *core, const struct kz_member *member)
+static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
 {
-    const struct kz_peer *peer = kz_peers_find(core, member->id);
-    if (member->role != KZ_VOTER || peer == NULL) return false;
-    return kz_peers_is_connected(core, member->id) && !peer->state.disk_full &&
-           !peer->state.memory_full && kz_driver_has_caught_up(core->driver, member->id);
+    return kz_peers_is_connected(core, peer->id) && !peer->state.disk_full &&
+           !peer->state.memory_full && kz_driver_has_caught_up(core->driver, peer->id);
 }
 
 static bool is_before(struct kz_core *core, const struct kz_peer *a, const struct kz_peer *b)
@@ -41,8 +39,8 @@ uint64_t kz_succession_find(struct kz_core *core)
     const struct kz_membership_fields *members = kz_core_members(core);
     const struct kz_peer *best = NULL;
     for (unsigned i = 0; i < members->count; i++) {
-        if (!can_lead(core, &members->members[i])) continue;
         const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
+        if (members->members[i].role != KZ_VOTER || peer == NULL || !can_lead(core, peer)) continue;
         if (best == NULL || is_before(core, peer, best)) best = peer;
     }
     return best == NULL ? 0 : best->id;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/peers/clock.h"
 
+#include "node/core/raft/member.h"
+
 void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate)
 {
     *clock = (struct kz_clock){.rate = rate > 0 ? rate : 1, .own = {.node = self}};
@@ -64,28 +66,24 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
                      const struct kz_membership_fields *members, uint64_t id, bool synchronized)
 {
     const struct kz_clock_reading *judged = kz_clock_read(clock, now_ms, id);
-    unsigned voters = 0;
     unsigned agreeing = 0;
     for (unsigned i = 0; i < members->count && judged != NULL; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
-        voters++;
         if (voter == NULL || (synchronized && !voter->synchronized)) continue;
         agreeing +=
             is_within(voter->ahead_ms - judged->ahead_ms, (int64_t)KZ_CLOCK_AGREE_MS * clock->rate);
     }
-    return agreeing * 2 > voters;
+    return agreeing * 2 > kz_member_voters(members);
 }
 
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members)
 {
     int64_t sorted[KZ_MEMBERS_MAX]; /* how far the known clocks are ahead of ours */
-    unsigned voters = 0;
     unsigned known = 0;
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
-        voters++;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
         if (voter == NULL) continue;
         unsigned at = known++;
@@ -93,5 +91,6 @@ int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t
             sorted[at] = sorted[at - 1];
         sorted[at] = voter->ahead_ms;
     }
-    return known > voters / 2 ? wall_ms + sorted[voters / 2] : INT64_MAX;
+    unsigned half = kz_member_voters(members) / 2;
+    return known > half ? wall_ms + sorted[half] : INT64_MAX;
 }

@@ -6,6 +6,7 @@
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define FULL_MS    2000 /* no way is so long: messages wait on the link … */
@@ -25,15 +26,11 @@ void kz_distance_asked(struct kz_distance *distance, uint64_t now_ms, bool is_fi
     distance->asked_ms = now_ms;
 }
 
-static void sort(uint32_t *trips_ms, unsigned count)
+static int compare_trips(const void *one, const void *other)
 {
-    for (unsigned i = 1; i < count; i++) {
-        uint32_t moved = trips_ms[i];
-        unsigned at = i;
-        for (; at > 0 && trips_ms[at - 1] > moved; at--)
-            trips_ms[at] = trips_ms[at - 1];
-        trips_ms[at] = moved;
-    }
+    const uint32_t *a = one;
+    const uint32_t *b = other;
+    return (*a > *b) - (*a < *b);
 }
 
 void kz_distance_answered(struct kz_distance *distance, uint64_t sent_ms, uint64_t now_ms)
@@ -52,7 +49,7 @@ void kz_distance_answered(struct kz_distance *distance, uint64_t sent_ms, uint64
     unsigned count =
         distance->count < KZ_DISTANCE_SAMPLES ? (unsigned)distance->count : KZ_DISTANCE_SAMPLES;
     memcpy(sorted, distance->trips_ms, sizeof(sorted));
-    sort(sorted, count);
+    qsort(sorted, count, sizeof(sorted[0]), compare_trips);
     distance->usual_ms = sorted[count / 2];
     distance->longest_ms = sorted[count > 2 ? count - 2 : count - 1];
 }
@@ -93,20 +90,17 @@ static const struct kz_peer *last_of_majority(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_driver_membership(core->driver);
     const struct kz_peer *sorted[KZ_MEMBERS_MAX];
-    unsigned voters = 0;
     unsigned reached = 0;
     for (unsigned i = 0; i < members->count; i++) {
         uint64_t id = members->members[i].id;
-        if (members->members[i].role != KZ_VOTER) continue;
-        voters++;
-        if (!kz_peers_is_connected(core, id)) continue;
+        if (members->members[i].role != KZ_VOTER || !kz_peers_is_connected(core, id)) continue;
         const struct kz_peer *peer = kz_peers_find(core, id);
         unsigned at = reached++;
         for (; at > 0 && longest_to(sorted[at - 1]) > longest_to(peer); at--)
             sorted[at] = sorted[at - 1];
         sorted[at] = peer;
     }
-    unsigned wanted = voters / 2 + 2;
+    unsigned wanted = kz_member_voters(members) / 2 + 2;
     if (wanted > reached) wanted = reached;
     return wanted > 0 ? sorted[wanted - 1] : NULL;
 }

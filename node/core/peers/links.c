@@ -2,8 +2,8 @@
 #include "node/core/peers/links.h"
 
 #include "node/core/bounds.h"
-#include "node/core/memory.h"
 #include "statemachine/base/checksum.h"
+#include "statemachine/base/memory.h"
 
 #define BUFFER_SIZE_MIN 1024
 

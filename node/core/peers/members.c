@@ -9,15 +9,14 @@
 
 void kz_members_copy(struct kz_members *out, const struct kz_membership_fields *members)
 {
-    struct kz_entry entry = {.type = KZ_MEMBERSHIP};
-    entry.membership = *members;
-    out->record_size = kz_record_encode(&entry, out->record, sizeof(out->record));
-    KZ_ASSERT(out->record_size > 0); /* the largest membership fits */
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .membership = *members};
+    out->record_size = kz_record_encode(&entry, record, sizeof(record));
+    memcpy(out->record, record, out->record_size);
 
-    struct kz_entry decoded;
-    enum kz_status status = kz_record_decode(out->record, out->record_size, &decoded);
-    KZ_ASSERT(status == KZ_OK);
-    out->fields = decoded.membership;
+    enum kz_status status = kz_record_decode(out->record, out->record_size, &entry);
+    KZ_ASSERT(out->record_size > 0 && status == KZ_OK); /* the largest membership fits */
+    out->fields = entry.membership;
 }
 
 const struct kz_membership_fields *kz_core_members(const struct kz_core *core)
@@ -79,9 +78,7 @@ static void dial(struct kz_core *core, const struct kz_membership_fields *member
 {
     if (are_same(members, &core->dialed.fields)) return;
 
-    struct kz_members copy; /* MEMBERS may point into `dialed` itself */
-    kz_members_copy(&copy, members);
-    kz_members_copy(&core->dialed, &copy.fields);
+    kz_members_copy(&core->dialed, members);
     core->dial_changed = true;
 }
 

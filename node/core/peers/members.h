@@ -27,7 +27,7 @@ struct kz_members {
     struct kz_membership_fields fields;
 };
 
-/* Copies MEMBERS with their texts. */
+/* Copies MEMBERS with their texts, which may be those of OUT. */
 void kz_members_copy(struct kz_members *out, const struct kz_membership_fields *members);
 
 /* Returns: the appended membership. Its count is 0 while this node knows none. */

@@ -3,6 +3,8 @@
 
 #include "client/wire/parts.h"
 
+/* A small field is read and written as one number together with the reserved bytes behind it. */
+
 #define FLAG_EMPTY        1
 #define FLAG_DISK_FULL    2
 #define FLAG_SYNCHRONIZED 4
@@ -26,8 +28,7 @@ static unsigned place_of_lead(enum kz_lead lead)
 static void write_members(struct kz_writer *writer, const struct kz_membership_fields *members)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
-    struct kz_entry entry = {.type = KZ_MEMBERSHIP};
-    entry.membership = *members;
+    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .membership = *members};
     size_t size = members->count > 0 ? kz_record_encode(&entry, record, sizeof(record)) : 0;
     kz_write_u16(writer, (uint16_t)size);
     kz_write_bytes(writer, record, size);
@@ -79,13 +80,13 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_PEER_HELLO);
     struct kz_peer_hello hello = {0};
-    kz_parts_read_array(&reader, hello.cluster, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.cluster, KZ_ID_SIZE);
     hello.id = kz_read_u64(&reader);
     hello.to = kz_read_u64(&reader);
-    kz_parts_read_array(&reader, hello.incarnation, KZ_ID_SIZE);
-    kz_parts_read_array(&reader, hello.list, KZ_ID_SIZE);
-    kz_parts_read_array(&reader, hello.state.first, KZ_ID_SIZE);
-    kz_parts_read_array(&reader, hello.known, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.incarnation, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.list, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.state.first, KZ_ID_SIZE);
+    kz_read_array(&reader, hello.known, KZ_ID_SIZE);
     hello.members_index = kz_read_u64(&reader);
     hello.state.durable.term = kz_read_u64(&reader);
     hello.state.durable.voted_for = kz_read_u64(&reader);
@@ -115,8 +116,7 @@ void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const
 {
     size_t size = strnlen(sentence, SENTENCE_SIZE_MAX);
     uint8_t *frame = kz_parts_begin(writer);
-    kz_write_u8(writer, (uint8_t)why);
-    kz_write_u8(writer, 0);
+    kz_write_u16(writer, (uint16_t)why);
     kz_write_u16(writer, (uint16_t)size);
     kz_write_bytes(writer, sentence, size);
     kz_parts_seal(writer, frame, KZ_PEER_REFUSED, 0);
@@ -126,10 +126,9 @@ enum kz_status kz_peer_refused_decode(const struct kz_frame *frame, enum kz_refu
                                       struct kz_text *out_sentence)
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_PEER_REFUSED);
-    uint8_t why = kz_parts_read_below(&reader, KZ_REFUSAL_END);
-    uint8_t zero = kz_parts_read_below(&reader, 1);
+    uint16_t why = kz_read_u16(&reader);
     struct kz_text sentence = kz_parts_read_text(&reader, kz_read_u16(&reader), SENTENCE_SIZE_MAX);
-    if (!kz_reader_done(&reader) || why == 0 || zero != 0) return KZ_MALFORMED;
+    if (!kz_reader_done(&reader) || why == 0 || why >= KZ_REFUSAL_END) return KZ_MALFORMED;
 
     *out_why = (enum kz_refusal)why;
     *out_sentence = sentence;
@@ -156,8 +155,7 @@ enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_
 
     enum kz_peer_frame type = (enum kz_peer_frame)frame->type;
     struct kz_reader reader = kz_parts_open(frame, type);
-    struct kz_peer_pair pair = {0};
-    pair.first = kz_read_u64(&reader);
+    struct kz_peer_pair pair = {.first = kz_read_u64(&reader)};
     if (has_second(type)) pair.second = kz_read_u64(&reader);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
@@ -214,23 +212,21 @@ enum kz_status kz_peer_digest_report_decode(const struct kz_frame *frame,
                                             uint8_t out_signature[static KZ_SIGNATURE_SIZE])
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_PEER_DIGEST_REPORT);
-    struct kz_digest_value value = {0};
-    uint8_t signature[KZ_SIGNATURE_SIZE] = {0};
-    value.at = kz_read_u64(&reader);
+    struct kz_digest_value value = {.at = kz_read_u64(&reader)};
     value.since = kz_read_u64(&reader);
     value.version = kz_read_u32(&reader);
     uint32_t zero = kz_read_u32(&reader);
-    kz_parts_read_array(&reader, value.state, KZ_ID_SIZE);
-    kz_parts_read_array(&reader, value.results, KZ_HASH_SIZE);
+    kz_read_array(&reader, value.state, KZ_ID_SIZE);
+    kz_read_array(&reader, value.results, KZ_HASH_SIZE);
     if (!reader.failed && value.version < KZ_RULES_WITH_CHECKPOINTS) {
         *out_value = (struct kz_digest_value){.at = 0};
         return KZ_OK;
     }
-    kz_parts_read_array(&reader, value.root, KZ_HASH_SIZE);
+    kz_read_array(&reader, value.root, KZ_HASH_SIZE);
     value.queues = kz_read_u32(&reader);
     zero |= kz_read_u32(&reader);
-    kz_parts_read_array(&reader, value.positions, KZ_HASH_SIZE);
-    kz_parts_read_array(&reader, signature, KZ_SIGNATURE_SIZE);
+    kz_read_array(&reader, value.positions, KZ_HASH_SIZE);
+    const uint8_t *signature = kz_read_bytes(&reader, KZ_SIGNATURE_SIZE);
     if (!kz_reader_done(&reader) || zero != 0) return KZ_MALFORMED;
     if (value.since >= value.at || value.at > INT64_MAX) return KZ_MALFORMED;
 
@@ -243,8 +239,7 @@ static void write_fetch(struct kz_writer *writer, const struct kz_peer_fetch *fe
 {
     kz_write_u64(writer, fetch->index);
     kz_write_u32(writer, fetch->count);
-    kz_write_u8(writer, fetch->results);
-    kz_write_bytes(writer, (const uint8_t[3]){0}, 3);
+    kz_write_u32(writer, fetch->results);
     kz_write_u64(writer, fetch->term);
     kz_write_u64(writer, 0);
 }
@@ -253,13 +248,13 @@ static struct kz_peer_fetch read_fetch(struct kz_reader *reader)
 {
     struct kz_peer_fetch fetch = {.index = kz_read_u64(reader)};
     fetch.count = kz_read_u32(reader);
-    fetch.results = kz_parts_read_below(reader, 2) == 1;
-    uint32_t count_max = fetch.results ? KZ_FETCH_RESULTS_MAX : 1;
-    if (fetch.count == 0 || fetch.count > count_max) reader->failed = true;
-    if (fetch.index == 0 || fetch.index > INT64_MAX) reader->failed = true;
-    if (kz_read_u8(reader) != 0 || kz_read_u16(reader) != 0) reader->failed = true;
+    uint32_t what = kz_read_u32(reader);
+    fetch.results = what == 1;
     fetch.term = kz_read_u64(reader);
     (void)kz_read_u64(reader);
+    uint32_t count_max = fetch.results ? KZ_FETCH_RESULTS_MAX : 1;
+    if (what > 1 || fetch.count == 0 || fetch.count > count_max) reader->failed = true;
+    if (fetch.index == 0 || fetch.index > INT64_MAX) reader->failed = true;
     if ((fetch.term == 0) != fetch.results || fetch.term > INT64_MAX) reader->failed = true;
     return fetch;
 }
@@ -285,8 +280,7 @@ void kz_peer_fetched_encode(struct kz_writer *writer, const struct kz_peer_fetch
 {
     uint8_t *frame = kz_parts_begin(writer);
     write_fetch(writer, &fetched->fetch);
-    kz_write_u8(writer, (uint8_t)fetched->state);
-    kz_write_bytes(writer, (const uint8_t[7]){0}, 7);
+    kz_write_u64(writer, fetched->state);
     kz_write_bytes(writer, (const uint8_t[24]){0}, 24);
     if (fetched->state == KZ_FETCHED_HERE) kz_write_bytes(writer, fetched->content, fetched->size);
     kz_parts_seal(writer, frame, KZ_PEER_FETCHED, 0);
@@ -297,20 +291,16 @@ enum kz_status kz_peer_fetched_decode(const struct kz_frame *frame,
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_PEER_FETCHED);
     struct kz_peer_fetched fetched = {.fetch = read_fetch(&reader)};
-    fetched.state = (enum kz_fetched_state)kz_parts_read_below(&reader, KZ_FETCHED_END);
-    static const uint8_t reserved[7];
-    const uint8_t *zeros = kz_read_bytes(&reader, sizeof reserved);
+    uint64_t state = kz_read_u64(&reader);
     (void)kz_read_bytes(&reader, 24);
     fetched.size = kz_reader_left(&reader);
     fetched.content = kz_read_bytes(&reader, fetched.size);
-    if (!kz_reader_done(&reader) || memcmp(zeros, reserved, sizeof reserved) != 0)
-        return KZ_MALFORMED;
-    if (fetched.state != KZ_FETCHED_HERE) {
-        if (fetched.size > 0) return KZ_MALFORMED;
-    } else if (fetched.fetch.results ? fetched.size != fetched.fetch.count
-                                     : fetched.size <= KZ_ENTRY_PREFIX_SIZE) {
-        return KZ_MALFORMED;
-    }
+    bool is_whole = fetched.fetch.results ? fetched.size == fetched.fetch.count
+                                          : fetched.size > KZ_ENTRY_PREFIX_SIZE;
+    if (reader.failed || state >= KZ_FETCHED_END) return KZ_MALFORMED;
+    if (state == KZ_FETCHED_HERE ? !is_whole : fetched.size > 0) return KZ_MALFORMED;
+
+    fetched.state = (enum kz_fetched_state)state;
     *out_fetched = fetched;
     return KZ_OK;
 }

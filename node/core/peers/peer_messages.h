@@ -76,7 +76,7 @@
 #include "log/batch.h"
 #include "log/digests.h"
 #include "node/core/core.h"
-#include "node/core/peers/durable.h"
+#include "node/core/peers/pins.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 

@@ -4,7 +4,6 @@
 #include "node/core/notices.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/members.h"
-#include "node/core/peers/peer_messages.h"
 #include "node/core/peers/pins.h"
 #include "node/core/state.h"
 
@@ -19,23 +18,16 @@ struct kz_peer *kz_peers_find(struct kz_core *core, uint64_t id)
     return NULL;
 }
 
-static bool is_idle(const struct kz_core *core, const struct kz_peer *peer)
-{
-    return peer->dialed == NULL && peer->accepted == NULL &&
-           kz_member_find(kz_core_members(core), peer->id) == NULL;
-}
-
 struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id)
 {
     struct kz_peer *peer = kz_peers_find(core, id);
     if (peer != NULL) return peer;
 
-    if (core->peer_count < KZ_PEERS_MAX) {
-        peer = &core->peers[core->peer_count++];
-    } else {
-        for (uint32_t i = 0; i < core->peer_count && peer == NULL; i++) {
-            if (is_idle(core, &core->peers[i])) peer = &core->peers[i];
-        }
+    if (core->peer_count < KZ_PEERS_MAX) peer = &core->peers[core->peer_count++];
+    for (uint32_t i = 0; i < core->peer_count && peer == NULL; i++) {
+        struct kz_peer *other = &core->peers[i];
+        bool is_idle = other->dialed == NULL && other->accepted == NULL;
+        if (is_idle && kz_member_find(kz_core_members(core), other->id) == NULL) peer = other;
     }
     if (peer != NULL) *peer = (struct kz_peer){.id = id};
     return peer;
@@ -69,7 +61,7 @@ void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link)
     if (peer->accepted == link) peer->accepted = NULL;
 }
 
-void kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
+bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
                      const char *format, ...)
 {
     char sentence[KZ_PEER_SMALL_SIZE_MAX / 2];
@@ -87,16 +79,18 @@ void kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_r
     kz_links_written(&core->links, link, &writer);
     kz_peers_on_closed(core, link);
     kz_links_close(&core->links, link);
+    return false;
 }
 
-void kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link)
+bool kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link)
 {
     unsigned long long other = link->peer;
-    kz_peers_refuse(core, link, KZ_REFUSED_REMOVED,
-                    "node %llu was removed from the cluster: its directory can be kept for an "
-                    "audit; on this machine a node joins again with --id %llu --join and an empty "
-                    "--data directory",
-                    other, (unsigned long long)kz_members_next_id(core));
+    return kz_peers_refuse(
+        core, link, KZ_REFUSED_REMOVED,
+        "node %llu was removed from the cluster: its directory can be kept for an "
+        "audit; on this machine a node joins again with --id %llu --join and an empty "
+        "--data directory",
+        other, (unsigned long long)kz_members_next_id(core));
 }
 
 struct kz_text kz_peers_client(struct kz_core *core, uint64_t id)
@@ -115,21 +109,15 @@ bool kz_peers_is_connected(struct kz_core *core, uint64_t id)
     return peer != NULL && peer->accepted != NULL && peer->dialed != NULL;
 }
 
-void kz_peers_say(struct kz_core *core, struct kz_link_state *link, const uint8_t *frame,
-                  size_t size)
-{
-    struct kz_writer writer = kz_links_writer(link, size);
-    uint8_t *copy = writer.next;
-    kz_write_bytes(&writer, frame, size);
-    kz_frame_retag(copy, ++link->numbered);
-    kz_links_written(&core->links, link, &writer);
-}
-
 bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size_t size)
 {
     const struct kz_peer *peer = kz_peers_find(core, id);
     if (peer == NULL || peer->dialed == NULL || !peer->dialed->greeted) return false;
-    kz_peers_say(core, peer->dialed, frame, size);
+
+    struct kz_writer writer = kz_links_writer(peer->dialed, size);
+    kz_write_bytes(&writer, frame, size);
+    kz_frame_retag(writer.first, ++peer->dialed->numbered);
+    kz_links_written(&core->links, peer->dialed, &writer);
     return true;
 }
 

@@ -10,7 +10,6 @@
 #include "log/digests.h"
 #include "node/core/core.h"
 #include "node/core/peers/distance.h"
-#include "node/core/peers/durable.h"
 #include "node/core/peers/peer_messages.h"
 
 #define KZ_PEERS_MAX (2 * KZ_MEMBERS_MAX)
@@ -45,16 +44,13 @@ struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id);
 void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64_t id);
 void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link);
 
-/* Says why on the accepted LINK, and closes it. */
-void kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
+/* Says why on the accepted LINK, and closes it. Returns: false, so that a check can end with it. */
+bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* The same, since the peer was removed from the cluster. */
-void kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link);
+bool kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link);
 
-/* Sends FRAME as the next message of LINK, which this node dialed. */
-void kz_peers_say(struct kz_core *core, struct kz_link_state *link, const uint8_t *frame,
-                  size_t size);
-/* The same by the peer's id. Returns: false when there is no link to it. */
+/* Sends FRAME as the next message to node ID. Returns: false when there is no link to it. */
 bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size_t size);
 bool kz_peers_send_pair(struct kz_core *core, uint64_t id, enum kz_peer_frame type,
                         struct kz_peer_pair pair);

@@ -16,13 +16,31 @@
 
 #include "node/core/core.h"
 
-struct kz_peer_hello;
+/* How far a node's disk is: all of it is durable. Peers remember the most that they heard, and so
+ * notice when an older copy of a node's whole directory was put back. Such a copy fits together,
+ * but the node could vote twice in a term, and lacks entries that it called durable.
+ *
+ * Invariant: what one node says never falls, compared by term, then vote, then index:
+ *   term       it is durable before anything is said in it
+ *   vote       it is given once in a term
+ *   index      of the last entry, if it is of the node's own term. The leader of that term only
+ *              appends, and a later leader overwrites entries in a later term.
+ *
+ * Entries of earlier terms need not be told: a leader counts only nodes with one of its term. */
+struct kz_durable {
+    uint64_t term;
+    uint64_t voted_for; /* in that term, 0: nobody */
+    uint64_t index;     /* of the last entry stored, when it is of that term; else 0 */
+};
+
+/* Returns: whether NOW is less than what the same node said EARLIER. No whole disk falls back. */
+bool kz_durable_has_fallen(const struct kz_durable *now, const struct kz_durable *earlier);
 
 /* Returns: the pin of node ID, or NULL. */
 const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t id);
-/* Pins the incarnation in HELLO and the KEY that it came with, unless its node is pinned already.
+/* Pins the INCARNATION and the KEY that node ID came with, unless it is pinned already.
  * Returns: false when the table is full of members. */
-bool kz_pins_add(struct kz_core *core, const struct kz_peer_hello *hello,
+bool kz_pins_add(struct kz_core *core, uint64_t id, const uint8_t incarnation[static KZ_ID_SIZE],
                  const uint8_t key[static KZ_PUBLIC_KEY_SIZE]);
 /* Returns: the public key that node ID must have; NULL: any will do. */
 const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id);

@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/raft/driver.h"
 
-#include "node/core/memory.h"
 #include "node/core/raft/driver_state.h"
-#include "node/core/raft/raft_heap.h"
-
-/* libraft sends so many entries to a follower before it waits for an answer. With its default, 32,
- * replication is twenty times slower. */
-#define INFLIGHT_ENTRIES_MAX 65536
 
 /* libraft's deadline can stay in the past, since it counts members that it sends nothing to. Then
  * it is looked at again after this part of a heartbeat. */
@@ -15,64 +9,17 @@
 
 #define ELECTION_MS_MAX 5000 /* no link is so long: answers wait behind other messages there */
 
-/* ---- Life ---- */
-
-struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
-{
-    KZ_ASSERT(options->id > 0);
-    KZ_ASSERT(options->heartbeat_ms > 0 && options->heartbeat_ms < options->election_timeout_ms);
-
-    kz_raft_heap_install();
-    struct kz_driver *driver = kz_memory_resize(NULL, sizeof *driver);
-    *driver = (struct kz_driver){
-        .sink = options->sink,
-        .id = options->id,
-        .election_timeout_ms = options->election_timeout_ms,
-        .heartbeat_ms = options->heartbeat_ms,
-        .cache.bytes_max = options->cache_bytes,
-        .frame = kz_memory_resize(NULL, KZ_PEER_FRAME_SIZE_MAX),
-    };
-
-    int failed = raft_init(&driver->raft, NULL, NULL, options->id, "");
-    KZ_ASSERT(failed == 0);
-    driver->raft.tracer = NULL;
-    uint64_t seed = options->seed ^ options->id * 0x9E3779B97F4A7C15u;
-    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* the next line draws from it */
-    raft_set_election_timeout(&driver->raft, options->election_timeout_ms);
-    raft_set_heartbeat_timeout(&driver->raft, options->heartbeat_ms);
-    raft_set_pre_vote(&driver->raft, true);
-    raft_set_max_inflight_entries(&driver->raft, INFLIGHT_ENTRIES_MAX);
-    return driver;
-}
-
-void kz_driver_destroy(struct kz_driver *driver)
-{
-    if (driver == NULL) return;
-    raft_close(&driver->raft, NULL);
-    kz_tail_cache_finish(&driver->cache);
-    kz_memberships_finish(&driver->memberships);
-    free(driver->entries);
-    free(driver->frame);
-    free(driver);
-}
-
 /* ---- Steps ---- */
-
-static void advance(struct kz_driver *driver, uint64_t now)
-{
-    KZ_ASSERT(now >= driver->now);
-    driver->now = now;
-}
 
 void kz_driver_tick(struct kz_driver *driver, uint64_t now)
 {
-    advance(driver, now);
+    kz_driver_advance(driver, now);
     if (now < kz_driver_deadline(driver)) return;
 
     driver->ticked = now;
     bool elects_itself = raft_state(&driver->raft) == RAFT_FOLLOWER &&
                          driver->raft.last_stored == raft_last_index(&driver->raft) &&
-                         kz_membership_is_lone_voter(kz_driver_membership(driver), driver->id);
+                         kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
     /* A standby does not stand for election. libraft lets it keep its leader for ever, and because
@@ -85,7 +32,7 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
 
 bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *batch)
 {
-    advance(driver, now);
+    kz_driver_advance(driver, now);
     if (driver->led_term == 0) return false;
 
     KZ_ASSERT(batch->count > 0);
@@ -97,43 +44,30 @@ bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *b
     if (kz_record_type(kz_batch_record(batch, 0, &size)) == KZ_MEMBERSHIP)
         KZ_ASSERT(batch->count == 1 && kz_driver_established(driver));
 
-    kz_driver_prepare_entries(driver, batch, batch);
     struct raft_event event = {.type = RAFT_SUBMIT};
-    event.submit.entries = driver->entries;
-    event.submit.n = batch->count;
     int refusal = kz_driver_step(driver, &event, batch);
-    kz_driver_release_entries(driver);
     KZ_ASSERT(refusal != RAFT_MALFORMED);
     return refusal == 0;
 }
 
 void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_batch *batch)
 {
-    advance(driver, now);
+    kz_driver_advance(driver, now);
     uint64_t stored = kz_batch_end(batch) - 1;
     if (stored <= driver->raft.last_stored) return;
     /* If some of it was replaced meanwhile, only the write that did so counts. */
     if (kz_tail_cache_find(&driver->cache, batch->first_index) != batch) return;
 
-    struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES};
-    event.persisted_entries.index = stored;
+    struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES, .persisted_entries.index = stored};
     kz_driver_step(driver, &event, NULL);
-}
-
-void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
-                      struct kz_batch *batch)
-{
-    advance(driver, now);
-    kz_feeds_loaded(driver, first, batch);
 }
 
 bool kz_driver_transfer(struct kz_driver *driver, uint64_t now, uint64_t successor)
 {
-    advance(driver, now);
+    kz_driver_advance(driver, now);
     if (driver->led_term == 0 || successor == 0) return false;
 
-    struct raft_event event = {.type = RAFT_TRANSFER};
-    event.transfer.server_id = successor;
+    struct raft_event event = {.type = RAFT_TRANSFER, .transfer.server_id = successor};
     return kz_driver_step(driver, &event, NULL) == 0;
 }
 
@@ -204,17 +138,12 @@ uint64_t kz_driver_last_index(const struct kz_driver *driver)
 
 int64_t kz_driver_last_time(const struct kz_driver *driver)
 {
-    return kz_tail_cache_time(&driver->cache);
+    return kz_tail_cache_time(&driver->cache, kz_driver_last_index(driver));
 }
 
 uint64_t kz_driver_stored_index(const struct kz_driver *driver)
 {
     return driver->raft.last_stored;
-}
-
-uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index)
-{
-    return kz_trail_term(&driver->raft, index);
 }
 
 uint64_t kz_driver_committed(const struct kz_driver *driver)
@@ -242,7 +171,7 @@ uint64_t kz_driver_deadline(const struct kz_driver *driver)
 {
     uint64_t due = raft_timeout(&driver->raft);
     uint64_t earliest =
-        driver->ticked + (driver->heartbeat_ms + HEARTBEAT_PARTS - 1) / HEARTBEAT_PARTS;
+        driver->ticked + (driver->raft.heartbeat_timeout + HEARTBEAT_PARTS - 1) / HEARTBEAT_PARTS;
     return due > driver->ticked ? due : earliest;
 }
 
@@ -257,30 +186,16 @@ uint64_t kz_driver_match(const struct kz_driver *driver, uint64_t peer)
     return raft_match_index(&driver->raft, peer, &index) == 0 ? index : 0;
 }
 
-uint64_t kz_driver_acknowledged(const struct kz_driver *driver, uint64_t peer)
-{
-    uint64_t match = kz_driver_match(driver, peer);
-    return driver->own_first != 0 && match >= driver->own_first ? match : 0;
-}
-
-uint64_t kz_driver_stored_of_term(const struct kz_driver *driver)
-{
-    uint64_t stored = driver->raft.last_stored;
-    bool is_of_term = kz_trail_term(&driver->raft, stored) == kz_driver_term(driver);
-    return is_of_term ? stored : 0;
-}
-
 uint64_t kz_driver_membership_index(const struct kz_driver *driver)
 {
-    const struct kz_memberships *memberships = &driver->memberships;
-    return memberships->count == 0 ? 0 : memberships->held[memberships->count - 1]->index;
+    return driver->memberships.last != NULL ? driver->memberships.last->index : 0;
 }
 
 bool kz_driver_has_caught_up(const struct kz_driver *driver, uint64_t peer)
 {
     uint64_t match = kz_driver_match(driver, peer);
     return match >= kz_driver_membership_index(driver) &&
-           match + INFLIGHT_ENTRIES_MAX >= kz_driver_last_index(driver);
+           match + KZ_INFLIGHT_ENTRIES_MAX >= kz_driver_last_index(driver);
 }
 
 struct kz_batch *kz_driver_cached(const struct kz_driver *driver, uint64_t index)

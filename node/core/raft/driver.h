@@ -2,7 +2,7 @@
 /* The raft driver. It calls libraft's raft_step(), and turns its updates into orders for the core:
  * entries to write, messages to send, entries to load. Only the files of this folder include
  * <raft.h>. There is no I/O and no clock: time and randomness are arguments. Without memory the
- * process ends (raft_heap.h, memory.h).
+ * process ends (memory.h).
  *
  * Invariants:
  * 1. Messages of a peer reach raft in the order received, and are checked first.
@@ -17,8 +17,8 @@
 
 #include "client/wire/frame.h"
 #include "log/batch.h"
+#include "log/files/node_files.h"
 #include "log/log.h"
-#include "log/node_files.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -46,8 +46,7 @@ struct kz_driver_sink {
     void (*write)(void *context, uint64_t drop_from, struct kz_batch *batch);
     /* Send the frame of SIZE bytes to PEER. Without a link drop it: raft sends again. */
     void (*send)(void *context, uint64_t peer, const uint8_t *frame, size_t size);
-    /* Read entries FIRST … (at most SIZE_MAX bytes) from the log; answered by kz_driver_loaded().
-     */
+    /* Read entries FIRST … (at most SIZE_MAX bytes) from the log, for kz_driver_loaded(). */
     void (*load)(void *context, uint64_t first, uint32_t count_max, size_t size_max);
 };
 
@@ -153,7 +152,7 @@ uint64_t kz_driver_last_index(const struct kz_driver *driver);
 int64_t kz_driver_last_time(const struct kz_driver *driver); /* that the last entry carries */
 uint64_t kz_driver_stored_index(const struct kz_driver *driver);
 
-/* Returns: the term of entry INDEX, 0 when there is no such entry. O(log terms). */
+/* Returns: the term of entry INDEX, 0 when there is no such entry. O(later terms). */
 uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index);
 
 /* min(highest commit index seen, stored index). */
@@ -184,12 +183,6 @@ bool kz_driver_has_caught_up(const struct kz_driver *driver, uint64_t peer);
 
 /* Returns: the index up to which PEER's log is known to match (leader only), else 0. */
 uint64_t kz_driver_match(const struct kz_driver *driver, uint64_t peer);
-
-/* Returns: the last entry of this leader's term that PEER has stored (leader only), else 0. */
-uint64_t kz_driver_acknowledged(const struct kz_driver *driver, uint64_t peer);
-
-/* Returns: the last stored entry if it is of the current term, else 0. */
-uint64_t kz_driver_stored_of_term(const struct kz_driver *driver);
 
 /* Returns: the cached batch that holds INDEX (retain it to keep it), NULL when it is not cached.
  * Entries above the index of kz_driver_applied() are always cached. */

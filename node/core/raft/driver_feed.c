@@ -13,34 +13,30 @@
 
 #include "node/core/raft/member.h"
 #include "node/core/raft/raft_messages.h"
-#include "statemachine/base/assert.h"
 
 #include <string.h>
 
 /* ---- Frames ---- */
 
-static void send_frame(struct kz_driver *driver, uint64_t peer, const uint8_t *frame, size_t size)
+void kz_feed_send(struct kz_driver *driver, const struct raft_message *message, size_t entries_size)
 {
-    driver->sink.send(driver->sink.context, peer, frame, size);
+    size_t size = kz_raft_message_encode(message, entries_size, driver->frame);
+    driver->sink.send(driver->sink.context, message->server_id, driver->frame, size);
 }
 
-static struct raft_append_entries append_header(struct kz_driver *driver, uint64_t first)
+/* Sends an append of the entries FIRST … END − 1, which may be none. They are SIZE bytes. */
+static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first, uint64_t end,
+                        size_t size)
 {
-    return (struct raft_append_entries){
+    struct raft_message message = {.type = RAFT_APPEND_ENTRIES, .server_id = peer};
+    message.append_entries = (struct raft_append_entries){
         .term = raft_current_term(&driver->raft),
         .prev_log_index = first - 1,
-        .prev_log_term = first > 1 ? kz_trail_term(&driver->raft, first - 1) : 0,
+        .prev_log_term = kz_driver_term_at(driver, first - 1),
         .leader_commit = raft_commit_index(&driver->raft),
+        .n_entries = (unsigned)(end - first),
     };
-}
-
-/* Sends an append without entries, as if entry FIRST were the next. */
-static void send_empty(struct kz_driver *driver, uint64_t peer, uint64_t first)
-{
-    uint8_t frame[KZ_RAFT_APPEND_HEADER_SIZE];
-    struct raft_append_entries header = append_header(driver, first);
-    size_t size = kz_raft_append_seal(&header, frame, 0);
-    send_frame(driver, peer, frame, size);
+    kz_feed_send(driver, &message, size);
 }
 
 /* Returns: the end of the entries of BATCH that can go into one frame: from FIRST on, below LIMIT,
@@ -81,11 +77,7 @@ static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const stru
         batch = kz_tail_cache_find(&driver->cache, end);
     }
     KZ_ASSERT(end > first);
-
-    struct raft_append_entries header = append_header(driver, first);
-    header.n_entries = (unsigned)(end - first);
-    size = kz_raft_append_seal(&header, driver->frame, size);
-    send_frame(driver, peer, driver->frame, size);
+    send_append(driver, peer, first, end, size);
     return end;
 }
 
@@ -132,25 +124,20 @@ static void load(struct kz_driver *driver, struct kz_feed *feed)
                       count < UINT32_MAX ? (uint32_t)count : UINT32_MAX, KZ_RAFT_ENTRIES_SIZE_MAX);
 }
 
-/* Sends what is in the cache or in LOADED (may be NULL), and orders a load of the rest. Returns:
- * whether a frame was sent. */
-static bool pump(struct kz_driver *driver, struct kz_feed *feed, const struct kz_batch *loaded)
+/* Sends what is in the cache or in LOADED (may be NULL), and orders a load of the rest. */
+static void pump(struct kz_driver *driver, struct kz_feed *feed, const struct kz_batch *loaded)
 {
-    bool sent = false;
     while (feed->next < feed->end) {
         const struct kz_batch *batch = kz_tail_cache_find(&driver->cache, feed->next);
         if (batch == NULL && loaded != NULL && feed->next >= loaded->first_index &&
-            feed->next < kz_batch_end(loaded)) {
+            feed->next < kz_batch_end(loaded))
             batch = loaded;
-        }
         if (batch == NULL) {
             load(driver, feed);
-            return sent;
+            return;
         }
         feed->next = send_entries(driver, feed->peer, batch, feed->next, feed->end);
-        sent = true;
     }
-    return sent;
 }
 
 static bool is_silent(const struct kz_driver *driver, const struct kz_feed *feed)
@@ -174,9 +161,9 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
     } else if (end > feed->end) {
         feed->end = end;
     }
-    if (is_silent(driver, feed) || !pump(driver, feed, NULL)) {
-        send_empty(driver, feed->peer, feed->next);
-    }
+    uint64_t unsent = feed->next;
+    if (!is_silent(driver, feed)) pump(driver, feed, NULL);
+    if (feed->next == unsent) send_append(driver, feed->peer, unsent, unsent, 0);
 }
 
 /* Returns: whether BATCH is of this leader's log. If the term of its last entry is the same, then
@@ -184,11 +171,13 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
 static bool is_ours(struct kz_driver *driver, const struct kz_batch *batch)
 {
     uint64_t term = kz_batch_term(batch, batch->count - 1);
-    return driver->led_term != 0 && kz_trail_term(&driver->raft, kz_batch_end(batch) - 1) == term;
+    return driver->led_term != 0 && kz_driver_term_at(driver, kz_batch_end(batch) - 1) == term;
 }
 
-void kz_feeds_loaded(struct kz_driver *driver, uint64_t first, struct kz_batch *batch)
+void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
+                      struct kz_batch *batch)
 {
+    kz_driver_advance(driver, now);
     bool usable = batch != NULL && is_ours(driver, batch);
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];

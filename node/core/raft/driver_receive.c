@@ -5,9 +5,7 @@
 #include "node/core/raft/driver_state.h"
 
 #include "node/core/raft/raft_messages.h"
-#include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/record/record.h"
 
 static enum kz_status malformed(struct kz_error *error, uint64_t peer, const char *what)
 {
@@ -18,16 +16,6 @@ static enum kz_status malformed(struct kz_error *error, uint64_t peer, const cha
 #define REFUSED_ELECTIONS 10 /* for so many election timeouts a refused leader is not heard */
 
 /* ---- Entries that no leader may append ---- */
-
-/* Returns: the time of entry INDEX, for one at or above the cache's floor. */
-static int64_t time_at(const struct kz_driver *driver, uint64_t index)
-{
-    const struct kz_batch *batch = kz_tail_cache_find(&driver->cache, index);
-    if (batch == NULL) return driver->cache.floor_time;
-
-    uint32_t size;
-    return kz_record_time(kz_batch_record(batch, (uint32_t)(index - batch->first_index), &size));
-}
 
 /* Returns: NULL, or what is wrong with entry I of BATCH, which follows one of time BEFORE. */
 static const char *fault_of(const struct kz_batch *batch, uint32_t i, int64_t before,
@@ -57,11 +45,11 @@ static enum kz_status judge_entries(const struct kz_driver *driver,
 {
     const struct raft_append_entries *append = &message->append_entries;
     uint64_t before = append->prev_log_index;
-    if (kz_trail_term(&driver->raft, before) != append->prev_log_term) return KZ_OK;
+    if (kz_driver_term_at(driver, before) != append->prev_log_term) return KZ_OK;
 
     uint64_t committed =
         append->leader_commit > driver->commit ? append->leader_commit : driver->commit;
-    int64_t time = time_at(driver, before);
+    int64_t time = kz_tail_cache_time(&driver->cache, before);
     for (uint32_t i = 0; i < batch->count; i++) {
         uint64_t index = batch->first_index + i;
         const char *fault = index > committed ? fault_of(batch, i, time, limits) : NULL;
@@ -107,7 +95,7 @@ static enum kz_status judge_committed(struct kz_driver *driver, const struct raf
     uint64_t index = append->prev_log_index;
     uint64_t term = append->prev_log_term;
     for (uint32_t i = 0; index <= driver->commit; i++, index++) {
-        if (kz_trail_term(&driver->raft, index) != term)
+        if (kz_driver_term_at(driver, index) != term)
             return contradicted(driver, message->server_id, index, error);
         if (batch == NULL || i == batch->count) break;
         term = kz_batch_term(batch, i);
@@ -121,31 +109,18 @@ static enum kz_status judge_committed(struct kz_driver *driver, const struct raf
 static void answer_old_term(struct kz_driver *driver, uint64_t peer,
                             const struct raft_append_entries *append)
 {
-    struct raft_message answer = {.type = RAFT_APPEND_ENTRIES_RESULT};
+    struct raft_message answer = {.type = RAFT_APPEND_ENTRIES_RESULT, .server_id = peer};
     answer.append_entries_result.term = raft_current_term(&driver->raft);
     answer.append_entries_result.rejected = append->prev_log_index;
-
-    uint8_t frame[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(&answer, frame);
-    driver->sink.send(driver->sink.context, peer, frame, size);
+    kz_feed_send(driver, &answer, 0);
 }
 
 /* Gives libraft MESSAGE, an append with the entries of BATCH, or with NULL any other. */
 static void step_message(struct kz_driver *driver, struct raft_message *message,
                          struct kz_batch *batch)
 {
-    struct raft_event event = {.type = RAFT_RECEIVE};
-    event.receive.message = message;
-    if (batch != NULL) {
-        /* One byte stands for the memory of the entries. libraft frees it, unless it wants the
-         * entries written. */
-        driver->lent = raft_malloc(1);
-        kz_driver_prepare_entries(driver, batch, driver->lent);
-        message->append_entries.entries = driver->entries;
-    }
+    struct raft_event event = {.type = RAFT_RECEIVE, .receive.message = message};
     kz_driver_step(driver, &event, batch);
-    driver->lent = NULL;
-    if (batch != NULL) kz_driver_release_entries(driver);
 }
 
 static enum kz_status receive_append(struct kz_driver *driver, struct raft_message *message,
@@ -157,9 +132,8 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
         answer_old_term(driver, message->server_id, append);
         return KZ_OK;
     }
-    if (append->term == driver->led_term) {
+    if (append->term == driver->led_term)
         return malformed(error, message->server_id, "it leads the term that this node leads");
-    }
     enum kz_status status = judge_committed(driver, message, batch, error);
     if (status == KZ_OK && batch != NULL)
         status = judge_entries(driver, message, batch, limits, error);
@@ -212,7 +186,7 @@ static void receive_request_vote(struct kz_driver *driver, struct raft_message *
     struct raft_server *self = NULL;
     struct raft_configuration *configuration = &driver->raft.configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
-        if (configuration->servers[i].id == driver->id) self = &configuration->servers[i];
+        if (configuration->servers[i].id == driver->raft.id) self = &configuration->servers[i];
     }
     bool is_standby = self != NULL && self->role == RAFT_STANDBY;
     stop_waiting(driver);
@@ -251,7 +225,8 @@ static enum kz_status receive(struct kz_driver *driver, struct raft_message *mes
         if (!may_see_vote(driver, &message->request_vote_result)) return KZ_OK;
         break;
     case RAFT_TIMEOUT_NOW:
-        if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->id)) return KZ_OK;
+        if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id))
+            return KZ_OK;
         break;
     case RAFT_REQUEST_VOTE: receive_request_vote(driver, message); return KZ_OK;
     case RAFT_INSTALL_SNAPSHOT: break;
@@ -264,8 +239,8 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
                                  const struct kz_frame *frame, const struct kz_entry_limits *limits,
                                  struct kz_error *error)
 {
-    KZ_ASSERT(now >= driver->now && peer != 0 && peer != driver->id);
-    driver->now = now;
+    KZ_ASSERT(peer != 0 && peer != driver->raft.id);
+    kz_driver_advance(driver, now);
 
     struct raft_message message;
     struct kz_batch *batch;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libraft is told of the ledger.
+/* A driver is made, and libraft is told of the ledger.
  *
  *   1 … applied               as a snapshot that is never sent: index, term, membership
  *   applied + 1 … last        as entries
@@ -7,38 +7,99 @@
  *                             that a follower behind `applied` is sent entries too */
 #include "node/core/raft/driver_state.h"
 
-#include "node/core/memory.h"
+#include "statemachine/base/memory.h"
 
-/* Returns: false when one of the memberships is none. */
-static bool keep_batch(struct kz_driver *driver, struct kz_batch *batch)
+/* ---- libraft's memory ----
+ *
+ * It never fails (memory.h), since libraft 0.22.1 can not be told: if an allocation fails while it
+ * decodes a configuration, it frees memory that it never had (restore.c). */
+
+static void *heap_realloc(void *data, void *memory, size_t size)
 {
-    for (uint32_t i = 0; i < batch->count; i++) {
-        uint32_t size;
-        const uint8_t *record = kz_batch_record(batch, i, &size);
-        if (kz_record_type(record) != KZ_MEMBERSHIP) continue;
-        if (!kz_memberships_append(&driver->memberships, batch->first_index + i, record, size))
-            return false;
-    }
-    kz_tail_cache_append(&driver->cache, batch);
-    return true;
+    (void)data;
+    return kz_memory_resize(memory, size > 0 ? size : 1);
 }
+
+static void *heap_malloc(void *data, size_t size)
+{
+    return heap_realloc(data, NULL, size);
+}
+
+static void *heap_calloc(void *data, size_t count, size_t size)
+{
+    KZ_ASSERT(size == 0 || count <= SIZE_MAX / size);
+    return memset(heap_malloc(data, count * size), 0, count * size);
+}
+
+static void heap_free(void *data, void *memory)
+{
+    (void)data;
+    free(memory);
+}
+
+/* ---- Life ---- */
+
+struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
+{
+    KZ_ASSERT(options->id > 0);
+    KZ_ASSERT(options->heartbeat_ms > 0 && options->heartbeat_ms < options->election_timeout_ms);
+
+    /* Aligned memory is for libraft's own files alone, which we do without. */
+    static struct raft_heap heap = {
+        .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};
+    raft_heap_set(&heap);
+
+    struct kz_driver *driver = kz_memory_resize(NULL, sizeof *driver);
+    *driver = (struct kz_driver){
+        .sink = options->sink,
+        .election_timeout_ms = options->election_timeout_ms,
+        .cache.bytes_max = options->cache_bytes,
+        .frame = kz_memory_resize(NULL, KZ_PEER_FRAME_SIZE_MAX),
+    };
+
+    int failed = raft_init(&driver->raft, NULL, NULL, options->id, "");
+    KZ_ASSERT(failed == 0);
+    driver->raft.tracer = NULL;
+    uint64_t seed = options->seed ^ options->id * 0x9E3779B97F4A7C15u;
+    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* the next line draws from it */
+    raft_set_election_timeout(&driver->raft, options->election_timeout_ms);
+    raft_set_heartbeat_timeout(&driver->raft, options->heartbeat_ms);
+    raft_set_pre_vote(&driver->raft, true);
+    raft_set_max_inflight_entries(&driver->raft, KZ_INFLIGHT_ENTRIES_MAX);
+    return driver;
+}
+
+void kz_driver_destroy(struct kz_driver *driver)
+{
+    if (driver == NULL) return;
+    raft_close(&driver->raft, NULL);
+    kz_tail_cache_finish(&driver->cache);
+    kz_memberships_finish(&driver->memberships);
+    free(driver->entries);
+    free(driver->frame);
+    free(driver);
+}
+
+/* ---- START ---- */
 
 /* Returns: false when one of the memberships is none. */
 static bool keep_log(struct kz_driver *driver, const struct kz_driver_start *start)
 {
-    bool kept = true;
+    struct kz_memberships *memberships = &driver->memberships;
+    driver->commit = start->applied;
     driver->cache.floor = start->applied;
     driver->cache.floor_time = start->applied_time;
     if (start->applied > 0) {
-        kept = kz_memberships_append(&driver->memberships, start->membership_index,
-                                     start->membership, start->membership_size);
-        driver->memberships.first_committed = true;
+        if (!kz_memberships_append(memberships, start->membership_index, start->membership,
+                                   start->membership_size))
+            return false;
+        memberships->last->is_committed = true;
     }
-    for (uint32_t i = 0; i < start->tail_count && kept; i++)
-        kept = keep_batch(driver, start->tail[i]);
-    driver->commit = start->applied;
-    driver->written = start->last_index;
-    return kept;
+    for (uint32_t i = 0; i < start->tail_count; i++) {
+        if (!kz_memberships_take(memberships, start->tail[i], start->tail[i]->count)) return false;
+        kz_tail_cache_append(&driver->cache, start->tail[i]);
+    }
+    return true;
 }
 
 /* Returns: the tail for libraft, which frees it only when START fails; NULL for no entries. */
@@ -71,7 +132,10 @@ static void start_libraft(struct kz_driver *driver, const struct kz_driver_start
     event.start.entries = entries;
     event.start.n_entries = (unsigned)count;
     if (start->applied > 0) {
-        metadata.configuration = kz_membership_configuration(&driver->memberships.held[0]->fields);
+        const struct kz_held_membership *applied = driver->memberships.last;
+        while (!applied->is_committed)
+            applied = applied->older;
+        metadata.configuration = kz_membership_configuration(&applied->fields);
         event.start.metadata = &metadata;
     }
     int failed = raft_step(&driver->raft, &event, update);
@@ -98,9 +162,8 @@ enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
 
     driver->raft.current_term = start->vote.term;
     driver->raft.voted_for = start->vote.voted_for;
-    if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->id)) {
+    if (kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id))
         kz_driver_raise_own_term(driver);
-    }
     struct raft_update update = {0};
     start_libraft(driver, start, &update);
     KZ_ASSERT(raft_last_index(&driver->raft) == start->last_index);

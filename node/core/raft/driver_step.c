@@ -4,47 +4,29 @@
  * index that never falls, committed configurations, and the barrier of a new leader. */
 #include "node/core/raft/driver_state.h"
 
-#include "node/core/memory.h"
-#include "node/core/raft/raft_messages.h"
-
-#include <string.h>
-
-/* libraft's flags are shifts without parentheses: `&` works with them, `~` does not. */
-static bool has(const struct raft_update *update, unsigned flag)
-{
-    return (update->flags & flag) != 0;
-}
+#include "statemachine/base/memory.h"
 
 /* ---- Entries that libraft is given ---- */
-
-static enum raft_entry_type raft_type(enum kz_entry_type type)
-{
-    switch ((int)type) {
-    case KZ_MEMBERSHIP: return RAFT_CHANGE;
-    case KZ_BARRIER: return RAFT_BARRIER;
-    default: return RAFT_COMMAND;
-    }
-}
 
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token)
 {
     uint32_t size;
     const uint8_t *record = kz_batch_record(batch, i, &size);
     struct raft_entry entry = {
-        .term = kz_batch_term(batch, i),
-        .type = raft_type(kz_record_type(record)),
-        .batch = token,
-    };
-    if (entry.type != RAFT_CHANGE) return entry;
+        .term = kz_batch_term(batch, i), .type = RAFT_COMMAND, .batch = token};
+    if (kz_record_type(record) != KZ_MEMBERSHIP) return entry;
 
     struct kz_entry decoded;
     enum kz_status status = kz_record_decode(record, size, &decoded);
     KZ_ASSERT(status == KZ_OK);
+    entry.type = RAFT_CHANGE;
     entry.buf = kz_membership_payload(&decoded.membership);
     return entry;
 }
 
-void kz_driver_prepare_entries(struct kz_driver *driver, const struct kz_batch *batch, void *token)
+/* Puts the entries of BATCH into EVENT, a SUBMIT or the RECEIVE of an append. */
+static void attach_entries(struct kz_driver *driver, struct raft_event *event,
+                           const struct kz_batch *batch, void *token)
 {
     if (batch->count > driver->entries_max) {
         driver->entries =
@@ -55,13 +37,12 @@ void kz_driver_prepare_entries(struct kz_driver *driver, const struct kz_batch *
         driver->entries[i] = kz_driver_entry(batch, i, token);
         KZ_ASSERT(driver->entries[i].type != RAFT_CHANGE || i == 0);
     }
-}
-
-void kz_driver_release_entries(struct kz_driver *driver)
-{
-    if (driver->entries[0].type != RAFT_CHANGE) return;
-    raft_free(driver->entries[0].buf.base);
-    driver->entries[0].buf.base = NULL;
+    if (event->type == RAFT_RECEIVE) {
+        event->receive.message->append_entries.entries = driver->entries;
+    } else {
+        event->submit.entries = driver->entries;
+        event->submit.n = batch->count;
+    }
 }
 
 /* ---- Entries that libraft wants written ---- */
@@ -69,72 +50,50 @@ void kz_driver_release_entries(struct kz_driver *driver)
 static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
 {
     uint64_t first = batch->first_index;
-    uint64_t drop_from = first <= driver->written ? first : 0;
+    uint64_t drop_from = first < kz_tail_cache_end(&driver->cache) ? first : 0;
 
-    KZ_ASSERT(first <= driver->written + 1);
     if (drop_from > 0) {
         KZ_ASSERT(drop_from > driver->commit);
         kz_memberships_truncate(&driver->memberships, drop_from);
         kz_tail_cache_truncate(&driver->cache, drop_from);
     }
     kz_tail_cache_append(&driver->cache, batch);
-
-    uint32_t size;
-    const uint8_t *record = kz_batch_record(batch, 0, &size);
-    if (kz_record_type(record) == KZ_MEMBERSHIP) {
-        bool is_membership = kz_memberships_append(&driver->memberships, first, record, size);
-        KZ_ASSERT(is_membership);
-    }
-    driver->written = kz_batch_end(batch) - 1;
+    bool is_taken = kz_memberships_take(&driver->memberships, batch, 1);
+    KZ_ASSERT(is_taken);
     driver->sink.write(driver->sink.context, drop_from, batch);
 }
 
-/* Returns: a batch with the barrier of this term as entry INDEX. It has the time of the entry
- * before it (R1). */
-static struct kz_batch *make_barrier(const struct kz_driver *driver, uint64_t index)
+/* Returns: a batch with the barrier that begins this leader's term, as its next entry. It has the
+ * time of the entry before it (R1). */
+static struct kz_batch *make_barrier(struct kz_driver *driver)
 {
-    struct kz_entry entry = {.type = KZ_BARRIER, .time = kz_tail_cache_time(&driver->cache)};
-    uint8_t record[KZ_RECORD_HEADER_SIZE];
-    size_t size = kz_record_encode(&entry, record, sizeof record);
-    KZ_ASSERT(size == sizeof record);
-
-    struct kz_batch *batch = kz_batch_create(index, 1, KZ_ENTRY_PREFIX_SIZE + size);
-    memcpy(kz_batch_add(batch, raft_current_term(&driver->raft), (uint32_t)size), record, size);
+    driver->own_first = kz_tail_cache_end(&driver->cache);
+    struct kz_entry entry = {.type = KZ_BARRIER,
+                             .time = kz_tail_cache_time(&driver->cache, driver->own_first - 1)};
+    uint32_t size = KZ_RECORD_HEADER_SIZE;
+    struct kz_batch *batch = kz_batch_create(driver->own_first, 1, KZ_ENTRY_PREFIX_SIZE + size);
+    size_t encoded = kz_record_encode(&entry, kz_batch_add(batch, driver->led_term, size), size);
+    KZ_ASSERT(encoded == size);
     return batch;
 }
 
-/* libraft's own barrier has a payload of eight zero bytes; ours is a record. */
-static void write_barrier(struct kz_driver *driver, const struct raft_update *update)
-{
-    KZ_ASSERT(update->entries.n == 1);
-    raft_free(driver->raft.barrier.batch);
-
-    struct kz_batch *barrier = make_barrier(driver, update->entries.index);
-    driver->own_first = update->entries.index;
-    write_batch(driver, barrier);
-    kz_batch_release(barrier);
-}
-
+/* Writes the entries of UPDATE: libraft's own barrier, or those of BATCH that are new here. */
 static void write_entries(struct kz_driver *driver, const struct raft_update *update,
                           struct kz_batch *batch)
 {
-    if (update->entries.batch == &driver->raft.barrier) {
-        write_barrier(driver, update);
-        return;
-    }
-    raft_free(driver->lent);
-    driver->lent = NULL;
-
     uint64_t first = update->entries.index;
-    KZ_ASSERT(batch != NULL && first + update->entries.n == kz_batch_end(batch));
-    if (first == batch->first_index) {
-        write_batch(driver, batch);
-        return;
+    struct kz_batch *fresh;
+    if (update->entries.batch == &driver->raft.barrier) {
+        raft_free(driver->raft.barrier.batch); /* eight zero bytes; ours is a record */
+        fresh = make_barrier(driver);
+    } else {
+        KZ_ASSERT(batch != NULL);
+        fresh = first == batch->first_index ? kz_batch_retain(batch)
+                                            : kz_batch_slice(batch, first, kz_batch_end(batch));
     }
-    /* The first entries of the batch were here already. */
-    struct kz_batch *rest = kz_batch_slice(batch, first, kz_batch_end(batch));
-    write_batch(driver, rest);
-    kz_batch_release(rest);
+    KZ_ASSERT(fresh->first_index == first && fresh->count == update->entries.n);
+    write_batch(driver, fresh);
+    kz_batch_release(fresh);
 }
 
 /* ---- Messages ---- */
@@ -146,10 +105,8 @@ static void lower_hint(struct kz_driver *driver, struct raft_append_entries_resu
 {
     if (result->rejected == 0) return;
 
-    uint64_t hint = result->last_log_index;
-    if (kz_trail_term(&driver->raft, result->rejected) != 0) {
-        hint = kz_trail_run_start(&driver->raft, result->rejected) - 1;
-    }
+    uint64_t run_start = kz_trail_run_start(&driver->raft, result->rejected);
+    uint64_t hint = run_start != 0 ? run_start - 1 : result->last_log_index;
     uint64_t lowest = driver->commit;
     if (raft_state(&driver->raft) == RAFT_FOLLOWER && driver->raft.follower_state.match > lowest) {
         lowest = driver->raft.follower_state.match;
@@ -166,28 +123,16 @@ static void tell_term(const struct kz_driver *driver, struct raft_request_vote_r
     if (!result->vote_granted && result->term < term) result->term = term;
 }
 
-static void send_frame(const struct kz_driver *driver, const struct raft_message *message)
+static void send_message(struct kz_driver *driver, struct raft_message message)
 {
-    uint8_t frame[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(message, frame);
-    driver->sink.send(driver->sink.context, message->server_id, frame, size);
-}
-
-static void send_message(struct kz_driver *driver, const struct raft_message *message)
-{
-    KZ_ASSERT(message->type != RAFT_INSTALL_SNAPSHOT);
-    if (message->type == RAFT_APPEND_ENTRIES) {
-        kz_feed_append(driver, message);
-        return;
+    switch (message.type) {
+    case RAFT_APPEND_ENTRIES: kz_feed_append(driver, &message); return;
+    case RAFT_TIMEOUT_NOW: driver->handover = message; return;
+    case RAFT_APPEND_ENTRIES_RESULT: lower_hint(driver, &message.append_entries_result); break;
+    case RAFT_REQUEST_VOTE_RESULT: tell_term(driver, &message.request_vote_result); break;
+    default: KZ_ASSERT(message.type == RAFT_REQUEST_VOTE);
     }
-    if (message->type == RAFT_TIMEOUT_NOW) {
-        driver->handover = *message;
-        return;
-    }
-    struct raft_message copy = *message;
-    if (copy.type == RAFT_APPEND_ENTRIES_RESULT) lower_hint(driver, &copy.append_entries_result);
-    if (copy.type == RAFT_REQUEST_VOTE_RESULT) tell_term(driver, &copy.request_vote_result);
-    send_frame(driver, &copy);
+    kz_feed_send(driver, &message, 0);
 }
 
 /* Asks the successor to take over, once it has all entries. libraft asks earlier, and only once. A
@@ -201,7 +146,7 @@ static void hand_over(struct kz_driver *driver)
     bool is_due = raft_transferee(&driver->raft) == request->server_id &&
                   raft_match_index(&driver->raft, request->server_id, &match) == 0;
     if (is_due && match < request->timeout_now.last_log_index) return;
-    if (is_due) send_frame(driver, request);
+    if (is_due) kz_feed_send(driver, request, 0);
     request->server_id = 0;
 }
 
@@ -216,7 +161,7 @@ static void send_vote(struct kz_driver *driver)
 void kz_driver_raise_own_term(struct kz_driver *driver)
 {
     driver->raft.current_term++;
-    driver->raft.voted_for = driver->id;
+    driver->raft.voted_for = driver->raft.id;
     send_vote(driver);
 }
 
@@ -236,14 +181,12 @@ static void carry_out(struct kz_driver *driver, const struct raft_update *update
                       struct kz_batch *batch)
 {
     follow_state(driver);
-    if (has(update, RAFT_UPDATE_CURRENT_TERM) || has(update, RAFT_UPDATE_VOTED_FOR)) {
-        send_vote(driver);
-    }
-    if (has(update, RAFT_UPDATE_ENTRIES)) write_entries(driver, update, batch);
-    KZ_ASSERT(!has(update, RAFT_UPDATE_SNAPSHOT));
-    if (has(update, RAFT_UPDATE_MESSAGES)) {
+    if (update->flags & (RAFT_UPDATE_CURRENT_TERM | RAFT_UPDATE_VOTED_FOR)) send_vote(driver);
+    if (update->flags & RAFT_UPDATE_ENTRIES) write_entries(driver, update, batch);
+    KZ_ASSERT((update->flags & RAFT_UPDATE_SNAPSHOT) == 0);
+    if (update->flags & RAFT_UPDATE_MESSAGES) {
         for (unsigned i = 0; i < update->messages.n; i++)
-            send_message(driver, &update->messages.batch[i]);
+            send_message(driver, update->messages.batch[i]);
     }
     if (raft_commit_index(&driver->raft) > driver->commit)
         driver->commit = raft_commit_index(&driver->raft);
@@ -255,7 +198,14 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     event->time = driver->now;
     event->capacity = 1;
 
+    /* One byte stands for the memory of received entries. libraft frees it, unless it wants the
+     * entries written. */
+    void *lent = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
+    if (batch != NULL) attach_entries(driver, event, batch, lent != NULL ? lent : batch);
     int failed = raft_step(&driver->raft, event, &update);
+    if (batch != NULL) raft_free(driver->entries[0].buf.base);
+    if (update.flags & RAFT_UPDATE_ENTRIES) raft_free(lent);
+
     KZ_ASSERT(failed == 0 || event->type == RAFT_SUBMIT || event->type == RAFT_TRANSFER);
     if (failed == 0) carry_out(driver, &update, batch);
     return failed;
@@ -279,12 +229,8 @@ static void append_barrier(struct kz_driver *driver)
 {
     if (driver->led_term == 0 || driver->own_first != 0) return;
 
-    struct kz_batch *barrier = make_barrier(driver, raft_last_index(&driver->raft) + 1);
-    kz_driver_prepare_entries(driver, barrier, barrier);
+    struct kz_batch *barrier = make_barrier(driver);
     struct raft_event event = {.type = RAFT_SUBMIT};
-    event.submit.entries = driver->entries;
-    event.submit.n = 1;
-    driver->own_first = barrier->first_index;
     int failed = step_once(driver, &event, barrier);
     KZ_ASSERT(failed == 0);
     kz_batch_release(barrier);

@@ -6,47 +6,40 @@
  * The runs are in a ring: slot (front + i) modulo size, from front up to back. */
 #include "node/core/raft/driver_state.h"
 
-#include "statemachine/base/assert.h"
-
 /* Slots beyond those in use, so that the ring is never full. */
 #define SLOTS_SPARE 4
 
-static unsigned run_count_of(const struct raft_trail *trail)
-{
-    if (trail->front <= trail->back) return trail->back - trail->front;
-    return trail->size - trail->front + trail->back;
-}
+/* Entries of one term. */
+struct run {
+    uint64_t first;
+    uint64_t term;
+};
 
-static unsigned slot_of(const struct raft_trail *trail, unsigned run)
+/* Returns: the run that holds INDEX; all zero when there is no such entry. */
+static struct run run_of(const struct raft_trail *trail, uint64_t index)
 {
-    return (trail->front + run) % trail->size;
-}
+    struct run run = {0, 0};
+    if (index <= trail->offset) return run;
 
-/* Returns: the number of the run that holds INDEX; the number of runs when none does. */
-static unsigned run_of(const struct raft_trail *trail, uint64_t index)
-{
-    unsigned count = run_count_of(trail);
-    if (index <= trail->offset) return count;
-
-    unsigned run = count; /* most look-ups are near the end */
-    while (run > 0 && trail->records[slot_of(trail, run - 1)].index >= index)
-        run--;
+    for (unsigned slot = trail->back; slot != trail->front;) { /* most look-ups are near the end */
+        slot = (slot > 0 ? slot : trail->size) - 1;
+        if (trail->records[slot].index < index) {
+            if (run.term != 0) run.first = trail->records[slot].index + 1;
+            break;
+        }
+        run = (struct run){trail->offset + 1, trail->records[slot].term};
+    }
     return run;
 }
 
-uint64_t kz_trail_term(const struct raft *raft, uint64_t index)
+uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index)
 {
-    const struct raft_trail *trail = &raft->trail;
-    unsigned run = run_of(trail, index);
-    return run < run_count_of(trail) ? trail->records[slot_of(trail, run)].term : 0;
+    return run_of(&driver->raft.trail, index).term;
 }
 
 uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index)
 {
-    const struct raft_trail *trail = &raft->trail;
-    unsigned run = run_of(trail, index);
-    KZ_ASSERT(run < run_count_of(trail));
-    return run == 0 ? trail->offset + 1 : trail->records[slot_of(trail, run - 1)].index + 1;
+    return run_of(&raft->trail, index).first;
 }
 
 void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,

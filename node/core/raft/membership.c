@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/raft/membership.h"
 
-#include "node/core/memory.h"
 #include "node/core/raft/member.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
 
@@ -16,17 +16,23 @@ _Static_assert((int)KZ_STANDBY == (int)RAFT_STANDBY && (int)KZ_VOTER == (int)RAF
 
 /* ---- Those that still matter ---- */
 
+static void drop_last(struct kz_memberships *memberships)
+{
+    struct kz_held_membership *last = memberships->last;
+    memberships->last = last->older;
+    free(last);
+}
+
 void kz_memberships_finish(struct kz_memberships *memberships)
 {
-    for (uint32_t i = 0; i < memberships->count; i++)
-        free(memberships->held[i]);
-    free(memberships->held);
+    while (memberships->last != NULL)
+        drop_last(memberships);
 }
 
 bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
                            const uint8_t *record, size_t size)
 {
-    struct kz_held_membership *held = kz_memory_resize(NULL, sizeof *held + size);
+    struct kz_held_membership *held = kz_memory_zeroed(sizeof *held + size);
     struct kz_entry entry;
 
     memcpy(held->record, record, size);
@@ -34,43 +40,51 @@ bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
         free(held);
         return false;
     }
+    held->older = memberships->last;
     held->index = index;
     held->fields = entry.membership;
-    memberships->held = kz_memory_room(memberships->held, memberships->count,
-                                       &memberships->capacity, sizeof(struct kz_held_membership *));
-    memberships->held[memberships->count++] = held;
+    memberships->last = held;
+    return true;
+}
+
+bool kz_memberships_take(struct kz_memberships *memberships, const struct kz_batch *batch,
+                         uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t size;
+        const uint8_t *record = kz_batch_record(batch, i, &size);
+        if (kz_record_type(record) != KZ_MEMBERSHIP) continue;
+        if (!kz_memberships_append(memberships, batch->first_index + i, record, size)) return false;
+    }
     return true;
 }
 
 void kz_memberships_truncate(struct kz_memberships *memberships, uint64_t index)
 {
-    while (memberships->count > 0 && memberships->held[memberships->count - 1]->index >= index) {
-        KZ_ASSERT(memberships->count > 1 || !memberships->first_committed);
-        free(memberships->held[--memberships->count]);
+    while (memberships->last != NULL && memberships->last->index >= index) {
+        KZ_ASSERT(!memberships->last->is_committed);
+        drop_last(memberships);
     }
 }
 
 const struct kz_held_membership *kz_memberships_commit(struct kz_memberships *memberships,
                                                        uint64_t commit)
 {
-    uint32_t next = memberships->first_committed ? 1 : 0;
-    if (next >= memberships->count || memberships->held[next]->index > commit) return NULL;
+    struct kz_held_membership *next = memberships->last;
+    while (next != NULL && next->older != NULL && !next->older->is_committed)
+        next = next->older;
+    if (next == NULL || next->is_committed || next->index > commit) return NULL;
 
-    if (memberships->first_committed) {
-        free(memberships->held[0]);
-        memberships->count--;
-        memmove(memberships->held, memberships->held + 1,
-                memberships->count * sizeof(struct kz_held_membership *));
-    }
-    memberships->first_committed = true;
-    return memberships->held[0];
+    free(next->older);
+    next->older = NULL;
+    next->is_committed = true;
+    return next;
 }
 
 const struct kz_membership_fields *kz_memberships_last(const struct kz_memberships *memberships)
 {
     static const struct kz_membership_fields none;
-    if (memberships->count == 0) return &none;
-    return &memberships->held[memberships->count - 1]->fields;
+    return memberships->last != NULL ? &memberships->last->fields : &none;
 }
 
 /* ---- What a cluster can have ---- */

@@ -9,6 +9,7 @@
 #ifndef KZ_MEMBERSHIP_H
 #define KZ_MEMBERSHIP_H
 
+#include "log/batch.h"
 #include "statemachine/record/record.h"
 
 #include <raft.h>
@@ -16,16 +17,15 @@
 #include <stdint.h>
 
 struct kz_held_membership {
+    struct kz_held_membership *older; /* NULL: none is held */
     uint64_t index;
+    bool is_committed;                  /* it is known to be */
     struct kz_membership_fields fields; /* texts point into `record` */
     uint8_t record[];
 };
 
 struct kz_memberships {
-    struct kz_held_membership **held;
-    uint32_t count;
-    uint32_t capacity;
-    bool first_committed; /* held[0] is known to be */
+    struct kz_held_membership *last; /* NULL: none */
 };
 
 void kz_memberships_finish(struct kz_memberships *memberships);
@@ -34,6 +34,10 @@ void kz_memberships_finish(struct kz_memberships *memberships);
  * membership. */
 bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
                            const uint8_t *record, size_t size);
+
+/* Does that for each membership among the first COUNT entries of BATCH. */
+bool kz_memberships_take(struct kz_memberships *memberships, const struct kz_batch *batch,
+                         uint32_t count);
 
 /* Forgets those at or above INDEX. */
 void kz_memberships_truncate(struct kz_memberships *memberships, uint64_t index);

@@ -5,16 +5,6 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 
-#define APPEND_SIZE        (KZ_RAFT_APPEND_HEADER_SIZE - KZ_FRAME_HEADER_SIZE)
-#define APPEND_RESULT_SIZE 24
-#define REQUEST_VOTE_SIZE  32
-#define VOTE_RESULT_SIZE   16
-#define TIMEOUT_NOW_SIZE   24
-
-#define FLAG_DISRUPT_LEADER 1
-#define FLAG_GRANTED        1
-#define FLAG_PRE_VOTE       2
-
 #if RAFT_VERSION_NUMBER != 2201
 #error "the driver needs libraft 0.22.1: it relies on its structs and on who frees what"
 #endif
@@ -25,137 +15,109 @@
 /* libraft copies the address of whoever sent a message and never uses it. */
 static const char *const peer_address = "peer";
 
-/* Writes the flags of a vote, or of its result, and the reserved bytes behind them. */
-static void write_flags(struct kz_writer *writer, bool first, bool pre_vote)
-{
-    const uint8_t bytes[8] = {(first ? FLAG_GRANTED : 0) | (pre_vote ? FLAG_PRE_VOTE : 0)};
-    kz_write_bytes(writer, bytes, sizeof bytes);
-}
+/* Where struct raft_message has the fields of a body, in their order. 0 ends a list. */
+struct layout {
+    enum raft_message_type type;
+    size_t numbers[5]; /* terms and indexes; the first is the message's term */
+    size_t flags[2];   /* bits 0 and 1 of one more number */
+};
 
-static enum kz_raft_frame encode_body(const struct raft_message *message, struct kz_writer *writer)
-{
-    switch (message->type) {
-    case RAFT_APPEND_ENTRIES_RESULT:
-        kz_write_u64(writer, message->append_entries_result.term);
-        kz_write_u64(writer, message->append_entries_result.rejected);
-        kz_write_u64(writer, message->append_entries_result.last_log_index);
-        return KZ_RAFT_APPEND_RESULT;
-    case RAFT_REQUEST_VOTE:
-        kz_write_u64(writer, message->request_vote.term);
-        kz_write_u64(writer, message->request_vote.last_log_index);
-        kz_write_u64(writer, message->request_vote.last_log_term);
-        write_flags(writer, message->request_vote.disrupt_leader, message->request_vote.pre_vote);
-        return KZ_RAFT_REQUEST_VOTE;
-    case RAFT_REQUEST_VOTE_RESULT:
-        kz_write_u64(writer, message->request_vote_result.term);
-        write_flags(writer, message->request_vote_result.vote_granted,
-                    message->request_vote_result.pre_vote);
-        return KZ_RAFT_VOTE_RESULT;
-    case RAFT_TIMEOUT_NOW:
-        kz_write_u64(writer, message->timeout_now.term);
-        kz_write_u64(writer, message->timeout_now.last_log_index);
-        kz_write_u64(writer, message->timeout_now.last_log_term);
-        return KZ_RAFT_TIMEOUT_NOW;
-    case RAFT_APPEND_ENTRIES:
-    case RAFT_INSTALL_SNAPSHOT: break;
-    }
-    kz_panic(__FILE__, __LINE__, "no frame carries this message");
-}
+#define AT(field) offsetof(struct raft_message, field)
 
-size_t kz_raft_message_encode(const struct raft_message *message,
-                              uint8_t frame[static KZ_RAFT_SMALL_FRAME_SIZE_MAX])
+/* In the order of enum kz_raft_frame. */
+static const struct layout layouts[] = {
+    {.type = RAFT_APPEND_ENTRIES,
+     .numbers = {AT(append_entries.term), AT(append_entries.prev_log_index),
+                 AT(append_entries.prev_log_term), AT(append_entries.leader_commit)}},
+    {.type = RAFT_APPEND_ENTRIES_RESULT,
+     .numbers = {AT(append_entries_result.term), AT(append_entries_result.rejected),
+                 AT(append_entries_result.last_log_index)}},
+    {.type = RAFT_REQUEST_VOTE,
+     .numbers = {AT(request_vote.term), AT(request_vote.last_log_index),
+                 AT(request_vote.last_log_term)},
+     .flags = {AT(request_vote.disrupt_leader), AT(request_vote.pre_vote)}},
+    {.type = RAFT_REQUEST_VOTE_RESULT,
+     .numbers = {AT(request_vote_result.term)},
+     .flags = {AT(request_vote_result.vote_granted), AT(request_vote_result.pre_vote)}},
+    {.type = RAFT_TIMEOUT_NOW,
+     .numbers = {AT(timeout_now.term), AT(timeout_now.last_log_index),
+                 AT(timeout_now.last_log_term)}},
+};
+
+_Static_assert(sizeof(raft_term) == 8 && sizeof(raft_index) == 8 && sizeof(bool) == 1,
+               "a layout has no sizes");
+
+size_t kz_raft_message_encode(const struct raft_message *message, size_t entries_size,
+                              uint8_t frame[static KZ_RAFT_APPEND_HEADER_SIZE])
 {
+    KZ_ASSERT(message->type != RAFT_INSTALL_SNAPSHOT && entries_size <= KZ_RAFT_ENTRIES_SIZE_MAX);
+
+    const struct layout *layout = layouts;
+    while (layout->type != message->type)
+        layout++;
+    const uint8_t *fields = (const uint8_t *)message;
     struct kz_writer writer = kz_writer_init(frame + KZ_FRAME_HEADER_SIZE,
-                                             KZ_RAFT_SMALL_FRAME_SIZE_MAX - KZ_FRAME_HEADER_SIZE);
-    enum kz_raft_frame type = encode_body(message, &writer);
+                                             KZ_RAFT_APPEND_HEADER_SIZE - KZ_FRAME_HEADER_SIZE);
+    for (const size_t *at = layout->numbers; *at != 0; at++) {
+        uint64_t number;
+        memcpy(&number, fields + *at, sizeof number);
+        kz_write_u64(&writer, number);
+    }
+    if (layout->flags[0] != 0)
+        kz_write_u64(&writer, fields[layout->flags[0]] + 2u * fields[layout->flags[1]]);
+    if (message->type == RAFT_APPEND_ENTRIES)
+        kz_write_u64(&writer, message->append_entries.n_entries);
     KZ_ASSERT(!writer.failed);
-    kz_frame_seal(frame, (uint8_t)type, 0, kz_writer_size(&writer));
-    return KZ_FRAME_HEADER_SIZE + kz_writer_size(&writer);
+
+    size_t size = kz_writer_size(&writer) + entries_size;
+    kz_frame_seal(frame, (uint8_t)(KZ_RAFT_APPEND + (layout - layouts)), 0, size);
+    return KZ_FRAME_HEADER_SIZE + size;
 }
 
-size_t kz_raft_append_seal(const struct raft_append_entries *header, uint8_t *frame,
-                           size_t entries_size)
-{
-    KZ_ASSERT(entries_size <= KZ_RAFT_ENTRIES_SIZE_MAX);
-
-    struct kz_writer writer = kz_writer_init(frame + KZ_FRAME_HEADER_SIZE, APPEND_SIZE);
-    kz_write_u64(&writer, header->term);
-    kz_write_u64(&writer, header->prev_log_index);
-    kz_write_u64(&writer, header->prev_log_term);
-    kz_write_u64(&writer, header->leader_commit);
-    kz_write_u32(&writer, header->n_entries);
-    kz_write_u32(&writer, 0);
-    KZ_ASSERT(!writer.failed);
-    kz_frame_seal(frame, KZ_RAFT_APPEND, 0, APPEND_SIZE + entries_size);
-    return KZ_RAFT_APPEND_HEADER_SIZE + entries_size;
-}
-
-/* Reads an index or a term. */
-static uint64_t read_number(struct kz_reader *reader)
+/* Reads a number between MIN and MAX; else the reader has failed. */
+static uint64_t read_number(struct kz_reader *reader, uint64_t min, uint64_t max)
 {
     uint64_t number = kz_read_u64(reader);
-    if (number > INT64_MAX) reader->failed = true;
+    if (number < min || number > max) reader->failed = true;
     return number;
 }
 
-static uint64_t read_term(struct kz_reader *reader)
+static void read_fields(struct kz_reader *reader, const struct layout *layout,
+                        struct raft_message *message)
 {
-    uint64_t term = read_number(reader);
-    if (term == 0) reader->failed = true;
-    return term;
-}
-
-static uint8_t read_flags(struct kz_reader *reader)
-{
-    uint8_t flags = kz_read_u8(reader);
-    if ((flags & ~(FLAG_GRANTED | FLAG_PRE_VOTE)) != 0) reader->failed = true;
-    for (int i = 0; i < 7; i++) {
-        if (kz_read_u8(reader) != 0) reader->failed = true;
+    uint8_t *fields = (uint8_t *)message;
+    message->type = layout->type;
+    for (const size_t *at = layout->numbers; *at != 0; at++) {
+        uint64_t number = read_number(reader, at == layout->numbers ? 1 : 0, INT64_MAX);
+        memcpy(fields + *at, &number, sizeof number);
     }
-    return flags;
+    if (layout->flags[0] != 0) {
+        uint64_t flags = read_number(reader, 0, 3);
+        fields[layout->flags[0]] = (flags & 1) != 0;
+        fields[layout->flags[1]] = (flags & 2) != 0;
+    }
+    if (message->type == RAFT_APPEND_ENTRIES)
+        message->append_entries.n_entries = (unsigned)read_number(reader, 0, UINT32_MAX);
 }
 
-static void read_append_result(struct kz_reader *reader, struct raft_message *message)
+/* Adds to MESSAGE what no frame carries. Returns: whether its fields fit together. */
+static bool complete(struct raft_message *message)
 {
-    struct raft_append_entries_result *result = &message->append_entries_result;
-    message->type = RAFT_APPEND_ENTRIES_RESULT;
-    result->term = read_term(reader);
-    result->rejected = read_number(reader);
-    result->last_log_index = read_number(reader);
-    if (result->rejected > 0 && result->last_log_index >= result->rejected) reader->failed = true;
-}
-
-static void read_request_vote(struct kz_reader *reader, uint64_t peer, struct raft_message *message)
-{
-    struct raft_request_vote *vote = &message->request_vote;
-    message->type = RAFT_REQUEST_VOTE;
-    vote->version = VOTE_VERSION;
-    vote->candidate_id = peer;
-    vote->term = read_term(reader);
-    vote->last_log_index = read_number(reader);
-    vote->last_log_term = read_number(reader);
-    uint8_t flags = read_flags(reader);
-    vote->disrupt_leader = (flags & FLAG_DISRUPT_LEADER) != 0;
-    vote->pre_vote = (flags & FLAG_PRE_VOTE) != 0;
-}
-
-static void read_vote_result(struct kz_reader *reader, struct raft_message *message)
-{
-    struct raft_request_vote_result *result = &message->request_vote_result;
-    message->type = RAFT_REQUEST_VOTE_RESULT;
-    result->version = VOTE_VERSION;
-    result->term = read_term(reader);
-    uint8_t flags = read_flags(reader);
-    result->vote_granted = (flags & FLAG_GRANTED) != 0;
-    result->pre_vote = (flags & FLAG_PRE_VOTE) != 0;
-}
-
-static void read_timeout_now(struct kz_reader *reader, struct raft_message *message)
-{
-    message->type = RAFT_TIMEOUT_NOW;
-    message->timeout_now.term = read_term(reader);
-    message->timeout_now.last_log_index = read_number(reader);
-    message->timeout_now.last_log_term = read_number(reader);
+    const struct raft_append_entries *append = &message->append_entries;
+    const struct raft_append_entries_result *result = &message->append_entries_result;
+    switch (message->type) {
+    case RAFT_APPEND_ENTRIES:
+        return (append->prev_log_index == 0) == (append->prev_log_term == 0) &&
+               append->prev_log_term <= append->term;
+    case RAFT_APPEND_ENTRIES_RESULT:
+        return result->rejected == 0 || result->last_log_index < result->rejected;
+    case RAFT_REQUEST_VOTE:
+        message->request_vote.version = VOTE_VERSION;
+        message->request_vote.candidate_id = message->server_id;
+        return true;
+    case RAFT_REQUEST_VOTE_RESULT: message->request_vote_result.version = VOTE_VERSION; return true;
+    default: return true;
+    }
 }
 
 /* Returns: whether the entries may follow what APPEND says stands before them (invariants 1, 2). */
@@ -171,52 +133,26 @@ static bool entries_may_follow(const struct raft_append_entries *append,
     return true;
 }
 
-static enum kz_status decode_append(struct kz_reader *reader, struct raft_message *message,
-                                    struct kz_batch **out_batch)
-{
-    struct raft_append_entries *append = &message->append_entries;
-    message->type = RAFT_APPEND_ENTRIES;
-    append->term = read_term(reader);
-    append->prev_log_index = read_number(reader);
-    append->prev_log_term = read_number(reader);
-    append->leader_commit = read_number(reader);
-    append->n_entries = kz_read_u32(reader);
-    if (kz_read_u32(reader) != 0 || reader->failed) return KZ_MALFORMED;
-    if ((append->prev_log_index == 0) != (append->prev_log_term == 0)) return KZ_MALFORMED;
-    if (append->prev_log_term > append->term) return KZ_MALFORMED;
-    if (append->n_entries == 0) return kz_reader_done(reader) ? KZ_OK : KZ_MALFORMED;
-
-    struct kz_batch *batch;
-    enum kz_status status = kz_batch_parse(append->prev_log_index + 1, append->n_entries,
-                                           reader->next, kz_reader_left(reader), &batch);
-    if (status != KZ_OK) return status;
-    if (!entries_may_follow(append, batch)) {
-        kz_batch_release(batch);
-        return KZ_MALFORMED;
-    }
-    *out_batch = batch;
-    return KZ_OK;
-}
-
 enum kz_status kz_raft_message_decode(const struct kz_frame *frame, uint64_t peer,
                                       struct raft_message *out_message, struct kz_batch **out_batch)
 {
+    if (frame->type < KZ_RAFT_APPEND || frame->type > KZ_RAFT_TIMEOUT_NOW) return KZ_NEWER;
+
     struct kz_reader reader = kz_reader_init(frame->body, frame->body_size);
     struct raft_message message = {.server_id = peer, .server_address = peer_address};
-    struct kz_batch *batch = NULL;
+    read_fields(&reader, &layouts[frame->type - KZ_RAFT_APPEND], &message);
+    if (reader.failed || !complete(&message)) return KZ_MALFORMED;
 
-    if (frame->type == KZ_RAFT_APPEND) {
-        enum kz_status status = decode_append(&reader, &message, &batch);
+    const struct raft_append_entries *append = &message.append_entries;
+    struct kz_batch *batch = NULL;
+    if (message.type == RAFT_APPEND_ENTRIES && append->n_entries > 0) {
+        enum kz_status status = kz_batch_parse(append->prev_log_index + 1, append->n_entries,
+                                               reader.next, kz_reader_left(&reader), &batch);
         if (status != KZ_OK) return status;
-    } else {
-        switch (frame->type) {
-        case KZ_RAFT_APPEND_RESULT: read_append_result(&reader, &message); break;
-        case KZ_RAFT_REQUEST_VOTE: read_request_vote(&reader, peer, &message); break;
-        case KZ_RAFT_VOTE_RESULT: read_vote_result(&reader, &message); break;
-        case KZ_RAFT_TIMEOUT_NOW: read_timeout_now(&reader, &message); break;
-        default: return KZ_NEWER;
-        }
-        if (!kz_reader_done(&reader)) return KZ_MALFORMED;
+    }
+    if (batch != NULL ? !entries_may_follow(append, batch) : !kz_reader_done(&reader)) {
+        kz_batch_release(batch);
+        return KZ_MALFORMED;
     }
     *out_message = message;
     *out_batch = batch;

@@ -48,21 +48,14 @@ enum kz_raft_frame {
     KZ_RAFT_TIMEOUT_NOW = 0x45,
 };
 
-/* Bytes before an append's entries, the frame's header included. */
+/* Bytes before an append's entries, the frame's header included. No other frame is longer. */
 #define KZ_RAFT_APPEND_HEADER_SIZE (KZ_FRAME_HEADER_SIZE + 40)
 #define KZ_RAFT_ENTRIES_SIZE_MAX   (KZ_PEER_FRAME_SIZE_MAX - KZ_RAFT_APPEND_HEADER_SIZE)
 
-/* Holds every frame without entries. */
-#define KZ_RAFT_SMALL_FRAME_SIZE_MAX KZ_RAFT_APPEND_HEADER_SIZE
-
-/* Makes a whole frame of MESSAGE, any but an append or a snapshot. Returns: its size. */
-size_t kz_raft_message_encode(const struct raft_message *message,
-                              uint8_t frame[static KZ_RAFT_SMALL_FRAME_SIZE_MAX]);
-
-/* Makes a whole frame of an append. Its entries, ENTRIES_SIZE bytes, are at FRAME +
- * KZ_RAFT_APPEND_HEADER_SIZE already, and HEADER has their number. Returns: its size. */
-size_t kz_raft_append_seal(const struct raft_append_entries *header, uint8_t *frame,
-                           size_t entries_size);
+/* Makes a whole FRAME of MESSAGE, any but a snapshot. The entries of an append, ENTRIES_SIZE bytes,
+ * are at FRAME + KZ_RAFT_APPEND_HEADER_SIZE already. Returns: its size. */
+size_t kz_raft_message_encode(const struct raft_message *message, size_t entries_size,
+                              uint8_t frame[static KZ_RAFT_APPEND_HEADER_SIZE]);
 
 /* Decodes the body of FRAME as a message from PEER. OUT_BATCH gets the entries of an append (NULL:
  * none), OUT_MESSAGE only their number. Errors: KZ_MALFORMED; KZ_NEWER for an unknown type or

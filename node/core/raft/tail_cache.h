@@ -2,7 +2,7 @@
 /* The last entries of the log in memory, as the batches that were written. Entries are sent to
  * followers, and applied, from here.
  *
- *    floor            first of ring         …          end
+ *    floor                                             end
  *      |  (on disk only)  | batch | batch | batch |     behind the last entry
  *
  * Invariants:
@@ -19,10 +19,10 @@
 
 /* It begins with `bytes_max`, `floor` and `floor_time`, and all else zero. */
 struct kz_tail_cache {
-    struct kz_batch **batches; /* a ring of CAPACITY slots, a power of two */
-    uint32_t capacity;
+    struct kz_batch **batches; /* those from FRONT up to BACK are held */
     uint32_t front;
-    uint32_t count;
+    uint32_t back;
+    uint32_t capacity;
     uint64_t floor;
     int64_t floor_time;
     uint64_t bytes;
@@ -46,7 +46,7 @@ struct kz_batch *kz_tail_cache_find(const struct kz_tail_cache *cache, uint64_t 
 /* Returns: the index behind the last entry. */
 uint64_t kz_tail_cache_end(const struct kz_tail_cache *cache);
 
-/* Returns: the time of the last entry, 0 when there is none. */
-int64_t kz_tail_cache_time(const struct kz_tail_cache *cache);
+/* Returns: the time of entry INDEX; that of the floor when INDEX is not held. */
+int64_t kz_tail_cache_time(const struct kz_tail_cache *cache, uint64_t index);
 
 #endif

@@ -2,15 +2,12 @@
 #include "node/core/repair/repairing.h"
 
 #include "node/core/ledger/extent.h"
-#include "node/core/ledger/storing.h"
-#include "node/core/memory.h"
 #include "node/core/notices.h"
 #include "node/core/peers/members.h"
-#include "node/core/peers/peer_messages.h"
-#include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
 #include <string.h>
 
@@ -19,6 +16,83 @@
 #define TELL_MS   10000 /* between two lines about an entry that is waited for */
 #define TIMES_MAX 3     /* that a load finds the same entry damaged */
 
+/* ---- Help for a peer ---- */
+
+/* Sends what is known of FETCH, with the SIZE bytes CONTENT when it is here. */
+static void answer(struct kz_core *core, uint64_t peer, const struct kz_peer_fetch *fetch,
+                   enum kz_fetched_state state, const uint8_t *content, size_t size)
+{
+    uint8_t frame[KZ_PEER_FETCHED_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
+    kz_peer_fetched_encode(&writer, &(struct kz_peer_fetched){*fetch, state, content, size});
+    KZ_ASSERT(!writer.failed);
+    kz_peers_send(core, peer, frame, kz_writer_size(&writer));
+}
+
+/* Answers FETCH with the entry, which BATCH holds. */
+static void answer_entry(struct kz_core *core, uint64_t peer, const struct kz_peer_fetch *fetch,
+                         const struct kz_batch *batch)
+{
+    uint32_t i = (uint32_t)(fetch->index - batch->first_index);
+    answer(core, peer, fetch, KZ_FETCHED_HERE, batch->bytes + batch->offsets[i],
+           kz_batch_offset(batch, i + 1) - batch->offsets[i]);
+}
+
+void kz_repairing_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame)
+{
+    struct kz_peer_fetch fetch;
+    if (kz_peer_fetch_decode(frame, &fetch) != KZ_OK) {
+        kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED, "a fetch is malformed");
+        return;
+    }
+    bool is_here = fetch.results ? fetch.index + fetch.count - 1 <= core->results.stored
+                                 : kz_extent_term_at(core, fetch.index) == fetch.term;
+    if (!is_here) {
+        answer(core, peer->id, &fetch, KZ_FETCHED_ABSENT, NULL, 0);
+        return;
+    }
+    const struct kz_batch *cached = NULL;
+    if (core->phase == KZ_RUNNING && !fetch.results)
+        cached = kz_driver_cached(core->driver, fetch.index);
+    if (cached != NULL) {
+        answer_entry(core, peer->id, &fetch, cached);
+        return;
+    }
+    const struct kz_load_underway load = {
+        .order = {.first = fetch.index,
+                  .count_max = fetch.count,
+                  .size_max = (size_t)fetch.count * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX),
+                  .with_results = fetch.results,
+                  .is_quiet = !fetch.results},
+        .purpose = KZ_LOAD_PEER,
+        .peer = peer->id,
+        .fetch = fetch};
+    kz_storing_load(core, &load); /* too many under way: the peer asks again */
+}
+
+void kz_repairing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                            const struct kz_batch *batch, const uint8_t *results)
+{
+    const struct kz_peer_fetch *fetch = &load->fetch;
+    if (batch != NULL && !fetch->results && kz_batch_term(batch, 0) == fetch->term)
+        answer_entry(core, load->peer, fetch, batch);
+    else if (batch != NULL && results != NULL && batch->count == fetch->count)
+        answer(core, load->peer, fetch, KZ_FETCHED_HERE, results, batch->count);
+    else
+        answer(core, load->peer, fetch, KZ_FETCHED_ABSENT, NULL, 0);
+}
+
+/* LOAD found FAULT instead. It does not wait for the repair: the peer asks again. */
+static void answer_damaged(struct kz_core *core, struct kz_load_underway *load,
+                           const struct kz_fault *fault)
+{
+    const struct kz_peer_fetch *fetch = &load->fetch;
+    bool of_results = fault->damage == KZ_DAMAGE_RESULTS;
+    if (of_results == fetch->results && (!of_results || fault->index == fetch->index))
+        answer(core, load->peer, fetch, KZ_FETCHED_DAMAGED, NULL, 0);
+    load->order.ticket = 0;
+}
+
 /* ---- The one repair ---- */
 
 static bool is_of_results(const struct kz_repair *repair)
@@ -26,19 +100,14 @@ static bool is_of_results(const struct kz_repair *repair)
     return repair->fault.damage == KZ_DAMAGE_RESULTS;
 }
 
-static void drop_help(struct kz_help *help)
-{
-    kz_batch_release(help->entry);
-    free(help->results);
-    help->entry = NULL;
-    help->results = NULL;
-}
-
 void kz_repairing_finish(struct kz_core *core)
 {
-    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++)
-        drop_help(&core->repairing.repair.helps[i]);
-    core->repairing.repair = (struct kz_repair){0};
+    struct kz_repair *repair = &core->repairing.repair;
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
+        kz_batch_release(repair->helps[i].entry);
+        free(repair->helps[i].results);
+    }
+    *repair = (struct kz_repair){0};
 }
 
 /* Returns: what PEER said of REPAIR, added when it is new; NULL when there is no room. */
@@ -46,16 +115,13 @@ static struct kz_help *help_of(struct kz_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_help *help = &repair->helps[i];
-        if (help->peer == peer || help->peer == 0) {
-            help->peer = peer;
-            return help;
-        }
+        if (help->peer == 0) help->peer = peer;
+        if (help->peer == peer) return help;
     }
     return NULL;
 }
 
-/* Forgets the repair, and repeats the loads that wait. Those that wait for another one come back.
- */
+/* Forgets the repair, and repeats the loads that wait. Those that wait for another come back. */
 static void end(struct kz_core *core)
 {
     uint64_t index = core->repairing.repair.fault.index;
@@ -87,49 +153,41 @@ static void halt_beyond_repair(struct kz_core *core, uint64_t index)
     halt_to_be_replaced(core, index, "so are the pages that lead to it");
 }
 
-/* Takes the entry from memory, if it is still there. */
-static void help_oneself(struct kz_core *core, struct kz_repair *repair)
-{
-    uint64_t index = repair->fault.index;
-    if (core->phase != KZ_RUNNING || is_of_results(repair)) return;
-    const struct kz_batch *cached = kz_driver_cached(core->driver, index);
-    if (cached == NULL) return;
-    struct kz_help *help = help_of(repair, core->options.id);
-    help->state = KZ_HELP_GIVEN;
-    help->entry = kz_batch_slice(cached, index, index + 1);
-}
-
 static void begin(struct kz_core *core, const struct kz_fault *fault)
 {
     struct kz_repair *repair = &core->repairing.repair;
     *repair =
         (struct kz_repair){.fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
     core->figures.damaged++;
-    help_oneself(core, repair);
     kz_core_notice(core, KZ_NOTICE_ERROR, "entry_damaged index=%llu place=%s",
                    (unsigned long long)fault->index, place_text(repair));
+
+    /* This node helps itself, if the entry is still in memory. */
+    if (core->phase != KZ_RUNNING || is_of_results(repair)) return;
+    const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
+    if (cached == NULL) return;
+    repair->helps[0] =
+        (struct kz_help){.peer = core->options.id,
+                         .state = KZ_HELP_GIVEN,
+                         .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
 }
 
-bool kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
+void kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
                            const struct kz_fault *fault)
 {
-    if (fault->damage == KZ_DAMAGE_PAGES) {
-        halt_beyond_repair(core, load->order.first);
-        return false;
-    }
     load->times = load->fault == fault->index ? load->times + 1 : 1;
     load->fault = fault->index;
     load->waits = true;
-    if (load->times > TIMES_MAX) { /* something else is wrong */
+    if (fault->damage == KZ_DAMAGE_PAGES) {
+        halt_beyond_repair(core, load->order.first);
+    } else if (load->times > TIMES_MAX) { /* something else is wrong */
         halt_beyond_repair(core, fault->index);
-        return true;
-    }
-    if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
+    } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
         kz_storing_repeat_load(core, load); /* it was repaired, or dropped, meanwhile */
-        return true;
+    } else {
+        if (core->repairing.repair.fault.index == 0) begin(core, fault);
+        if (load->purpose == KZ_LOAD_PEER) answer_damaged(core, load, fault);
     }
-    if (core->repairing.repair.fault.index == 0) begin(core, fault);
-    return load->purpose != KZ_LOAD_PEER; /* the peer asks again */
 }
 
 /* ---- Asking ---- */
@@ -144,12 +202,10 @@ static const struct kz_membership_fields *members_of(const struct kz_core *core)
 /* Returns: what the others are asked for. */
 static struct kz_peer_fetch fetch_of(const struct kz_core *core, const struct kz_repair *repair)
 {
-    bool results = is_of_results(repair);
-    return (struct kz_peer_fetch){.index = repair->fault.index,
-                                  .count = repair->fault.count,
-                                  .results = results,
-                                  .term =
-                                      results ? 0 : kz_extent_term_at(core, repair->fault.index)};
+    struct kz_peer_fetch fetch = {.index = repair->fault.index, .count = repair->fault.count};
+    fetch.results = is_of_results(repair);
+    if (!fetch.results) fetch.term = kz_extent_term_at(core, fetch.index);
+    return fetch;
 }
 
 static void ask(struct kz_core *core, struct kz_repair *repair)
@@ -182,8 +238,8 @@ static void take_content(struct kz_help *help, const struct kz_peer_fetched *fet
     enum kz_status status =
         kz_batch_parse(fetch->index, 1, fetched->content, fetched->size, &help->entry);
     if (status == KZ_OK && kz_batch_term(help->entry, 0) == fetch->term) return;
-    drop_help(help);
-    help->state = KZ_HELP_DAMAGED;
+    kz_batch_release(help->entry);
+    *help = (struct kz_help){.peer = help->peer, .state = KZ_HELP_DAMAGED};
 }
 
 void kz_repairing_on_fetched(struct kz_core *core, const struct kz_peer *peer,
@@ -268,7 +324,7 @@ static void order(struct kz_core *core, struct kz_repair *repair, const struct k
     repair->is_ordered = true;
     repair->giver = help->peer;
     core->repairing.order = (struct kz_repair_order){
-        ++core->repairing.last_ticket,
+        core->repairing.order.ticket + 1,
         {.index = repair->fault.index, .entry = help->entry, .results = help->results}};
     core->repairing.order_count = 1;
 }
@@ -306,31 +362,29 @@ static bool is_given_up(const struct kz_core *core, struct kz_repair *repair,
 
 static void halt_hopeless(struct kz_core *core, struct kz_repair *repair, const struct tally *said)
 {
+    unsigned long long index = repair->fault.index;
     if (said->given > 0) {
         kz_core_halt(
             core, KZ_CORRUPT,
             "the other nodes differ about entry %llu, which is damaged here (%s): "
             "kezek-audit verify tells whose ledger is not the cluster's; replace that node",
-            (unsigned long long)repair->fault.index, place_text(repair));
-        return;
-    }
-    if (is_of_no_majority(core, repair, said)) {
-        halt_to_be_replaced(core, repair->fault.index, "the other nodes do not have it");
-        return;
-    }
-    if (is_of_results(repair)) {
+            index, place_text(repair));
+    } else if (is_of_no_majority(core, repair, said)) {
+        halt_to_be_replaced(core, index, "the other nodes do not have it");
+    } else if (is_of_results(repair)) {
         kz_core_halt(core, KZ_CORRUPT,
                      "the results from entry %llu on are damaged here, and no other node has them: "
                      "a new cluster that is made of the entries works them out again: kezek-audit "
                      "export, import, found",
-                     (unsigned long long)repair->fault.index);
-        return;
+                     index);
+    } else {
+        kz_core_halt(
+            core, KZ_CORRUPT,
+            "entry %llu is damaged (%s) on every node that has it: nothing goes on without "
+            "it; keep all directories as they are, and bring it back from a copy of a ledger "
+            "or an export: kezek-audit export, import, found",
+            index, place_text(repair));
     }
-    kz_core_halt(core, KZ_CORRUPT,
-                 "entry %llu is damaged (%s) on every node that has it: nothing goes on without "
-                 "it; keep all directories as they are, and bring it back from a copy of a ledger "
-                 "or an export: kezek-audit export, import, found",
-                 (unsigned long long)repair->fault.index, place_text(repair));
 }
 
 /* Tells the journal now and then what is waited for. */
@@ -365,22 +419,19 @@ void kz_repairing_run(struct kz_core *core)
 
 /* ---- Done ---- */
 
-static void on_done(struct kz_core *core, struct kz_repair *repair)
-{
-    kz_core_notice(core, KZ_NOTICE_WARNING, "entry_repaired index=%llu place=%s from=%llu",
-                   (unsigned long long)repair->fault.index, place_text(repair),
-                   (unsigned long long)repair->giver);
-    core->figures.repaired++;
-    end(core);
-}
-
 void kz_repairing_on_repaired(struct kz_core *core, const struct kz_event *event)
 {
     struct kz_repair *repair = &core->repairing.repair;
-    KZ_ASSERT(repair->is_ordered && event->ticket == core->repairing.last_ticket);
+    KZ_ASSERT(repair->is_ordered && event->ticket == core->repairing.order.ticket);
     repair->is_ordered = false;
     switch (event->status) {
-    case KZ_OK: on_done(core, repair); break;
+    case KZ_OK:
+        kz_core_notice(core, KZ_NOTICE_WARNING, "entry_repaired index=%llu place=%s from=%llu",
+                       (unsigned long long)repair->fault.index, place_text(repair),
+                       (unsigned long long)repair->giver);
+        core->figures.repaired++;
+        end(core);
+        break;
     case KZ_NOT_FOUND: end(core); break; /* what is damaged now is found by who waits */
     case KZ_NO_SPACE:
     case KZ_NO_MEMORY: repair->asked_ms = core->now_ms; break;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Repairs damaged entries of this node's ledger, one at a time, with the help of the other nodes.
+ * Gives them that help too.
  *
  * Taken is what a majority of all voters, without this node, gives alike; or, once all answered or
  * had a second, what no answer contradicts.
@@ -48,19 +49,25 @@ struct kz_repair {
 
 struct kz_repairing {
     struct kz_repair repair;
-    struct kz_repair_order order; /* of this step, if the count is 1 */
+    struct kz_repair_order order; /* the last one; of this step, if the count is 1 */
     uint32_t order_count;
-    uint64_t last_ticket;
 };
 
 void kz_repairing_finish(struct kz_core *core);
 
-/* LOAD found FAULT. Returns: whether LOAD waits for the repair; else it is over. */
-bool kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
+/* LOAD found FAULT. It waits for the repair, unless it is for a peer. */
+void kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
                            const struct kz_fault *fault);
 void kz_repairing_on_repaired(struct kz_core *core, const struct kz_event *event);
 void kz_repairing_on_fetched(struct kz_core *core, const struct kz_peer *peer,
                              const struct kz_frame *frame);
+
+/* PEER asks for an entry or for results. */
+void kz_repairing_on_fetch(struct kz_core *core, struct kz_peer *peer,
+                           const struct kz_frame *frame);
+/* LOAD read BATCH for a peer; NULL: there is no such entry. */
+void kz_repairing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                            const struct kz_batch *batch, const uint8_t *results);
 
 /* Asks again, decides, orders. */
 void kz_repairing_run(struct kz_core *core);

@@ -1,18 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/repair/scrubbing.h"
 
-#include "node/core/ledger/storing.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 
 #define PIECE_COUNT 1024
 #define PIECE_SIZE  (256u * 1024)
 #define AGAIN_MS    1000 /* until a piece that could not be read is tried again */
-
-static bool is_on(const struct kz_core *core)
-{
-    return core->options.scrub_pass_ms > 0 || core->options.scrub_bytes_per_s > 0;
-}
 
 /* Returns: milliseconds that COUNT entries of SIZE bytes may take. */
 static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
@@ -28,7 +22,8 @@ static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
 void kz_scrubbing_run(struct kz_core *core)
 {
     struct kz_scrub *scrub = &core->scrub;
-    if (!is_on(core) || core->phase != KZ_RUNNING || core->results.stored == 0) return;
+    bool is_on = core->options.scrub_pass_ms > 0 || core->options.scrub_bytes_per_s > 0;
+    if (!is_on || core->phase != KZ_RUNNING || core->results.stored == 0) return;
     if (scrub->ticket != 0 || core->now_ms < scrub->due_ms) return;
 
     if (scrub->next == 0 || scrub->next > core->results.stored) scrub->next = 1;

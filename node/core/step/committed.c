@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/step/committed.h"
 
+#include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
 #include "node/core/ledger/applying.h"
 #include "node/core/ledger/clockwork.h"
@@ -8,8 +9,6 @@
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
-
-#define APPLY_MAX 16384 /* entries in one step, so that no step takes longer than some ms */
 
 /* Applies entry I of BATCH. Returns: false when the node halted. */
 static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32_t i,
@@ -43,9 +42,14 @@ static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32
 void kz_committed_run(struct kz_core *core)
 {
     uint64_t committed = kz_driver_committed(core->driver);
-    uint64_t until = committed - core->applied > APPLY_MAX ? core->applied + APPLY_MAX : committed;
-    if (core->applied >= until) return;
+    if (core->applied >= committed) return;
 
+    /* A node that is far behind applies as much as comes: else all of it would wait in memory. It
+     * applies no more than that, because its leader may be waiting for the step's end. */
+    uint64_t until = core->applied + KZ_STEP_APPLIED_MAX;
+    if (committed > until + KZ_PENDING_MAX) until = committed - KZ_PENDING_MAX;
+    if (until > core->applied + KZ_PENDING_MAX) until = core->applied + KZ_PENDING_MAX;
+    if (until > committed) until = committed;
     while (core->applied < until && !core->halted) {
         const struct kz_batch *batch = kz_driver_cached(core->driver, core->applied + 1);
         KZ_ASSERT(batch != NULL);

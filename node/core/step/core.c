@@ -10,11 +10,9 @@
  *
  * What is to be sent and written leaves with the update at the end. */
 #include "node/core/core.h"
-#include "client/tls/key.h"
 #include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/changes.h"
-#include "node/core/clients/completing.h"
 #include "node/core/clients/inflight.h"
 #include "node/core/clients/proposals.h"
 #include "node/core/clients/reads.h"
@@ -23,48 +21,29 @@
 #include "node/core/ledger/agreement.h"
 #include "node/core/ledger/bootstrap.h"
 #include "node/core/ledger/checkpoints.h"
-#include "node/core/ledger/clockwork.h"
 #include "node/core/ledger/image.h"
 #include "node/core/ledger/replaying.h"
 #include "node/core/ledger/stamping.h"
 #include "node/core/ledger/storing.h"
 #include "node/core/ledger/succession.h"
-#include "node/core/memory.h"
 #include "node/core/notices.h"
 #include "node/core/peers/clock.h"
 #include "node/core/peers/distance.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/members.h"
-#include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
 #include "node/core/repair/repairing.h"
 #include "node/core/repair/scrubbing.h"
 #include "node/core/state.h"
 #include "node/core/step/committed.h"
-#include "node/core/step/disk.h"
-#include "node/core/step/greeting.h"
-#include "node/core/step/hearing.h"
+#include "node/core/step/events.h"
 #include "node/core/step/hellos.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
 
-#define STOP_MS       5000
 #define LEADERLESS_MS 5000
 
 /* ---- Making a core ---- */
-
-static enum kz_status check_options(const struct kz_core_options *options, struct kz_error *error)
-{
-    KZ_ASSERT(options->id > 0 && options->id <= INT64_MAX);
-    if (options->ledger.last_index == 0 && !options->join &&
-        kz_member_find(&options->first, options->id) == NULL) {
-        return kz_error_set(error, KZ_USAGE,
-                            "the ledger is empty, and node %llu is not in --cluster: name all "
-                            "nodes of the first start there, this one too; or give --join to be "
-                            "added to a cluster that runs",
-                            (unsigned long long)options->id);
-    }
-    return KZ_OK;
-}
 
 static void take_options(struct kz_core *core, const struct kz_core_options *options)
 {
@@ -84,14 +63,13 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
     kz_inflight_init(&core->inflight, core->options.pending_max, options->seed);
     kz_quota_init(&core->quota, core->options.refusals_per_minute);
     kz_clock_init(&core->clock, options->id, options->demo_clock ? options->demo_rate : 1);
-    kz_clockwork_init(&core->clockwork);
     kz_reads_init(core);
     kz_storing_init(core, options->ledger.applied);
     if (options->image != NULL) {
         kz_core_image_take(core, options->image);
     } else {
         core->machine = kz_machine_create(options->allocator, options->seed);
-        kz_agreement_init(core, kz_agreement_digests(&core->options));
+        core->agreement.digests = kz_agreement_digests(&core->options);
         core->machine_seed = options->seed;
     }
     core->actors_told = UINT64_MAX; /* who came while it started is judged as soon as it runs */
@@ -101,14 +79,20 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
 enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_core **out_core,
                               struct kz_error *error)
 {
-    enum kz_status status = check_options(options, error);
-    if (status != KZ_OK) return status;
-
+    KZ_ASSERT(options->id > 0 && options->id <= INT64_MAX);
+    if (options->ledger.last_index == 0 && !options->join &&
+        kz_member_find(&options->first, options->id) == NULL) {
+        return kz_error_set(error, KZ_USAGE,
+                            "the ledger is empty, and node %llu is not in --cluster: name all "
+                            "nodes of the first start there, this one too; or give --join to be "
+                            "added to a cluster that runs",
+                            (unsigned long long)options->id);
+    }
     struct kz_core *core = kz_memory_zeroed(sizeof(*core));
     take_options(core, options);
     bool has_members = options->ledger.members.count > 0;
     kz_members_copy(&core->dialed, has_members ? &options->ledger.members : &options->first);
-    status = kz_bootstrap_check(core, error);
+    enum kz_status status = kz_bootstrap_check(core, error);
     if (status != KZ_OK) {
         free(core);
         return status;
@@ -126,8 +110,7 @@ void kz_core_destroy(struct kz_core *core)
     kz_repairing_finish(core);
     kz_reads_finish(core);
     kz_inflight_finish(&core->inflight);
-    if (core->driver != NULL) kz_driver_destroy(core->driver);
-    kz_batch_release(core->first_entry);
+    kz_driver_destroy(core->driver);
     kz_storing_finish(core);
     kz_digests_destroy(core->agreement.digests);
     kz_machine_destroy(core->machine);
@@ -135,67 +118,6 @@ void kz_core_destroy(struct kz_core *core)
     free(core->clockwork.entries);
     free(core->submits);
     free(core);
-}
-
-static struct kz_link_state *add_link(struct kz_core *core, const struct kz_event *event,
-                                      enum kz_link_kind kind)
-{
-    struct kz_link_state *link = kz_links_add(&core->links, event->link, kind);
-    link->key = event->key;
-    link->is_local = event->is_local;
-    link->asker.as_of = UINT64_MAX; /* it is looked up when it asks */
-    if (kind == KZ_LINK_CLIENT) kz_key_hash(link->key, link->key_hash);
-    return link;
-}
-
-static void on_link_event(struct kz_core *core, const struct kz_event *event)
-{
-    struct kz_link_state *link = kz_links_find(&core->links, event->link);
-    if (link == NULL) return; /* closed by us meanwhile */
-
-    switch (event->type) {
-    case KZ_EVENT_FRAME: kz_hearing_on_frame(core, link, event); break;
-    case KZ_EVENT_BAD_FRAME: kz_hearing_on_bad_frame(core, link, event->status); break;
-    case KZ_EVENT_DRAINED: link->unread = 0; break;
-    default:
-        if (link->kind != KZ_LINK_CLIENT) kz_peers_on_closed(core, link);
-        kz_links_remove(&core->links, link);
-        break;
-    }
-}
-
-static void on_stop(struct kz_core *core)
-{
-    if (core->stopping) return;
-    core->stopping = true;
-    core->stop_deadline_ms = core->now_ms + STOP_MS;
-    kz_core_notice(core, KZ_NOTICE_INFO, "draining applied=%llu",
-                   (unsigned long long)core->applied);
-    if (core->phase == KZ_RUNNING && core->role == KZ_LEADER)
-        core->handing_over =
-            kz_driver_transfer(core->driver, core->now_ms, kz_succession_find(core));
-}
-
-static void on_event(struct kz_core *core, const struct kz_event *event)
-{
-    switch (event->type) {
-    case KZ_EVENT_PEER_DIALED:
-        kz_peers_on_dialed(core, add_link(core, event, KZ_LINK_DIALED), event->peer);
-        break;
-    case KZ_EVENT_PEER_ACCEPTED: add_link(core, event, KZ_LINK_ACCEPTED); break;
-    case KZ_EVENT_CLIENT_ACCEPTED: add_link(core, event, KZ_LINK_CLIENT); break;
-    case KZ_EVENT_FRAME:
-    case KZ_EVENT_BAD_FRAME:
-    case KZ_EVENT_DRAINED:
-    case KZ_EVENT_CLOSED: on_link_event(core, event); break;
-    case KZ_EVENT_STORED: kz_disk_on_stored(core, event); break;
-    case KZ_EVENT_STORE_FAILED: kz_storing_on_failed(core, event); break;
-    case KZ_EVENT_LOADED: kz_disk_on_loaded(core, event); break;
-    case KZ_EVENT_REPAIRED: kz_repairing_on_repaired(core, event); break;
-    case KZ_EVENT_CLOCK: core->clock.own.synchronized = event->synchronized; break;
-    case KZ_EVENT_HASHED: kz_agreement_on_hashed(core, event->hashes); break;
-    case KZ_EVENT_STOP: on_stop(core); break;
-    }
 }
 
 /* ---- Leadership ---- */
@@ -209,7 +131,12 @@ static void on_leader_found(struct kz_core *core)
     kz_members_elsewhere(core, elsewhere);
     if (elsewhere[0] != '\0')
         kz_core_notice(core, KZ_NOTICE_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
-    if (core->leader != core->options.id) return;
+}
+
+/* Once in a term. A leader names no leader while it hands over; if that fails it is found again,
+ * and what it has appended is still in flight. */
+static void begin_to_lead(struct kz_core *core)
+{
     core->figures.elections++;
     core->clockwork.look = true;
     core->clockwork.last_index = 0; /* earlier entries are applied or gone by now */
@@ -240,7 +167,8 @@ static void follow_leadership(struct kz_core *core)
     uint64_t term = kz_driver_term(core->driver);
     uint64_t leader = kz_driver_leader(core->driver);
     bool lost = core->role == KZ_LEADER && (role != KZ_LEADER || term != core->term);
-    bool moved = leader != core->leader || (role == KZ_LEADER && term != core->term);
+    bool won = role == KZ_LEADER && (core->role != KZ_LEADER || term != core->term);
+    bool moved = won || leader != core->leader;
 
     if (leader == 0 && core->leader != 0)
         kz_core_notice(core, KZ_NOTICE_INFO, "leader_lost id=%llu",
@@ -255,6 +183,7 @@ static void follow_leadership(struct kz_core *core)
     }
     if (lost || moved) kz_changes_settle(core, lost);
     if (!moved) return;
+    if (won) begin_to_lead(core);
     if (leader != 0) on_leader_found(core);
     kz_sessions_welcome_all(core);
 }
@@ -265,15 +194,14 @@ static void follow_leadership(struct kz_core *core)
 static bool waits_for_successor(const struct kz_core *core)
 {
     if (!core->handing_over || core->role != KZ_LEADER) return false;
-    uint64_t begun_ms = core->stop_deadline_ms - STOP_MS;
+    uint64_t begun_ms = core->stop_deadline_ms - KZ_STOP_MS;
     return core->now_ms - begun_ms < 2 * (uint64_t)kz_driver_election_ms(core->driver);
 }
 
 static void run_stopping(struct kz_core *core)
 {
     if (!core->stopping) return;
-    bool drained = kz_inflight_count(&core->inflight) == 0;
-    drained = drained && !waits_for_successor(core);
+    bool drained = kz_inflight_count(&core->inflight) == 0 && !waits_for_successor(core);
     if (drained) kz_storing_flush(core, true);
     drained = drained && core->storing.write_count == 0;
     core->stopped = drained || core->now_ms >= core->stop_deadline_ms;
@@ -295,7 +223,7 @@ static void run_parts(struct kz_core *core)
     }
     if (!core->halted) kz_proposals_run(core);
     if (!core->halted) kz_changes_settle(core, false);
-    if (!core->halted) kz_completing_run(core);
+    if (!core->halted) kz_changes_complete(core);
     if (!core->halted) kz_sessions_run(core);
     if (!core->halted && core->phase == KZ_RUNNING) {
         follow_leadership(core);
@@ -304,8 +232,7 @@ static void run_parts(struct kz_core *core)
     if (!core->halted) kz_reads_run(core);
     if (core->halted) return;
     if (core->phase == KZ_RUNNING) kz_succession_run(core);
-    kz_greeting_run(core);
-    kz_hellos_remember(core);
+    kz_hellos_run(core);
     if (core->phase == KZ_RUNNING) kz_agreement_run(core);
     kz_storing_flush(core, false);
     run_stopping(core);
@@ -392,7 +319,7 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
     kz_stamping_follow(core); /* before a leader's entries are compared with the clocks */
     for (uint32_t i = 0; i < count; i++) {
         if (!core->halted)
-            on_event(core, &events[i]);
+            kz_events_take(core, &events[i]);
         else if (events[i].type == KZ_EVENT_LOADED)
             kz_batch_release(events[i].batch);
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Hellos of other nodes: which node may be heard. */
+/* Hellos: which other node may be heard, and what this one says to each without being asked. */
 #ifndef KZ_HELLOS_H
 #define KZ_HELLOS_H
 
@@ -7,15 +7,13 @@
 
 /* Judges a hello on the accepted LINK: takes it, or refuses the peer. */
 void kz_hellos_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame);
-/* Returns: whether a peer that was heard, or an operator, says that node ID was added since the
- * last membership that is applied here, and names its key. */
-bool kz_hellos_vouched(const struct kz_core *core, uint64_t id);
 /* A peer refused this node. */
 void kz_hellos_on_refused(struct kz_core *core, const struct kz_link_state *link,
                           const struct kz_frame *frame);
 /* Returns: the most that PEER told this node of its disk. */
 struct kz_durable kz_hellos_heard_of(const struct kz_core *core, const struct kz_peer *peer);
-/* Keeps what the peers acknowledged to this leader, for when it leads no more. */
-void kz_hellos_remember(struct kz_core *core);
+/* Sends each peer our hello when something in it changed, the first entry if the peer is empty, and
+ * each second a question for its clock. Dismisses removed members. */
+void kz_hellos_run(struct kz_core *core);
 
 #endif

@@ -30,23 +30,17 @@ void kz_admin_request_init(struct kz_admin_request *request)
     request->parser.data = request;
 }
 
-static unsigned judge(struct kz_admin_request *request)
+unsigned kz_admin_request_feed(struct kz_admin_request *request, const char *bytes, size_t size)
 {
-    const llhttp_t *parser = &request->parser;
+    llhttp_t *parser = &request->parser;
+    llhttp_errno_t result = llhttp_execute(parser, bytes, size);
 
-    if (parser->http_major != 1 || parser->http_minor > 1) return 400;
+    request->heard += size;
+    if (request->heard > KZ_ADMIN_HEADER_SIZE_MAX) return 431;
+    if (result == HPE_OK) return 0;
+    if (result != HPE_PAUSED || parser->http_major != 1 || parser->http_minor > 1) return 400;
     if (parser->method != HTTP_GET) return 405;
     request->path[request->path_size] = '\0';
     request->path[strcspn(request->path, "?#")] = '\0';
     return 200;
-}
-
-unsigned kz_admin_request_feed(struct kz_admin_request *request, const char *bytes, size_t size)
-{
-    request->heard += size;
-    llhttp_errno_t result = llhttp_execute(&request->parser, bytes, size);
-
-    if (request->heard > KZ_ADMIN_HEADER_SIZE_MAX) return 431;
-    if (result == HPE_PAUSED) return judge(request);
-    return result == HPE_OK ? 0 : 400;
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/admin/metrics.h"
 
-#include "client/wire/messages.h"
-#include "node/shell/base/clocks.h"
+#include "node/shell/base/system.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -121,16 +120,13 @@ static void write_raft(const struct kz_core_figures *core, FILE *out)
             "How far this node's clock is ahead of those of most nodes, negative: behind; 0: it is "
             "right.",
             (double)core->clock_off_ms / 1000);
-}
-
-static void write_trips(const struct kz_core_figures *core, FILE *out)
-{
     head(out, "kezek_round_trip_seconds", "gauge", "The usual round trip to each other node.");
     for (unsigned i = 0; i < core->trip_count; i++)
         fprintf(out, "kezek_round_trip_seconds{node=\"%" PRIu64 "\"} %.3f\n", core->trips[i].node,
                 (double)core->trips[i].ms / 1000);
 }
 
+/* Commands and questions, and the state that they made. */
 static void write_requests(const struct kz_core_figures *core, FILE *out)
 {
     counter(out, "kezek_proposals_total", "Entries that this node proposed as leader.",
@@ -146,14 +142,11 @@ static void write_requests(const struct kz_core_figures *core, FILE *out)
     gauge(out, "kezek_watchers", "Clients that are sent the applied entries.", core->watchers);
     gauge(out, "kezek_pending_commands", "Commands in flight.", core->pending_commands);
     gauge(out, "kezek_pending_reads", "Reads that wait for a confirmation.", core->pending_reads);
-}
-
-static void write_machine(const struct kz_machine_figures *machine, FILE *out)
-{
-    gauge(out, "kezek_applications", "Applications ever accepted.", machine->applications);
-    gauge(out, "kezek_applications_waiting", "Applications that wait.", machine->waiting);
-    gauge(out, "kezek_requests_remembered", "Request ids that are remembered.", machine->requests);
-    gauge(out, "kezek_machine_bytes", "Memory of the state machine.", machine->bytes);
+    gauge(out, "kezek_applications", "Applications ever accepted.", core->machine.applications);
+    gauge(out, "kezek_applications_waiting", "Applications that wait.", core->machine.waiting);
+    gauge(out, "kezek_requests_remembered", "Request ids that are remembered.",
+          core->machine.requests);
+    gauge(out, "kezek_machine_bytes", "Memory of the state machine.", core->machine.bytes);
 }
 
 static void write_links(const struct kz_sockets_figures *sockets, FILE *out)
@@ -183,27 +176,26 @@ static void write_links(const struct kz_sockets_figures *sockets, FILE *out)
 
 static void write_disk(const struct kz_node_figures *figures, FILE *out)
 {
-    const struct kz_writer_figures *writer = &figures->writer;
+    const struct kz_disk_figures *disk = &figures->disk;
 
     histogram(out, "kezek_append_seconds",
               "Duration of the ledger's transactions, the disk's confirmation included.",
-              &writer->append);
-    counter(out, "kezek_append_failures_total", "Transactions that failed.", writer->failures);
-    counter(out, "kezek_appended_entries_total", "Entries made durable here.", writer->entries);
-    counter(out, "kezek_fsyncs_total", "fdatasync calls of the ledger.", writer->syncs);
-    gauge(out, "kezek_ledger_bytes", "Bytes of the ledger's file in use.", writer->used_bytes);
+              &disk->append);
+    counter(out, "kezek_append_failures_total", "Transactions that failed.", disk->failures);
+    counter(out, "kezek_appended_entries_total", "Entries made durable here.", disk->entries);
+    counter(out, "kezek_fsyncs_total", "fdatasync calls of the ledger.", disk->syncs);
+    gauge(out, "kezek_ledger_bytes", "Bytes of the ledger's file in use.", disk->used_bytes);
     gauge(out, "kezek_ledger_held_bytes",
           "Bytes of the ledger's file that could be used again if another process did not read it; "
           "counted up to 1 GiB.",
-          figures->readers.held_bytes);
+          disk->held_bytes);
     histogram(out, "kezek_vote_seconds",
-              "Duration of writing term and vote, the disk's confirmation included.",
-              &figures->syncs.votes);
+              "Duration of writing term and vote, the disk's confirmation included.", &disk->votes);
     counter(out, "kezek_slow_syncs_total",
             "Writes that the disk confirmed only after half the election timeout or more.",
-            figures->syncs.slow);
+            disk->slow_syncs);
     gauge(out, "kezek_writes_waiting", "Writes that the disk's thread has not done yet.",
-          writer->waiting);
+          disk->waiting);
     counter(out, "kezek_load_failures_total", "Reads that failed.", figures->load_failures);
 }
 
@@ -245,20 +237,20 @@ static void write_process(const struct kz_node_figures *figures, FILE *out)
     (void)uv_resident_set_memory(&resident_bytes);
     histogram(out, "kezek_step_seconds", "Duration of the core's steps.", &figures->steps);
     head(out, "kezek_thread_cpu_seconds_total", "counter", "CPU time by thread.");
-    write_thread(out, "loop", kz_clocks_cpu_seconds(CLOCK_THREAD_CPUTIME_ID));
+    write_thread(out, "loop", kz_system_cpu_seconds(CLOCK_THREAD_CPUTIME_ID));
     write_thread(out, "writer", figures->writer_cpu_seconds);
     write_thread(out, "loader", figures->loader_cpu_seconds);
     write_thread(out, "checker", figures->checker_cpu_seconds);
     write_thread(out, "hasher", figures->hasher_cpu_seconds);
     head(out, "process_cpu_seconds_total", "counter", "CPU time of the process.");
     fprintf(out, "process_cpu_seconds_total %.6f\n",
-            kz_clocks_cpu_seconds(CLOCK_PROCESS_CPUTIME_ID));
+            kz_system_cpu_seconds(CLOCK_PROCESS_CPUTIME_ID));
     gauge(out, "process_resident_memory_bytes", "Memory of the process.", resident_bytes);
     seconds(out, "process_start_time_seconds", "When the process started.",
             figures->start_time_seconds);
 }
 
-void kz_metrics_write(const struct kz_node_figures *figures, FILE *out)
+static void write_metrics(const struct kz_node_figures *figures, FILE *out)
 {
     head(out, "kezek_node_info", "gauge", "The node's number and version.");
     fprintf(out, "kezek_node_info{id=\"%" PRIu64 "\",version=\"" KZ_VERSION "\"} 1\n", figures->id);
@@ -267,9 +259,7 @@ void kz_metrics_write(const struct kz_node_figures *figures, FILE *out)
     gauge(out, "kezek_behind", "Entries that the leader has and that are not applied here yet.",
           figures->health.behind);
     write_raft(&figures->core, out);
-    write_trips(&figures->core, out);
     write_requests(&figures->core, out);
-    write_machine(&figures->core.machine, out);
     write_links(&figures->sockets, out);
     write_disk(figures, out);
     write_damage_figures(&figures->core, out);
@@ -288,6 +278,6 @@ unsigned kz_metrics_write_page(const struct kz_node_figures *figures, const char
         return 200;
     }
     if (strcmp(path, "/metrics") != 0) return 404;
-    kz_metrics_write(figures, out);
+    write_metrics(figures, out);
     return 200;
 }

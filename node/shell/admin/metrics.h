@@ -3,10 +3,7 @@
 #ifndef KZ_METRICS_H
 #define KZ_METRICS_H
 
-#include "log/store/readers.h"
-#include "node/shell/disk/loader.h"
-#include "node/shell/disk/syncs.h"
-#include "node/shell/disk/writer.h"
+#include "node/shell/disk/figures.h"
 #include "node/shell/images/images.h"
 #include "node/shell/sockets/sockets.h"
 
@@ -16,9 +13,7 @@ struct kz_node_figures {
     struct kz_core_figures core;
     struct kz_health health;
     struct kz_sockets_figures sockets;
-    struct kz_writer_figures writer;
-    struct kz_readers readers;
-    struct kz_syncs syncs;
+    struct kz_disk_figures disk;
     struct kz_histogram steps;     /* durations of the core's steps */
     struct kz_images_opened image; /* that the node started from */
     uint64_t load_failures;
@@ -30,10 +25,8 @@ struct kz_node_figures {
     uint64_t id;
 };
 
-/* Writes Prometheus text format 0.0.4. Called on the loop's thread. */
-void kz_metrics_write(const struct kz_node_figures *figures, FILE *out);
-
-/* Writes the page at PATH. Returns: its HTTP status, 404 when there is none. */
+/* Writes the page at PATH; /metrics in Prometheus text format 0.0.4. Called on the loop's thread.
+ * Returns: its HTTP status, 404 when there is none. */
 unsigned kz_metrics_write_page(const struct kz_node_figures *figures, const char *path, FILE *out);
 
 #endif

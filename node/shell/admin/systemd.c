@@ -36,20 +36,14 @@ static bool notify(const char *state)
     return !is_full;
 }
 
-/* Returns: whether the start is over. */
-static bool has_started(struct kz_systemd *systemd, const struct kz_health *health,
-                        bool has_applied)
-{
-    systemd->waited_s += has_applied && !health->ready;
-    return health->ready || systemd->is_new || systemd->waited_s > WAIT_MAX_S;
-}
-
 void kz_systemd_tell(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied)
 {
     char text[sizeof systemd->told];
-    const char *ready = has_started(systemd, health, has_applied) ? "READY=1\n" : "";
 
-    (void)snprintf(text, sizeof text, "%sSTATUS=%s\n", ready, health->text);
+    systemd->waited_s += has_applied && !health->ready;
+    bool has_started = health->ready || systemd->is_new || systemd->waited_s > WAIT_MAX_S;
+    (void)snprintf(text, sizeof text, "%sSTATUS=%s\n", has_started ? "READY=1\n" : "",
+                   health->text);
     if (strcmp(text, systemd->told) != 0 && notify(text)) memcpy(systemd->told, text, sizeof text);
 }
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
-#define ALLOWED_ADDRESSES "HOST:PORT such as 10.0.0.1:7001, [::1]:7001 or node1:7001"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 bool kz_number_parse(const char *text, size_t size, uint64_t min, uint64_t max,
                      uint64_t *out_number)
@@ -27,63 +27,47 @@ bool kz_number_parse(const char *text, size_t size, uint64_t min, uint64_t max,
 }
 
 /* Returns: whether HOST can be a machine's name. Digits and dots alone are a mistyped address. */
-static bool is_name(const char *host, size_t size)
+static bool is_name(const char *host)
 {
-    bool has_letter = false;
-
-    for (size_t i = 0; i < size; i++) {
-        bool is_letter = (host[i] >= 'a' && host[i] <= 'z') || (host[i] >= 'A' && host[i] <= 'Z');
-        bool is_digit = host[i] >= '0' && host[i] <= '9';
-        has_letter |= is_letter;
-        bool is_mark = host[i] == '-' || host[i] == '.' || host[i] == '_';
-        if (is_letter || is_digit || (i > 0 && is_mark)) continue;
-        return false;
-    }
-    return has_letter;
+    return host[strspn(host, LETTERS "0123456789-._")] == '\0' && strchr("-._", host[0]) == NULL &&
+           strpbrk(host, LETTERS) != NULL;
 }
 
-static bool parse_host(const char *host, size_t size, uint16_t port, struct sockaddr_storage *out)
+/* Fills ADDRESS in by its `text`. Returns: whether that is an address. */
+static bool parse(struct kz_address *address)
 {
-    char text[INET6_ADDRSTRLEN];
+    struct sockaddr_in *four = (struct sockaddr_in *)&address->socket;
+    struct sockaddr_in6 *six = (struct sockaddr_in6 *)&address->socket;
+    const char *colon = strrchr(address->text, ':');
+    char host[sizeof address->text] = "";
+    uint64_t port;
 
-    if (size == strlen("localhost") && memcmp(host, "localhost", size) == 0) {
-        host = "127.0.0.1";
-        size = strlen(host);
+    if (colon == NULL || !kz_number_parse(colon + 1, strlen(colon + 1), 1, UINT16_MAX, &port))
+        return false;
+    size_t size = (size_t)(colon - address->text);
+    memcpy(host, address->text, size);
+    if (host[0] == '[' && host[size - 1] == ']') {
+        host[size - 1] = '\0';
+        return size - 2 < INET6_ADDRSTRLEN && uv_ip6_addr(host + 1, (int)port, six) == 0;
     }
-    bool bracketed = size >= 2 && host[0] == '[' && host[size - 1] == ']';
-    if (bracketed) {
-        host++;
-        size -= 2;
-    }
-    if (size == 0 || size >= sizeof text || memchr(host, '\0', size) != NULL) return false;
-    memcpy(text, host, size);
-    text[size] = '\0';
-
-    return (bracketed ? uv_ip6_addr(text, port, (struct sockaddr_in6 *)out)
-                      : uv_ip4_addr(text, port, (struct sockaddr_in *)out)) == 0;
+    if (strcmp(host, "localhost") == 0) return uv_ip4_addr("127.0.0.1", (int)port, four) == 0;
+    address->is_name = is_name(host);
+    if (address->is_name) return uv_ip6_addr("::", (int)port, six) == 0;
+    return uv_ip4_addr(host, (int)port, four) == 0;
 }
 
 enum kz_status kz_address_parse(const char *text, size_t size, struct kz_address *out_address,
                                 struct kz_error *error)
 {
     struct kz_address address = {0};
-    const char *colon = memrchr(text, ':', size);
-    struct sockaddr_in6 *everywhere = (struct sockaddr_in6 *)&address.socket;
-    uint64_t port;
 
-    bool is_right =
-        size <= KZ_ADDRESS_SIZE_MAX && colon != NULL &&
-        kz_number_parse(colon + 1, size - (size_t)(colon + 1 - text), 1, UINT16_MAX, &port);
-    if (is_right && !parse_host(text, (size_t)(colon - text), (uint16_t)port, &address.socket)) {
-        address.is_name = is_right = is_name(text, (size_t)(colon - text));
-        address.socket = (struct sockaddr_storage){.ss_family = AF_INET6};
-        everywhere->sin6_port = htons((uint16_t)port);
-    }
-    if (!is_right) {
-        return kz_error_set(error, KZ_USAGE, "\"%.*s\" is no address; allowed: " ALLOWED_ADDRESSES,
+    if (size > 0 && size <= KZ_ADDRESS_SIZE_MAX) memcpy(address.text, text, size);
+    if (strlen(address.text) != size || !parse(&address)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "\"%.*s\" is no address; allowed: HOST:PORT such as 10.0.0.1:7001, "
+                            "[::1]:7001 or node1:7001",
                             (int)(size > 100 ? 100 : size), text);
     }
-    memcpy(address.text, text, size);
     *out_address = address;
     return KZ_OK;
 }

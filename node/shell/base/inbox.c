@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/inbox.h"
 
-#include "node/core/memory.h"
+#include "statemachine/base/memory.h"
 
 void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event)
 {

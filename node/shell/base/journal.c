@@ -7,7 +7,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -36,17 +35,6 @@ static const char *priority_text(enum kz_notice_level level)
     return status.st_dev == device && status.st_ino == inode ? priorities[level] : "";
 }
 
-static size_t write_prefix(char *line, const struct timespec *now, enum kz_notice_level level)
-{
-    static const char *const levels[] = {"info", "warning", "error"};
-    struct tm parts;
-    char time[32];
-    gmtime_r(&now->tv_sec, &parts);
-    strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", &parts);
-    return (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
-                            now->tv_nsec / 1000000, levels[level]);
-}
-
 static void write_line(char *line, size_t size)
 {
     struct pollfd room = {.fd = STDERR_FILENO, .events = POLLOUT};
@@ -65,8 +53,11 @@ static void write_line(char *line, size_t size)
 __attribute__((format(printf, 3, 0))) static void
 tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list arguments)
 {
+    static const char *const levels[] = {"info", "warning", "error"};
     char line[LINE_SIZE];
+    char time[32];
     struct timespec now;
+    struct tm parts;
 
     clock_gettime(CLOCK_REALTIME, &now);
     if (now.tv_sec != budget.second) {
@@ -80,7 +71,9 @@ tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list
     }
     if (level != KZ_NOTICE_ERROR) budget.written++;
 
-    size_t size = write_prefix(line, &now, level);
+    strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
+    size_t size = (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
+                                   now.tv_nsec / 1000000, levels[level]);
     int rest = vsnprintf(line + size, LINE_SIZE - size, format, arguments);
     if (rest > 0) write_line(line, size + (size_t)rest);
 }

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/disk/directory.h"
 
-#include "log/directory.h"
 #include "node/core/bounds.h"
 #include "node/core/peers/lost.h"
 #include "node/shell/base/journal.h"
-#include "node/shell/disk/probe.h"
-#include "node/shell/options/checks.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
+#include <errno.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define HEX_SIZE (2 * KZ_ID_SIZE + 1)
@@ -83,26 +84,21 @@ static enum kz_status check_cluster(const struct kz_options *options, bool has_l
                         options->data, theirs, ours);
 }
 
-/* Returns: the lowest number above that of the node and of all that it met. */
-static uint64_t next_id(const struct kz_options *options, const struct kz_identity *identity)
-{
-    uint64_t id_max = options->id > identity->id ? options->id : identity->id;
-    for (unsigned i = 0; i < identity->peer_count; i++)
-        if (identity->peers[i].id > id_max) id_max = identity->peers[i].id;
-    for (uint8_t i = 0; i < options->cluster.count; i++)
-        if (options->cluster.members[i].id > id_max) id_max = options->cluster.members[i].id;
-    return id_max + 1;
-}
-
-/* Says how the node is replaced. The options tell what its identity does not. */
+/* Says how the node is replaced: by one with the lowest number above its own and all that it met.
+ * The options tell what its identity does not. */
 static void make_hint(const struct kz_options *options, const struct kz_identity *identity,
                       char out[static KZ_LOST_HINT_SIZE])
 {
     const uint8_t *cluster =
         kz_has_request(identity->cluster) ? identity->cluster : options->cluster_id;
-    kz_lost_hint(cluster, identity->id != 0 ? identity->id : options->id,
-                 next_id(options, identity), kz_address_text(&options->peer),
-                 kz_address_text(&options->client), out);
+    uint64_t id_max = options->id > identity->id ? options->id : identity->id;
+
+    for (unsigned i = 0; i < identity->peer_count; i++)
+        if (identity->peers[i].id > id_max) id_max = identity->peers[i].id;
+    for (uint8_t i = 0; i < options->cluster.count; i++)
+        if (options->cluster.members[i].id > id_max) id_max = options->cluster.members[i].id;
+    kz_lost_hint(cluster, identity->id != 0 ? identity->id : options->id, id_max + 1,
+                 kz_address_text(&options->peer), kz_address_text(&options->client), out);
 }
 
 /* A node that lost its identity lost its vote with it, and might vote twice in one term. So it may
@@ -162,11 +158,45 @@ static enum kz_status refuse_damaged(const struct kz_options *options, struct kz
                         (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
 }
 
+/* LMDB trusts the pages that it writes to, so damaged ones can end the process. Therefore a child
+ * process opens the ledger first, and writes to it, as the node will. This process must not have it
+ * open, nor have other threads. Errors of opening it are not told: the node gets them next. */
+static enum kz_status probe_ledger(const char *directory, uint64_t map_size, struct kz_error *error)
+{
+    int result = 0;
+    /* If our parent had it ignored, we could not wait for the child's end. */
+    (void)signal(SIGCHLD, SIG_DFL);
+    pid_t child = fork();
+    if (child == 0) {
+        struct kz_log *log;
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (kz_log_open(directory, KZ_LOG_EXISTING, map_size, &log, error) == KZ_OK)
+            kz_log_close(log);
+        _exit(0);
+    }
+    while (child > 0 && waitpid(child, &result, 0) < 0) {
+        if (errno != EINTR) child = -1;
+    }
+    if (child < 0)
+        return kz_error_set(error, KZ_IO, "cannot check %s/ledger: %s", directory, strerror(errno));
+    if (WIFEXITED(result)) return KZ_OK;
+
+    int number = WTERMSIG(result);
+    if (number == SIGSEGV || number == SIGBUS || number == SIGABRT) {
+        return kz_error_set(error, KZ_CORRUPT,
+                            "%s/ledger: the pages of its file are damaged (opening it ends the "
+                            "process with signal %d)",
+                            directory, number);
+    }
+    return kz_error_set(error, KZ_IO, "the check of %s/ledger was ended by signal %d", directory,
+                        number);
+}
+
 /* An existing ledger is opened first; a new one is made last, when everything else is right. */
 static enum kz_status open_parts(const struct kz_options *options, struct kz_directory *directory,
                                  struct kz_error *error)
 {
-    enum kz_status status = kz_probe_ledger(options->data, options->map_size, error);
+    enum kz_status status = probe_ledger(options->data, options->map_size, error);
     if (status == KZ_OK)
         status =
             kz_log_open(options->data, KZ_LOG_EXISTING, options->map_size, &directory->log, error);
@@ -176,7 +206,7 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     if (status != KZ_OK && !is_new) return status;
 
     bool has_ledger = !is_new && kz_log_last_index(directory->log) > 0;
-    status = has_ledger ? KZ_OK : kz_checks_cluster(options, error);
+    status = has_ledger ? KZ_OK : kz_options_check_cluster(options, error);
     if (status == KZ_OK) status = open_identity(options, has_ledger, directory, error);
     /* Written at each start: it has its room before the disk is full, and both copies are whole. */
     if (status == KZ_OK) {
@@ -234,7 +264,7 @@ enum kz_status kz_directory_open(const struct kz_options *options,
 
 void kz_directory_close(struct kz_directory *directory)
 {
-    if (directory->log != NULL) kz_log_close(directory->log);
+    kz_log_close(directory->log);
     kz_key_destroy(directory->key);
     kz_directory_unlock(directory->lock);
 }

@@ -4,8 +4,8 @@
 #define KZ_DIRECTORY_H
 
 #include "client/tls/key.h"
+#include "log/files/node_files.h"
 #include "log/log.h"
-#include "log/node_files.h"
 #include "node/shell/options/options.h"
 
 struct kz_directory {

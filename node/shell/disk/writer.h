@@ -5,7 +5,7 @@
  * 1. Writes reach the ledger in the order of their tickets.
  * 2. Group commit: all that wait and drop nothing go into one transaction (one fdatasync), until
  *    they have KZ_WRITE_GROUP_SIZE bytes. A larger group would keep its clients waiting.
- * 3. Small groups stand in the ledger's journal first (log/journal.h).
+ * 3. Small groups stand in the ledger's journal first (log/ledger/journal.h).
  * 4. A repair is a transaction of its own; when it fails without having changed anything, the
  *    writes go on.
  * 5. A write that found the disk full is reported once and tried again each KZ_SPACE_RETRY_MS;
@@ -15,30 +15,16 @@
 #ifndef KZ_WRITER_H
 #define KZ_WRITER_H
 
-#include "node/shell/base/histogram.h"
 #include "node/shell/base/inbox.h"
 #include "node/shell/base/worker.h"
-#include "node/shell/disk/held_pages.h"
-#include "node/shell/disk/syncs.h"
-
-struct kz_writer_figures {
-    struct kz_histogram append; /* duration of each transaction */
-    uint64_t entries;
-    uint64_t failures;
-    uint64_t syncs;      /* fdatasync calls of this process */
-    uint64_t used_bytes; /* of the ledger's file */
-    uint64_t waiting;    /* writes given and not yet done */
-};
+#include "node/shell/disk/figures.h"
 
 /* The ledger's writer; a part of the loop that it serves. */
 struct kz_ledger_writer {
-    struct kz_worker
-        worker; /* finish it: it does what was given, but for what finds the disk full */
+    struct kz_worker worker; /* finish it: it does what was given, unless the disk is full */
     struct kz_log *log;
     struct kz_inbox *inbox;
-    struct kz_syncs *syncs; /* told of each transaction */
-    struct kz_held_pages held_pages;
-    struct kz_writer_figures figures;
+    struct kz_disk_figures *figures;
     bool is_settling; /* an order to settle waits: while the disk is full, for long */
 
     /* The thread's. */
@@ -48,7 +34,7 @@ struct kz_ledger_writer {
 };
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_inbox *inbox, struct kz_syncs *syncs);
+                            struct kz_inbox *inbox, struct kz_disk_figures *figures);
 
 /* Repairs in order with the writes. What ORDER points to stays as it is until REPAIRED. */
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *order);

@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/images/images.h"
 
-#include "log/state_files.h"
+#include "log/files/directory.h"
+#include "log/files/state_files.h"
 #include "node/core/bounds.h"
 #include "node/shell/base/journal.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 #include <uv.h>
 
 /* ---- Opening ---- */
 
 static enum kz_status open_image(const char *directory, uint64_t index, struct kz_log *log,
-                                 const struct kz_core_options *options, struct kz_arena *arena,
+                                 struct kz_core_options *options, struct kz_arena *arena,
                                  struct kz_images_opened *opened, struct kz_error *error)
 {
     struct kz_batch *entry;
@@ -27,7 +26,7 @@ static enum kz_status open_image(const char *directory, uint64_t index, struct k
     if (status != KZ_OK) return status;
     status = kz_state_files_read(directory, index, arena, &file, error);
     if (status == KZ_OK)
-        status = kz_core_image_open(file.area, file.size, options, entry, &opened->image, error);
+        status = kz_core_image_open(file.area, file.size, options, entry, &options->image, error);
     kz_batch_release(entry);
     if (status != KZ_OK) {
         kz_arena_reset(arena);
@@ -38,17 +37,16 @@ static enum kz_status open_image(const char *directory, uint64_t index, struct k
     return KZ_OK;
 }
 
-void kz_images_open(const char *directory, struct kz_log *log,
-                    const struct kz_core_options *options, struct kz_arena *arena,
-                    struct kz_images_opened *out_opened)
+void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
+                    struct kz_arena *arena, struct kz_images_opened *out_opened)
 {
     uint64_t begin_ns = uv_hrtime();
     uint64_t indexes[KZ_STATE_FILES_MAX];
     unsigned count = kz_state_files_list(directory, indexes);
 
-    *out_opened = (struct kz_images_opened){.image = NULL};
+    *out_opened = (struct kz_images_opened){.index = 0};
     kz_state_files_remove_new(directory);
-    for (unsigned i = 0; i < count && out_opened->image == NULL; i++) {
+    for (unsigned i = 0; i < count && options->image == NULL; i++) {
         struct kz_error error;
         enum kz_status status =
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
@@ -60,8 +58,8 @@ void kz_images_open(const char *directory, struct kz_log *log,
     }
     uint64_t took_ns = uv_hrtime() - begin_ns;
     out_opened->seconds = (double)took_ns / 1e9;
-    if (out_opened->image == NULL) return;
-    out_opened->index = kz_core_image_index(out_opened->image);
+    if (options->image == NULL) return;
+    out_opened->index = kz_core_image_index(options->image);
     kz_journal(KZ_NOTICE_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
                out_opened->index, out_opened->bytes, took_ns / 1000000);
 }
@@ -80,17 +78,11 @@ struct output {
     struct kz_error *error;
 };
 
-static enum kz_status fail(struct kz_error *error)
-{
-    enum kz_status status = errno == ENOSPC || errno == EDQUOT ? KZ_NO_SPACE : KZ_IO;
-    return kz_error_set(error, status, "cannot write state/new: %s", strerror(errno));
-}
-
 static enum kz_status sync_output(struct output *output)
 {
     output->unsynced = 0;
     if (fflush(output->file) != 0 || fdatasync(fileno(output->file)) != 0)
-        return fail(output->error);
+        return kz_file_fail("write", "state/new", output->error);
     if (uv_hrtime() < output->end_ns) return KZ_OK;
     return kz_error_set(output->error, KZ_IO, "the disk takes over a minute for it");
 }
@@ -103,7 +95,7 @@ static enum kz_status put(void *context, const void *bytes, size_t size)
     for (size_t done = 0, piece; done < size && status == KZ_OK; done += piece) {
         piece = size - done < SYNC_SIZE ? size - done : SYNC_SIZE;
         if (fwrite((const uint8_t *)bytes + done, 1, piece, output->file) != piece)
-            return fail(output->error);
+            return kz_file_fail("write", "state/new", output->error);
         output->unsynced += piece;
         if (output->unsynced >= SYNC_SIZE) status = sync_output(output);
     }
@@ -121,7 +113,7 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
     struct output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
     if (output.file == NULL) {
         (void)close(file);
-        return fail(error);
+        return kz_file_fail("write", "state/new", error);
     }
     status = kz_core_save(core, entry, &output, put);
     if (status == KZ_OK) status = sync_output(&output);
@@ -129,28 +121,17 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
     return status;
 }
 
-/* Removes the images but that of entry INDEX. */
-static void remove_others(const char *directory, uint64_t index)
-{
-    uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(directory, indexes);
-
-    for (unsigned i = 0; i < count; i++) {
-        if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
-    }
-}
-
 static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                           uint64_t index, uint64_t *out_bytes, struct kz_error *error)
+                           const struct kz_core_figures *figures, uint64_t *out_bytes,
+                           struct kz_error *error)
 {
-    struct kz_core_figures figures;
+    uint64_t index = figures->applied_index;
     struct kz_batch *entry;
 
-    kz_core_figures(core, &figures);
-    if (!kz_state_files_have_room(directory, figures.machine.bytes, KZ_DISK_ROOM))
+    if (!kz_state_files_have_room(directory, figures->machine.bytes, KZ_DISK_ROOM))
         return kz_error_set(error, KZ_NO_SPACE,
                             "the disk has less than twice its %" PRIu64 " bytes free",
-                            figures.machine.bytes);
+                            figures->machine.bytes);
     enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
     if (status != KZ_OK) return status;
     status = write_new(directory, core, entry, error);
@@ -158,23 +139,30 @@ static enum kz_status save(const char *directory, struct kz_log *log, const stru
     return status == KZ_OK ? kz_state_files_keep(directory, index, out_bytes, error) : status;
 }
 
-void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core)
+void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
+                    const struct kz_images_opened *opened)
 {
     uint64_t begin_ns = uv_hrtime();
     uint64_t index = kz_log_applied_index(log);
+    uint64_t indexes[KZ_STATE_FILES_MAX];
     uint64_t bytes = 0;
+    struct kz_core_figures figures;
     struct kz_error error;
 
-    if (save(directory, log, core, index, &bytes, &error) == KZ_OK) {
-        remove_others(directory, index);
-        kz_journal(KZ_NOTICE_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
-                   index, bytes, (uv_hrtime() - begin_ns) / 1000000);
+    kz_core_figures(core, &figures);
+    if (index == opened->index || index != figures.applied_index || index < figures.replay_target)
+        return;
+    if (save(directory, log, core, &figures, &bytes, &error) != KZ_OK) {
+        kz_state_files_remove_new(directory);
+        kz_journal(KZ_NOTICE_WARNING,
+                   "image_failed index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the next "
+                   "start replays more of the ledger\"",
+                   index, error.text);
         return;
     }
-    kz_state_files_remove_new(directory);
-    kz_journal(KZ_NOTICE_WARNING,
-               "image_failed index=%" PRIu64
-               " reason=\"%s\" hint=\"nothing is lost: the next start "
-               "replays more of the ledger\"",
-               index, error.text);
+    unsigned count = kz_state_files_list(directory, indexes);
+    for (unsigned i = 0; i < count; i++)
+        if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
+    kz_journal(KZ_NOTICE_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index,
+               bytes, (uv_hrtime() - begin_ns) / 1000000);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/options/checks.h"
+/* Checks whether the options fit together, when each for itself is right. */
+#include "node/shell/options/options.h"
 
 #include <string.h>
 
@@ -46,20 +47,8 @@ static enum kz_status check_free(const struct kz_options *options, const struct 
                         name, address->text, taken);
 }
 
-static enum kz_status check_addresses(const struct kz_options *options, struct kz_error *error)
-{
-    enum kz_status status = check_loopback(
-        &options->admin, "admin", "this port is not encrypted, and asks nobody who he is", error);
-
-    if (status == KZ_OK) status = check_told(options, &options->client, "client", error);
-    if (status == KZ_OK) status = check_told(options, &options->peer, "peer", error);
-    for (uint8_t i = 0; i < options->cluster.count && status == KZ_OK; i++)
-        status = check_told(options, &options->cluster.members[i].peer, "cluster", error);
-    return status;
-}
-
 /* The cluster's nodes as this one sees them, and where the others can not be. */
-static enum kz_status check_cluster(const struct kz_options *options, struct kz_error *error)
+enum kz_status kz_checks_cluster(const struct kz_options *options, struct kz_error *error)
 {
     if (options->cluster.count == 0) return KZ_OK;
     if (options->id == 0) return kz_error_set(error, KZ_USAGE, "id: --cluster needs it");
@@ -82,8 +71,7 @@ static enum kz_status check_cluster(const struct kz_options *options, struct kz_
     return status;
 }
 
-/* All of it together, when each for itself is right. */
-static enum kz_status check_all(const struct kz_options *options, struct kz_error *error)
+enum kz_status kz_checks_all(const struct kz_options *options, struct kz_error *error)
 {
     const char *missing = options->data[0] == '\0'          ? "data"
                           : options->client.text[0] == '\0' ? "client"
@@ -94,7 +82,12 @@ static enum kz_status check_all(const struct kz_options *options, struct kz_erro
     if (missing != NULL) {
         return kz_error_set(error, KZ_USAGE, "--%s is missing; see kezekd --help", missing);
     }
-    enum kz_status status = check_addresses(options, error);
+    enum kz_status status = check_loopback(
+        &options->admin, "admin", "this port is not encrypted, and asks nobody who he is", error);
+    if (status == KZ_OK) status = check_told(options, &options->client, "client", error);
+    if (status == KZ_OK) status = check_told(options, &options->peer, "peer", error);
+    for (uint8_t i = 0; i < options->cluster.count && status == KZ_OK; i++)
+        status = check_told(options, &options->cluster.members[i].peer, "cluster", error);
     if (status == KZ_OK) status = check_free(options, &options->peer, "peer", error);
     if (status == KZ_OK) status = check_free(options, &options->admin, "admin", error);
     if (status != KZ_OK) return status;
@@ -112,24 +105,4 @@ static enum kz_status check_all(const struct kz_options *options, struct kz_erro
                             (unsigned long long)options->election_timeout_ms);
     }
     return KZ_OK;
-}
-
-/* Puts file and line before what a check said of an option, where the file gave that one. */
-static enum kz_status name_place(const struct kz_options *options, struct kz_error *error)
-{
-    struct kz_error inner = *error;
-    unsigned line = kz_options_line_of(options, inner.text, strcspn(inner.text, ":"));
-
-    if (line == 0) return inner.status;
-    return kz_error_set(error, inner.status, "%s:%u: %.400s", options->config, line, inner.text);
-}
-
-enum kz_status kz_checks_all(const struct kz_options *options, struct kz_error *error)
-{
-    return check_all(options, error) == KZ_OK ? KZ_OK : name_place(options, error);
-}
-
-enum kz_status kz_checks_cluster(const struct kz_options *options, struct kz_error *error)
-{
-    return check_cluster(options, error) == KZ_OK ? KZ_OK : name_place(options, error);
 }

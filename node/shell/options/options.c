@@ -3,23 +3,28 @@
 
 #include "node/core/bounds.h"
 #include "statemachine/base/hex.h"
+#include "statemachine/base/ini_lines.h"
 
 #include <assert.h>
+#include <errno.h>
+#include <ini.h>
 #include <limits.h>
+#include <stdarg.h>
 #include <stddef.h>
 #include <string.h>
 
-#define VALUE_SHOWN_MAX 100
-#define MS_MAX          60000
-#define KIB             1024ull
-#define FLAG            UINT_MAX /* in place of a line: a flag gave the option */
+#define SHOWN_MAX 100 /* bytes of a wrong flag or value */
+#define SEE_HELP  "allowed are those of kezekd --help"
+#define MS_MAX    60000
+#define KIB       1024ull
+#define FLAG      UINT_MAX /* in place of a line: a flag gave the option */
 
 enum kind {
     KIND_NUMBER,
     KIND_SIZE,
     KIND_PATH,
     KIND_ADDRESS,
-    KIND_CLUSTER_ID,
+    KIND_ID,
     KIND_ROSTER,
     KIND_CLOCK,
     KIND_LEAD,
@@ -29,7 +34,7 @@ enum kind {
 
 struct option {
     const char *name;
-    const char *value; /* how the help names it */
+    const char *value; /* how the help names it; NULL: the flag has none */
     enum kind kind;
     size_t offset;
     uint64_t min, max;
@@ -48,8 +53,8 @@ static const struct option table[] = {
     {"peer", "ADDR:PORT", KIND_ADDRESS, AT(peer), 0, 0, NULL, "address for the other nodes"},
     {"admin", "ADDR:PORT", KIND_ADDRESS, AT(admin), 0, 0, NULL,
      "address of /livez, /readyz and /metrics"},
-    {"cluster-id", "HEX", KIND_CLUSTER_ID, AT(cluster_id), 0, 0,
-     "32 hexadecimal digits, not all zero", "number of the cluster (first start)"},
+    {"cluster-id", "HEX", KIND_ID, AT(cluster_id), 0, 0, "32 hexadecimal digits, not all zero",
+     "number of the cluster (first start)"},
     {"cluster", "1=ADDR:PORT[#KEY],…", KIND_ROSTER, AT(cluster), 0, 0, NULL,
      "peer addresses of all nodes (first start), and the keys that they must have"},
     {"join", NULL, KIND_YES, AT(join), 0, 0, "yes", "instead of --cluster: wait for `member add`"},
@@ -91,59 +96,54 @@ static const struct option table[] = {
 
 static_assert(TABLE_COUNT <= KZ_OPTIONS_MAX, "each option has a line");
 
+static const struct kz_options defaults = {
+    .election_timeout_ms = 300,
+    .heartbeat_ms = 50,
+    .connections = KZ_CONNECTIONS_MAX,
+    .connections_per_address = KZ_CONNECTIONS_PER_ADDRESS_MAX,
+    .refusals_per_minute = KZ_REFUSALS_PER_MINUTE,
+    .scrub_days = 7,
+    .image_every = 1,
+    .state_memory = 50,
+};
+
 static const struct option *find_option(const char *name, size_t size)
 {
-    for (size_t i = 0; i < TABLE_COUNT; i++) {
-        if (strlen(table[i].name) == size && memcmp(table[i].name, name, size) == 0) {
+    for (size_t i = 0; i < TABLE_COUNT; i++)
+        if (strlen(table[i].name) == size && memcmp(table[i].name, name, size) == 0)
             return &table[i];
-        }
-    }
     return NULL;
 }
 
-/* Returns: whether OPTION has no value on the command line. */
-static bool is_flag(const struct option *option)
-{
-    return option->kind == KIND_SWITCH || option->kind == KIND_YES;
-}
-
-static enum kz_status not_allowed(const struct option *option, const char *value,
-                                  struct kz_error *error)
-{
-    return kz_error_set(error, KZ_USAGE, "%s: \"%.*s\" is not allowed; allowed: %s", option->name,
-                        VALUE_SHOWN_MAX, value, option->allowed);
-}
-
-/* Puts the option's name before what a parser of addresses said. */
-static enum kz_status name_error(const struct option *option, struct kz_error *error)
+/* Puts a place before the sentence in ERROR. Returns: KZ_USAGE. */
+__attribute__((format(printf, 2, 3))) static enum kz_status name_place(struct kz_error *error,
+                                                                       const char *format, ...)
 {
     struct kz_error inner = *error;
-    return kz_error_set(error, KZ_USAGE, "%s: %.*s", option->name, (int)sizeof inner.text - 40,
-                        inner.text);
+    char place[sizeof inner.text];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(place, sizeof place, format, arguments);
+    va_end(arguments);
+    return kz_error_set(error, KZ_USAGE, "%s%s", place, inner.text);
 }
+
+/* ---- Values ---- */
 
 static bool parse_size(const char *text, uint64_t min, uint64_t max, uint64_t *out)
 {
     size_t size = strlen(text);
     const char *suffixes = "KMGT";
     const char *suffix = size == 0 ? NULL : strchr(suffixes, text[size - 1]);
-    uint64_t factor = 1;
+    ptrdiff_t shift = suffix == NULL ? 0 : 10 * (suffix - suffixes + 1);
     uint64_t number;
 
-    if (suffix != NULL) {
-        factor <<= 10 * (suffix - suffixes + 1);
-        size--;
-    }
-    if (!kz_number_parse(text, size, 0, UINT64_MAX, &number)) return false;
-    if (__builtin_mul_overflow(number, factor, &number)) return false;
-    if (number < min || number > max) return false;
-    *out = number;
+    if (suffix != NULL) size--;
+    if (!kz_number_parse(text, size, 0, max >> shift, &number) || number << shift < min)
+        return false;
+    *out = number << shift;
     return true;
-}
-
-static bool parse_cluster_id(const char *text, uint8_t out[static KZ_ID_SIZE])
-{
-    return kz_hex_read(text, out, KZ_ID_SIZE) && kz_has_request(out);
 }
 
 static bool parse_lead(const char *text, enum kz_lead *out)
@@ -154,117 +154,205 @@ static bool parse_lead(const char *text, enum kz_lead *out)
     return true;
 }
 
-static bool keep_path(const char *text, char out[static KZ_PATH_SIZE])
-{
-    size_t size = strlen(text);
-
-    if (size == 0 || size >= KZ_PATH_SIZE) return false;
-    memcpy(out, text, size + 1);
-    return true;
-}
-
-static enum kz_status parse_value(struct kz_options *options, const struct option *option,
-                                  const char *value, struct kz_error *error)
+/* Sets OPTION to VALUE, which a key in LINE of the file gave, or a FLAG. A flag wins over a key. */
+static enum kz_status set(struct kz_options *options, const struct option *option, unsigned line,
+                          const char *value, struct kz_error *error)
 {
     void *field = (char *)options + option->offset;
+    unsigned *given = &options->lines[option - table];
     enum kz_status status = KZ_OK;
     bool right = true;
 
+    if (line == FLAG ? *given == FLAG : *given != 0)
+        return kz_error_set(error, KZ_USAGE, "%s: is given twice", option->name);
+    *given = line;
+    if (value == NULL) {
+        return kz_error_set(error, KZ_USAGE, "%s: the value is missing (%s)", option->name,
+                            option->value);
+    }
+    size_t size = strlen(value);
     switch (option->kind) {
-    case KIND_NUMBER:
-        right = kz_number_parse(value, strlen(value), option->min, option->max, field);
-        break;
+    case KIND_NUMBER: right = kz_number_parse(value, size, option->min, option->max, field); break;
     case KIND_SIZE: right = parse_size(value, option->min, option->max, field); break;
-    case KIND_CLUSTER_ID: right = parse_cluster_id(value, field); break;
+    case KIND_ID: right = kz_hex_read(value, field, KZ_ID_SIZE) && kz_has_request(field); break;
     case KIND_LEAD: right = parse_lead(value, field); break;
     case KIND_CLOCK: right = kz_demo_clock_parse(value, field); break;
-    case KIND_ADDRESS:
-        status = kz_address_parse(value, strlen(value), field, error);
-        if (status != KZ_OK) return name_error(option, error);
+    case KIND_ADDRESS: status = kz_address_parse(value, size, field, error); break;
+    case KIND_ROSTER: status = kz_roster_parse(value, field, error); break;
+    case KIND_PATH:
+        right = size > 0 && size < KZ_PATH_SIZE;
+        if (right) memcpy(field, value, size + 1);
         break;
-    case KIND_ROSTER:
-        memset(field, 0, sizeof options->cluster);
-        status = kz_roster_parse(value, field, error);
-        if (status != KZ_OK) return name_error(option, error);
-        break;
-    case KIND_PATH: right = keep_path(value, field); break;
-    case KIND_SWITCH: *(bool *)field = true; break;
-    case KIND_YES:
-        right = value == NULL || strcmp(value, "yes") == 0;
-        *(bool *)field = right;
-        break;
+    case KIND_SWITCH:
+    case KIND_YES: right = *(bool *)field = strcmp(value, "yes") == 0; break;
     }
-    return right ? KZ_OK : not_allowed(option, value, error);
+    if (status != KZ_OK) return name_place(error, "%s: ", option->name);
+    if (right) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE, "%s: \"%.*s\" is not allowed; allowed: %s", option->name,
+                        SHOWN_MAX, value, option->allowed);
 }
 
-/* Returns: the option of a key, or with LINE 0 a flag; NULL with ERROR filled. */
-static const struct option *find_named(unsigned line, const char *name, struct kz_error *error)
+/* ---- The configuration file ---- */
+
+struct config {
+    struct kz_ini_lines lines;
+    struct kz_options *options;
+    struct kz_roster cluster; /* of the section */
+    unsigned cluster_line;    /* of its first node */
+    unsigned wrong_line;      /* the first that has an ERROR, 0: none */
+    struct kz_error *error;
+};
+
+static enum kz_status add_member(struct config *config, const char *name, const char *value)
+{
+    uint64_t id;
+
+    if (!kz_number_parse(name, strlen(name), 1, KZ_NODE_ID_MAX, &id)) {
+        return kz_error_set(config->error, KZ_USAGE,
+                            "%.60s: is no node's number; allowed in [cluster]: NUMBER = HOST:PORT",
+                            name);
+    }
+    if (config->cluster.count == 0) config->cluster_line = config->lines.line;
+    if (kz_roster_add(&config->cluster, id, value, strlen(value), config->error) == KZ_OK)
+        return KZ_OK;
+    return name_place(config->error, "%.60s: ", name);
+}
+
+/* Options are taken behind [cluster] too, where people append a line. */
+static enum kz_status take_key(struct config *config, const char *section, const char *name,
+                               const char *value)
 {
     const struct option *option = find_option(name, strlen(name));
+    struct kz_error *error = config->error;
 
-    if (option == NULL) {
-        kz_error_set(error, KZ_USAGE, "%s: is no %s; allowed are those of kezekd --help", name,
-                     line != 0 ? "key" : "flag");
-        return NULL;
-    }
-    if (line != 0 && (option->kind == KIND_SWITCH || strcmp(option->name, "config") == 0)) {
-        kz_error_set(error, KZ_USAGE, "%s: is no key; it is a flag alone, --%s", name, name);
-        return NULL;
-    }
-    return option;
+    if (section[0] != '\0' && strcmp(section, "cluster") != 0)
+        return kz_error_set(error, KZ_USAGE, "[%.60s]: is no section; allowed: [cluster]", section);
+    if (option == NULL && section[0] != '\0') return add_member(config, name, value);
+    if (option == NULL) return kz_error_set(error, KZ_USAGE, "%s: is no key; " SEE_HELP, name);
+    if (option->kind == KIND_SWITCH || option->offset == AT(config))
+        return kz_error_set(error, KZ_USAGE, "%s: is no key; it is a flag alone, --%s", name, name);
+    return set(config->options, option, config->lines.line, value, error);
 }
 
-enum kz_status kz_options_set(struct kz_options *options, unsigned line, const char *name,
-                              const char *value, struct kz_error *error)
+static int on_key(void *context, const char *section, const char *name, const char *value)
 {
-    const struct option *option = find_named(line, name, error);
-    if (option == NULL) return KZ_USAGE;
+    struct config *config = context;
 
-    unsigned *given = &options->lines[option - table];
-    bool is_again = line != 0 ? *given != 0 : *given == FLAG;
-    if (is_again) return kz_error_set(error, KZ_USAGE, "%s: is given twice", name);
-    *given = line != 0 ? line : FLAG;
-
-    bool takes_value = line != 0 || !is_flag(option);
-    if (!takes_value && value != NULL) {
-        return kz_error_set(error, KZ_USAGE, "%s: takes no value", name);
-    }
-    if (takes_value && value == NULL) {
-        return kz_error_set(error, KZ_USAGE, "%s: the value is missing (%s)", name, option->value);
-    }
-    return parse_value(options, option, value, error);
+    if (config->wrong_line == 0 && take_key(config, section, name, value) != KZ_OK)
+        config->wrong_line = config->lines.line;
+    return config->wrong_line == 0;
 }
 
-enum kz_status kz_options_set_cluster(struct kz_options *options, const char *path, unsigned line,
-                                      const struct kz_roster *cluster, struct kz_error *error)
+enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
+                                     struct kz_error *error)
 {
+    struct config config = {.options = options, .lines = {.file = file}, .error = error};
+    int line = ini_parse_stream(kz_ini_lines_next, &config.lines, on_key, &config);
+
+    if (line != 0 && (config.wrong_line == 0 || (unsigned)line < config.wrong_line)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "%s:%d: is neither key = value, [section] nor a comment", path, line);
+    }
+    if (config.wrong_line != 0) return name_place(error, "%s:%u: ", path, config.wrong_line);
+    if (config.lines.too_long) {
+        return kz_error_set(error, KZ_USAGE,
+                            "%s:%u: the line is too long; allowed: 198 bytes (the nodes may stand "
+                            "one a line in [cluster])",
+                            path, config.lines.line);
+    }
+    if (ferror(file) != 0)
+        return kz_error_set(error, KZ_USAGE, "config: can not read %s: %s", path, strerror(errno));
+    if (config.cluster.count == 0) return KZ_OK;
+
     unsigned *given = &options->lines[find_option("cluster", strlen("cluster")) - table];
-
     if (*given != 0) {
         return kz_error_set(error, KZ_USAGE,
                             "%s: cluster: is given twice, by the key and by the section", path);
     }
-    options->cluster = *cluster;
-    *given = line;
+    *given = config.cluster_line;
+    options->cluster = config.cluster;
     return KZ_OK;
 }
 
-bool kz_options_exists(const char *name, size_t size)
+/* Begins again from the defaults, with the file that OPTIONS name. */
+static enum kz_status read_file(struct kz_options *options, struct kz_error *error)
 {
-    return find_option(name, size) != NULL;
+    char path[KZ_PATH_SIZE];
+
+    memcpy(path, options->config, sizeof path);
+    *options = defaults;
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return kz_error_set(error, KZ_USAGE, "config: can not open %s: %s", path, strerror(errno));
+    enum kz_status status = kz_options_parse_file(file, path, options, error);
+    fclose(file);
+    return status;
 }
 
-bool kz_options_takes_value(const char *name, size_t size)
+/* Puts file and line before what a check said of an option, where the file gave that one. */
+static enum kz_status name_line(const struct kz_options *options, struct kz_error *error)
 {
-    const struct option *option = find_option(name, size);
-    return option != NULL && !is_flag(option);
-}
-
-unsigned kz_options_line_of(const struct kz_options *options, const char *name, size_t size)
-{
-    const struct option *option = find_option(name, size);
+    const struct option *option = find_option(error->text, strcspn(error->text, ":"));
     unsigned line = option == NULL ? 0 : options->lines[option - table];
-    return line == FLAG ? 0 : line;
+
+    if (line == 0 || line == FLAG) return KZ_USAGE;
+    return name_place(error, "%s:%u: ", options->config, line);
+}
+
+/* ---- The command line ---- */
+
+static enum kz_status read_flags(struct kz_options *options, int argc, char *const *argv,
+                                 struct kz_error *error)
+{
+    for (int i = 1; i < argc; i++) {
+        const char *flag = argv[i];
+        bool has_dashes = strncmp(flag, "--", 2) == 0;
+        size_t size = has_dashes ? strcspn(flag, "=") : strlen(flag);
+        const struct option *option = has_dashes ? find_option(flag + 2, size - 2) : NULL;
+        const char *value = flag[size] == '=' ? flag + size + 1 : NULL;
+
+        if (option == NULL) {
+            return kz_error_set(error, KZ_USAGE, "%.*s: is no flag; " SEE_HELP,
+                                size < SHOWN_MAX ? (int)size : SHOWN_MAX, flag);
+        }
+        if (option->value == NULL && value != NULL)
+            return kz_error_set(error, KZ_USAGE, "--%s: takes no value", option->name);
+        if (option->value == NULL) value = "yes";
+        if (value == NULL && i + 1 < argc) value = argv[++i];
+        if (set(options, option, FLAG, value, error) != KZ_OK) return name_place(error, "--");
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error)
+{
+    return kz_checks_cluster(options, error) == KZ_OK ? KZ_OK : name_line(options, error);
+}
+
+enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
+                               struct kz_error *error)
+{
+    struct kz_options *options = out_options;
+    bool is_key = argc > 1 && strcmp(argv[1], "key") == 0;
+
+    if (is_key) {
+        argc--;
+        argv++;
+    }
+    *options = defaults;
+    enum kz_status status = read_flags(options, argc, argv, error);
+    if (status != KZ_OK || options->help || options->version) return status;
+    if (options->config[0] != '\0') {
+        status = read_file(options, error);
+        if (status == KZ_OK) status = read_flags(options, argc, argv, error); /* they win */
+    }
+    if (status != KZ_OK) return status;
+    options->key = is_key;
+    if (is_key && options->data[0] == '\0')
+        return kz_error_set(error, KZ_USAGE, "--data is missing: it says whose key");
+    if (is_key) return KZ_OK;
+    if (kz_checks_all(options, error) != KZ_OK) return name_line(options, error);
+    return options->check_config ? kz_options_check_cluster(options, error) : KZ_OK;
 }
 
 void kz_options_print_help(FILE *out)

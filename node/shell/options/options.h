@@ -1,17 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an operator says to kezekd, by flags and in a configuration file. One table has every
- * option. Its name is that of the flag (--name VALUE) and of the file's key. */
+ * option. Its name is that of the flag (--name VALUE) and of the file's key. The file is INI;
+ * the nodes of the cluster may stand one a line in a section of their own:
+ *
+ *   id = 1
+ *   [cluster]
+ *   1 = 127.0.0.1:7001 */
 #ifndef KZ_OPTIONS_H
 #define KZ_OPTIONS_H
 
+#include "log/files/directory.h"
 #include "node/core/core.h"
 #include "node/shell/base/addresses.h"
-#include "node/shell/base/clocks.h"
 
 #include <stdio.h>
 
-#define KZ_OPTIONS_MAX 32   /* in the table */
-#define KZ_PATH_SIZE   4096 /* of a file's or directory's name, its end included */
+#define KZ_OPTIONS_MAX   32 /* in the table */
+#define KZ_DEMO_RATE_MAX 100000
+
+/* The stamping clock showed INSTANT_MS at the real instant ANCHOR_MS, and runs RATE times as fast.
+ * So all nodes with the same three values agree, also after a restart. */
+struct kz_demo_clock {
+    bool demo; /* false: the machine's own wall clock */
+    int64_t instant_ms;
+    uint32_t rate;
+    int64_t anchor_ms;
+};
 
 struct kz_options {
     uint64_t id;             /* 0: not given */
@@ -42,23 +56,34 @@ struct kz_options {
     unsigned lines[KZ_OPTIONS_MAX]; /* for each option the file's line that gave it; 0: not given */
 };
 
-/* Sets the option NAME to the VALUE of a key in LINE of the file. With LINE 0 it is the value of a
- * flag (NULL: the flag stood alone), which wins over the file. Errors: KZ_USAGE. */
-enum kz_status kz_options_set(struct kz_options *options, unsigned line, const char *name,
-                              const char *value, struct kz_error *error);
+/* Reads the flags and the file of --config (a flag wins over the file's key), and checks that all
+ * of it fits together. The cluster's nodes are checked with --check-config alone, since only a
+ * first start needs them. With --help or --version nothing is checked. Errors: KZ_USAGE with file
+ * and line or flag, what was wrong and what is allowed. */
+enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
+                               struct kz_error *error);
 
-/* Sets the nodes of the cluster from the section of the file at PATH, whose first node is in LINE.
- * Errors: KZ_USAGE when a key of the file gave them too. */
-enum kz_status kz_options_set_cluster(struct kz_options *options, const char *path, unsigned line,
-                                      const struct kz_roster *cluster, struct kz_error *error);
+/* Adds what FILE says to OPTIONS. Errors: KZ_USAGE with "PATH:LINE: key: what, allowed"
+ * (unreadable, no INI, unknown section or key, wrong value, line too long). */
+enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
+                                     struct kz_error *error);
 
-bool kz_options_exists(const char *name, size_t size);
-/* Returns: whether there is an option NAME of SIZE bytes that takes a value. */
-bool kz_options_takes_value(const char *name, size_t size);
-
-/* Returns: the line of the file that gave the option NAME of SIZE bytes; 0: none did. */
-unsigned kz_options_line_of(const struct kz_options *options, const char *name, size_t size);
+/* Checks that the cluster's nodes, where they are given, fit this one. Errors: KZ_USAGE, with file
+ * and line where the file gave the option. */
+enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error);
 
 void kz_options_print_help(FILE *out);
+
+/* checks.c: all but the cluster's nodes; and those. Errors: KZ_USAGE, "option: what is wrong". */
+enum kz_status kz_checks_all(const struct kz_options *options, struct kz_error *error);
+enum kz_status kz_checks_cluster(const struct kz_options *options, struct kz_error *error);
+
+/* Reads "INSTANT,RATE,ANCHOR", both instants from 2000 to 2199, the rate from 1 to
+ * KZ_DEMO_RATE_MAX. Returns: whether TEXT is that. */
+bool kz_demo_clock_parse(const char *text, struct kz_demo_clock *out_clock);
+
+/* Returns: what CLOCK shows at the real instant REAL_US (microseconds since 1970 UTC), in
+ * milliseconds. Pure. */
+int64_t kz_demo_clock_at(const struct kz_demo_clock *clock, int64_t real_us);
 
 #endif

@@ -5,11 +5,91 @@
 #include "node/shell/sockets/link.h"
 
 #include "node/shell/base/journal.h"
-#include "node/shell/sockets/lookup.h"
+#include "statemachine/base/memory.h"
 
-#include <string.h>
+#include <netdb.h>
+#include <pthread.h>
 
 #define LOOK_MS 10 /* between two looks whether a host name was found */
+
+/* ---- Host names ---- */
+
+/* A host name is looked up without anybody waiting for it. A name server may be silent for half a
+ * minute, and the node has to serve, and to end, meanwhile. (libuv joins its own threads for this
+ * when the process ends, however long they take.) */
+struct lookup {
+    char host[KZ_ADDRESS_SIZE_MAX + 1];
+    const char *port; /* in `host` */
+    unsigned turn;
+    atomic_int holders; /* who began it, and the thread: the last one frees it */
+    atomic_bool has_ended;
+    int failure; /* of getaddrinfo(), 0: none */
+    struct sockaddr_storage found;
+};
+
+static void release(struct lookup *lookup)
+{
+    if (lookup != NULL && atomic_fetch_sub(&lookup->holders, 1) == 1) free(lookup);
+}
+
+static void *look_up(void *context)
+{
+    struct lookup *lookup = context;
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+
+    lookup->failure = getaddrinfo(lookup->host, lookup->port, &hints, &found);
+    if (lookup->failure == 0) {
+        const struct addrinfo *chosen = found;
+        for (unsigned i = 0; i < lookup->turn; i++)
+            chosen = chosen->ai_next != NULL ? chosen->ai_next : found;
+        memcpy(&lookup->found, chosen->ai_addr, chosen->ai_addrlen);
+        freeaddrinfo(found);
+    }
+    atomic_store(&lookup->has_ended, true);
+    release(lookup);
+    return NULL;
+}
+
+/* TURN: which of several addresses is wanted. Returns: NULL when the system has no thread to give.
+ */
+static struct lookup *begin_lookup(const struct kz_address *address, unsigned turn)
+{
+    struct lookup *lookup = kz_memory_zeroed(sizeof *lookup);
+    pthread_t thread;
+
+    memcpy(lookup->host, address->text, sizeof lookup->host);
+    char *colon = strrchr(lookup->host, ':');
+    *colon = '\0';
+    lookup->port = colon + 1;
+    lookup->turn = turn;
+    atomic_init(&lookup->holders, 2);
+    if (pthread_create(&thread, NULL, look_up, lookup) != 0) {
+        free(lookup);
+        return NULL;
+    }
+    (void)pthread_detach(thread);
+    return lookup;
+}
+
+static void take_found(const struct dialed_peer *peer, struct place *place)
+{
+    struct lookup *lookup = place->lookup;
+
+    if (lookup == NULL || !atomic_load(&lookup->has_ended)) return;
+    if (lookup->failure == 0) {
+        place->found = lookup->found;
+    } else if (!place->is_unknown) {
+        kz_journal(KZ_NOTICE_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
+                   (unsigned long long)peer->id, place->address.text,
+                   gai_strerror(lookup->failure));
+    }
+    place->is_unknown = lookup->failure != 0;
+    place->lookup = NULL;
+    release(lookup);
+}
+
+/* ---- One peer ---- */
 
 static void dial(struct dialed_peer *peer);
 
@@ -32,10 +112,9 @@ static void on_connected(uv_connect_t *request, int status)
     if (link->state != LINK_CONNECTING) return; /* given up meanwhile */
     if (status < 0) {
         kz_link_drop(link);
-        return;
+    } else {
+        kz_greeting_begin(link);
     }
-    kz_link_stands(link);
-    kz_greeting_begin(link);
 }
 
 static void dial_at(struct dialed_peer *peer, const struct sockaddr_storage *address)
@@ -54,21 +133,6 @@ static void dial_at(struct dialed_peer *peer, const struct sockaddr_storage *add
     }
 }
 
-static void take_found(const struct dialed_peer *peer, struct place *place)
-{
-    const char *reason;
-
-    if (place->lookup == NULL || !kz_lookup_has_ended(place->lookup, &place->found, &reason))
-        return;
-    kz_lookup_release(place->lookup);
-    place->lookup = NULL;
-    if (reason != NULL && !place->is_unknown) {
-        kz_journal(KZ_NOTICE_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
-                   (unsigned long long)peer->id, place->address.text, reason);
-    }
-    place->is_unknown = reason != NULL;
-}
-
 /* Dials at PLACE's host name, which is looked up for each connection: a container gets a new
  * address when it starts again. While the name servers are silent, the last address that they gave
  * counts. */
@@ -77,7 +141,7 @@ static void dial_by_name(struct dialed_peer *peer, struct place *place)
     uint64_t now_ms = uv_now(peer->sockets->options.loop);
 
     if (place->lookup == NULL) {
-        place->lookup = kz_lookup_begin(&place->address, peer->tries / peer->place_count);
+        place->lookup = begin_lookup(&place->address, peer->tries / peer->place_count);
         place->looked_ms = now_ms;
     }
     take_found(peer, place);
@@ -125,7 +189,7 @@ static void give_up(struct dialed_peer *peer)
 
     uv_timer_stop(&peer->timer);
     for (unsigned i = 0; i < peer->place_count; i++)
-        kz_lookup_release(peer->places[i].lookup);
+        release(peer->places[i].lookup);
     peer->place_count = 0;
     peer->id = 0;
     peer->link = NULL;
@@ -134,11 +198,20 @@ static void give_up(struct dialed_peer *peer)
     kz_link_end(link);
 }
 
-static const struct kz_member *find_member(const struct kz_membership_fields *members, uint64_t id)
+/* ---- All peers ---- */
+
+/* Returns: whether PEER is one of MEMBERS, and at the same address. */
+static bool is_among(const struct dialed_peer *peer, const struct kz_membership_fields *members)
 {
-    for (uint8_t i = 0; i < members->count; i++)
-        if (members->members[i].id == id) return &members->members[i];
-    return NULL;
+    const char *text = peer->places[0].address.text;
+
+    for (uint8_t i = 0; i < members->count; i++) {
+        const struct kz_text *address = &members->members[i].peer;
+        if (members->members[i].id == peer->id)
+            return strlen(text) == address->size &&
+                   memcmp(text, address->bytes, address->size) == 0;
+    }
+    return false;
 }
 
 /* Returns: the peer ID, or with 0 a free place; NULL when there is none. */
@@ -147,12 +220,6 @@ static struct dialed_peer *find_peer(struct kz_sockets *sockets, uint64_t id)
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++)
         if (sockets->peers[i].id == id) return &sockets->peers[i];
     return NULL;
-}
-
-static bool has_address(const struct dialed_peer *peer, const struct kz_text *address)
-{
-    const char *text = peer->places[0].address.text;
-    return strlen(text) == address->size && memcmp(text, address->bytes, address->size) == 0;
 }
 
 static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
@@ -183,14 +250,11 @@ void kz_sockets_dial(struct kz_sockets *sockets, const struct kz_membership_fiel
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct dialed_peer *peer = &sockets->peers[i];
-        const struct kz_member *member = peer->id == 0 ? NULL : find_member(members, peer->id);
-        if (peer->id == 0) continue;
-        if (member == NULL || !has_address(peer, &member->peer)) give_up(peer);
+        if (peer->id != 0 && !is_among(peer, members)) give_up(peer);
     }
     for (uint8_t i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
-        if (member->id == self || find_peer(sockets, member->id) != NULL) continue;
-        add_peer(sockets, member);
+        if (member->id != self && find_peer(sockets, member->id) == NULL) add_peer(sockets, member);
     }
 }
 
@@ -203,10 +267,4 @@ void kz_dialing_start(struct kz_sockets *sockets)
         uv_timer_init(sockets->options.loop, &peer->timer);
         peer->timer.data = peer;
     }
-}
-
-void kz_dialing_stop(struct kz_sockets *sockets)
-{
-    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++)
-        give_up(&sockets->peers[i]);
 }

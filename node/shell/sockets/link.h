@@ -12,6 +12,25 @@
 #include "node/shell/base/worker.h"
 #include "node/shell/sockets/sockets.h"
 
+#include <sys/queue.h>
+
+#define KZ_HANDSHAKE_READ_SIZE 4096 /* one side's part is less than half of it */
+
+/* The handshake of one connection, which is computed on a thread of its own. It belongs to the link
+ * while it waits for bytes, and to the worker while it is computed. */
+struct kz_handshake {
+    struct kz_job job;
+    kz_link link;
+    enum kz_tls_side side;
+    struct kz_tls *tls; /* NULL: not begun */
+    uint8_t arrived[KZ_HANDSHAKE_READ_SIZE];
+    struct kz_tls_input input; /* in `arrived`; what follows the handshake is left there */
+    struct kz_tls_output output;
+    enum kz_status status;
+    struct kz_error error;
+    atomic_bool is_given_up; /* its link is gone: nothing is worth computing */
+};
+
 enum link_state {
     LINK_CONNECTING, /* dialed, does not stand yet */
     LINK_GREETING,   /* it stands: TLS's handshake is under way, and the core knows nothing of it */
@@ -27,10 +46,12 @@ struct link {
         uv_shutdown_t shutdown;
     } request;
     struct kz_sockets *sockets;
-    kz_link number;
+    kz_link number; /* twice a serial number, and one more for a peer's */
+    uint32_t slot;  /* the serial number modulo the count of slots */
     enum kz_socket_kind kind;
     enum link_state state;
     struct dialed_peer *dialed; /* DIALED: whose link this is, NULL once given up */
+    LIST_ENTRY(link) accepted;  /* PEER: in the list of that name */
 
     struct kz_handshake *handshake; /* GREETING: it waits for bytes, or … */
     struct kz_handshake *computed;  /* … it is on its way to the greeter's thread and back */
@@ -46,7 +67,7 @@ struct link {
     bool tells_drained;  /* the core waits for DRAINED */
     bool is_full;        /* over HIGH and not yet below LOW: nothing is read */
     uint64_t opened_ms;  /* when it stood, 0: not yet */
-    uint64_t state_ms;   /* since when it is in its state */
+    uint64_t state_ms;   /* since when it is CONNECTING, or ENDING */
     uint64_t active_ms;  /* when bytes last went either way */
     uint64_t heard_ms;   /* when a peer's system had last acknowledged all in time */
     uint64_t partial_ms; /* since when a frame or a record is unfinished, 0: none is */
@@ -58,7 +79,7 @@ struct link {
 /* Where a peer may be. */
 struct place {
     struct kz_address address;
-    struct kz_lookup *lookup;      /* of its host name, perhaps since an earlier try; NULL: none */
+    struct lookup *lookup;         /* of its host name, perhaps since an earlier try; NULL: none */
     uint64_t looked_ms;            /* when that began */
     struct sockaddr_storage found; /* what the last one gave; AF_UNSPEC: nothing yet */
     bool is_unknown;               /* the journal says that nothing was found */
@@ -80,16 +101,15 @@ struct dialed_peer {
 struct kz_sockets {
     struct kz_sockets_options options;
     struct kz_sockets_figures figures;
-    struct link **slots; /* by number */
-    uint64_t *origins;   /* by number too, of clients; else 0 */
-    uint16_t *free_slots;
+    struct link **slots;
+    uint64_t *origins; /* by slot too, of clients; else 0 */
     uint32_t slot_count;
-    uint32_t free_count;
-    uint64_t generation;
+    uint32_t link_count;
+    uint64_t serial;                  /* of the newest link */
     uint32_t silent[KZ_SOCKET_KINDS]; /* links that stand, on which no whole frame came yet */
-    struct link *accepted[KZ_PEER_CONNECTIONS_MAX]; /* peers, as they came */
-    uint8_t *arrived;                               /* KZ_READ_SIZE bytes, as they came */
-    struct kz_tls_output sealed;                    /* what is being sent */
+    LIST_HEAD(links, link) accepted;  /* peers that stand, the newest first */
+    uint8_t *arrived;                 /* KZ_READ_SIZE bytes, as they came */
+    struct kz_tls_output sealed;      /* what is being sent */
     struct kz_tls_context *tls;
     struct kz_worker greeter; /* computes handshakes */
     uv_timer_t sweep;
@@ -98,8 +118,6 @@ struct kz_sockets {
     struct dialed_peer peers[KZ_MEMBERS_MAX];
 };
 
-/* A link's number is (generation × 2^16 + slot) × 2 + 1 for a peer's. */
-#define KZ_LINK_SLOT_BITS 16
 /* Places for the links of peers: accepted, dialed, and dialed ones that still close. */
 #define PEER_PLACES (KZ_PEER_CONNECTIONS_MAX + 4 * KZ_MEMBERS_MAX)
 
@@ -118,16 +136,7 @@ const char *kz_origins_text(const struct link *link, char out[static KZ_ORIGIN_T
 struct link *kz_link_create(struct kz_sockets *sockets,
                             enum kz_socket_kind kind); /* NULL: no room */
 struct link *kz_link_find(struct kz_sockets *sockets, kz_link number);
-/* Returns: whether a peer's system has acknowledged nothing for a while. When a line is cut, TCP
- * repeats later and later: after a cut of 14 s only 13 s after its end. So the node dials again.
- * TCP_USER_TIMEOUT would also end the connection of a peer that is only slow to read. */
-bool kz_link_is_unheard(struct link *link, uint64_t now);
-/* LINK stands, and counts from now on. */
-void kz_link_stands(struct link *link);
-/* Its handshake is done: tells the core. */
-void kz_link_opened(struct link *link, struct kz_tls *tls);
-/* A whole frame came on LINK. */
-void kz_link_speaks(struct link *link);
+void kz_link_destroy_handshake(struct kz_handshake *handshake); /* NULL is fine */
 /* LINK, which stands, is closed by either side: tells the core if it knows of it. */
 void kz_link_leave(struct link *link);
 /* Closes LINK at once; what is queued for it is lost. */
@@ -145,36 +154,26 @@ void kz_link_read_start(struct link *link);
 void kz_link_take(struct link *link, const uint8_t *bytes, size_t size);
 
 /* sending.c */
-/* Encrypts BYTES, takes them over, and sends them. */
-void kz_link_send(struct link *link, uint8_t *bytes, size_t size);
+/* Encrypts BYTES, and sends them. */
+void kz_link_send(struct link *link, const uint8_t *bytes, size_t size);
 /* Sends BYTES as they are: what TLS made of them, or a sentence to who speaks no TLS. */
 void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size);
 /* Closes LINK after what is queued for it. */
 void kz_link_end(struct link *link);
 /* Says GOODBYE with SENTENCE, in plaintext before LINK's handshake is done. */
 void kz_link_say(struct link *link, const char *sentence);
-/* Says it, and closes LINK. */
-void kz_link_dismiss(struct link *link, const char *sentence);
 
 /* greeting.c */
-void kz_greeting_start(struct kz_sockets *sockets);
-void kz_greeting_stop(struct kz_sockets *sockets);
-/* Begins the handshake of LINK, which stands. */
+/* LINK stands, and counts from now on: begins its handshake. */
 void kz_greeting_begin(struct link *link);
+/* Goes on by what has arrived, unless it is given up. `status` and `error` say what is wrong. */
+void kz_greeting_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
 
 /* listening.c */
-void kz_listening_start(struct kz_sockets *sockets);
 void kz_listening_catch_up(struct kz_sockets *sockets);
-void kz_listening_stop(struct kz_sockets *sockets);
 
 /* dialing.c */
 void kz_dialing_start(struct kz_sockets *sockets);
-void kz_dialing_stop(struct kz_sockets *sockets);
-
-static inline uint32_t kz_link_slot(kz_link number)
-{
-    return number >> 1 & ((1u << KZ_LINK_SLOT_BITS) - 1);
-}
 
 static inline bool kz_link_is_peer(const struct link *link)
 {

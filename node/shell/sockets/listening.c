@@ -19,14 +19,13 @@ static void refuse(struct link *link, const char *sentence)
  * address of the new LINK are silent, the one of them that has been silent longest makes room. */
 static void make_room_for_peer(struct kz_sockets *sockets, const struct link *link)
 {
-    uint32_t open = sockets->figures.open[KZ_SOCKET_PEER];
-    bool is_full = open >= KZ_PEER_CONNECTIONS_MAX;
+    bool is_full = sockets->figures.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
     struct link *oldest = NULL;
     struct link *neighbour = NULL;
     unsigned neighbours = 0;
 
-    for (uint32_t i = open; i-- > 0;) {
-        struct link *other = sockets->accepted[i];
+    for (struct link *other = LIST_FIRST(&sockets->accepted); other != NULL;
+         other = LIST_NEXT(other, accepted)) {
         if (other->has_spoken) continue;
         oldest = other;
         if (other->origin != link->origin) continue;
@@ -95,8 +94,7 @@ static void on_connection(uv_stream_t *listener, int status)
         refuse(link, sentence);
         return;
     }
-    if (kind == KZ_SOCKET_CLIENT) sockets->origins[kz_link_slot(link->number)] = link->origin;
-    kz_link_stands(link);
+    if (kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = link->origin;
     kz_greeting_begin(link);
 }
 
@@ -109,54 +107,34 @@ void kz_listening_catch_up(struct kz_sockets *sockets)
     }
 }
 
-enum kz_status kz_listening_status(int code, const struct kz_address *address,
-                                   struct kz_error *error)
+enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
+                                 uv_connection_cb on_accept, struct kz_error *error)
 {
-    if (code == 0) return KZ_OK;
-    if (code == UV_EADDRINUSE) {
+    int failed = uv_tcp_bind(listener, (const struct sockaddr *)&address->socket, 0);
+
+    /* A node with a host name listens everywhere, by IPv4 alone where the system has no IPv6. */
+    if (failed != 0 && address->is_name) {
+        const struct sockaddr_in everywhere = {
+            .sin_family = AF_INET,
+            .sin_port = ((const struct sockaddr_in6 *)&address->socket)->sin6_port,
+        };
+        failed = uv_tcp_bind(listener, (const struct sockaddr *)&everywhere, 0);
+    }
+    if (failed == 0) failed = uv_listen((uv_stream_t *)listener, backlog, on_accept);
+    if (failed == 0) return KZ_OK;
+    if (failed == UV_EADDRINUSE) {
         return kz_error_set(error, KZ_EXISTS,
                             "%s is in use: another process listens there; stop it, or give "
                             "another address",
                             address->text);
     }
-    return kz_error_set(error, KZ_IO, "can not listen at %s: %s", address->text, uv_strerror(code));
-}
-
-/* A node with a host name listens everywhere, by IPv4 alone where the system has no IPv6. */
-static int bind_to(uv_tcp_t *listener, const struct kz_address *address)
-{
-    int failed = uv_tcp_bind(listener, (const struct sockaddr *)&address->socket, 0);
-    if (failed == 0 || !address->is_name) return failed;
-
-    const struct sockaddr_in everywhere = {
-        .sin_family = AF_INET,
-        .sin_port = ((const struct sockaddr_in6 *)&address->socket)->sin6_port,
-    };
-    return uv_tcp_bind(listener, (const struct sockaddr *)&everywhere, 0);
+    return kz_error_set(error, KZ_IO, "can not listen at %s: %s", address->text,
+                        uv_strerror(failed));
 }
 
 enum kz_status kz_sockets_listen(struct kz_sockets *sockets, enum kz_socket_kind kind,
                                  const struct kz_address *address, struct kz_error *error)
 {
-    uv_tcp_t *listener = &sockets->listeners[kind];
-
-    int failed = bind_to(listener, address);
-    if (failed == 0) failed = uv_listen((uv_stream_t *)listener, KZ_LISTEN_BACKLOG, on_connection);
-    return kz_listening_status(failed, address, error);
-}
-
-void kz_listening_start(struct kz_sockets *sockets)
-{
-    for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
-        uv_tcp_init(sockets->options.loop, &sockets->listeners[kind]);
-        sockets->listeners[kind].data = sockets;
-    }
-}
-
-void kz_listening_stop(struct kz_sockets *sockets)
-{
-    for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
-        sockets->is_behind[kind] = false;
-        uv_close((uv_handle_t *)&sockets->listeners[kind], NULL);
-    }
+    return kz_listening_open(&sockets->listeners[kind], address, KZ_LISTEN_BACKLOG, on_connection,
+                             error);
 }

@@ -6,29 +6,16 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The address alone, without the port. */
-struct host {
-    size_t size; /* 0: unknown */
-    uint8_t bytes[16];
-};
-
-static struct host host_of(const struct sockaddr_storage *address)
+/* Returns: the address without the port; [::] when it is unknown. One of IPv4 is ::ffff:A.B.C.D, as
+ * when it comes to a socket that listens everywhere. */
+static struct in6_addr host_of(const struct sockaddr_storage *address)
 {
-    struct host host = {.size = 0};
+    struct in6_addr mapped = {.s6_addr = {[10] = 0xff, [11] = 0xff}};
 
-    const struct sockaddr_in6 *six = (const struct sockaddr_in6 *)address;
-
-    if (address->ss_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&six->sin6_addr)) {
-        host.size = 4; /* it came by IPv4 to a socket that listens everywhere */
-        memcpy(host.bytes, &six->sin6_addr.s6_addr[12], 4);
-    } else if (address->ss_family == AF_INET6) {
-        host.size = 16;
-        memcpy(host.bytes, &((const struct sockaddr_in6 *)address)->sin6_addr, 16);
-    } else if (address->ss_family == AF_INET) {
-        host.size = 4;
-        memcpy(host.bytes, &((const struct sockaddr_in *)address)->sin_addr, 4);
-    }
-    return host;
+    if (address->ss_family == AF_INET6) return ((const struct sockaddr_in6 *)address)->sin6_addr;
+    if (address->ss_family != AF_INET) return in6addr_any;
+    memcpy(&mapped.s6_addr[12], &((const struct sockaddr_in *)address)->sin_addr, 4);
+    return mapped;
 }
 
 static struct sockaddr_storage other_side(const struct link *link)
@@ -43,18 +30,11 @@ static struct sockaddr_storage other_side(const struct link *link)
 uint64_t kz_origins_of(const struct link *link)
 {
     struct sockaddr_storage address = other_side(link);
-    struct host host = host_of(&address);
+    struct in6_addr host = host_of(&address);
     uint64_t origin;
 
-    memcpy(&origin, host.bytes, sizeof origin);
+    memcpy(&origin, &host.s6_addr[IN6_IS_ADDR_V4MAPPED(&host) ? 8 : 0], sizeof origin);
     return ~origin; /* [::1] begins with zeros */
-}
-
-/* Only the machine itself speaks from such an address, unless somebody set route_localnet. */
-static bool is_loopback(const struct host *host)
-{
-    static const uint8_t v6[16] = {[15] = 1};
-    return host->size == 4 ? host->bytes[0] == 127 : memcmp(host->bytes, v6, sizeof v6) == 0;
 }
 
 bool kz_origins_is_local(const struct link *link)
@@ -63,9 +43,12 @@ bool kz_origins_is_local(const struct link *link)
     int size = sizeof ours;
 
     if (uv_tcp_getsockname(&link->tcp, (struct sockaddr *)&ours, &size) != 0) return false;
-    struct host here = host_of(&ours), there = host_of(&theirs);
-    return here.size > 0 && here.size == there.size &&
-           (memcmp(here.bytes, there.bytes, here.size) == 0 || is_loopback(&there));
+    struct in6_addr here = host_of(&ours), there = host_of(&theirs);
+    bool is_v4 = IN6_IS_ADDR_V4MAPPED(&there);
+    if (IN6_IS_ADDR_UNSPECIFIED(&there) || is_v4 != IN6_IS_ADDR_V4MAPPED(&here)) return false;
+    if (IN6_ARE_ADDR_EQUAL(&here, &there)) return true;
+    /* Only the machine itself speaks from such an address, unless somebody set route_localnet. */
+    return is_v4 ? there.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&there);
 }
 
 const char *kz_origins_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE])

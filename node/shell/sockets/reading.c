@@ -4,21 +4,17 @@
  * connection has no buffer. */
 #include "node/shell/sockets/link.h"
 
-#include "node/core/memory.h"
 #include "node/shell/base/journal.h"
+#include "statemachine/base/memory.h"
 
 #define RECORD_SIZE 16384 /* TLS gives so much at once when the rest of a record comes */
-
-static size_t frame_bound(const struct link *link)
-{
-    return kz_link_is_peer(link) ? KZ_PEER_FRAME_SIZE_MAX : KZ_CLIENT_FRAME_SIZE_MAX;
-}
 
 static void add_frame(struct link *link, const struct kz_frame *frame)
 {
     struct kz_sockets *sockets = link->sockets;
 
-    kz_link_speaks(link);
+    if (!link->has_spoken) sockets->silent[link->kind]--;
+    link->has_spoken = true;
     link->partial_ms = 0;
     sockets->figures.frames++;
     sockets->options.inbox->frames_size += frame->body_size;
@@ -44,10 +40,12 @@ static void give_up(struct link *link, enum kz_status status)
 /* Takes the whole frames of the SIZE bytes. Returns: how many bytes are left. */
 static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
 {
+    size_t size_max = kz_link_is_peer(link) ? KZ_PEER_FRAME_SIZE_MAX : KZ_CLIENT_FRAME_SIZE_MAX;
+
     while (size > 0) {
         struct kz_frame frame;
         size_t frame_size;
-        enum kz_status status = kz_frame_parse(bytes, size, frame_bound(link), &frame, &frame_size);
+        enum kz_status status = kz_frame_parse(bytes, size, size_max, &frame, &frame_size);
         if (status == KZ_NOT_FOUND) break;
         if (status != KZ_OK) {
             give_up(link, status);

@@ -4,7 +4,7 @@
 #include "node/shell/sockets/link.h"
 
 #include "client/wire/messages.h"
-#include "node/core/memory.h"
+#include "statemachine/base/memory.h"
 
 #define GOODBYE_SIZE_MAX 512
 #define PIECE_SIZE       (256u * 1024) /* is encrypted and sent before the next: caches are small */
@@ -30,14 +30,6 @@ static struct marks marks_of(const struct link *link)
 static size_t queued(const struct link *link)
 {
     return uv_stream_get_write_queue_size((const uv_stream_t *)&link->tcp);
-}
-
-/* A client that does not read its answers can not ask more questions. */
-static void become_full(struct link *link)
-{
-    link->is_full = true;
-    link->full_ms = uv_now(link->sockets->options.loop);
-    uv_read_stop((uv_stream_t *)&link->tcp);
 }
 
 static void see_drained(struct link *link)
@@ -90,7 +82,10 @@ static void queue(struct link *link, const uint8_t *bytes, size_t size)
     if (queued(link) > marks.limit || (is_over && !kz_link_is_peer(link))) {
         kz_link_drop(link);
     } else if (queued(link) > marks.high && !link->is_full) {
-        become_full(link);
+        /* A client that does not read its answers can not ask more questions. */
+        link->is_full = true;
+        link->full_ms = uv_now(link->sockets->options.loop);
+        uv_read_stop((uv_stream_t *)&link->tcp);
     }
 }
 
@@ -124,7 +119,7 @@ static void send_sealed(struct link *link)
     sealed->size = 0;
 }
 
-void kz_link_send(struct link *link, uint8_t *bytes, size_t size)
+void kz_link_send(struct link *link, const uint8_t *bytes, size_t size)
 {
     bool is_sealed = true;
 
@@ -134,7 +129,6 @@ void kz_link_send(struct link *link, uint8_t *bytes, size_t size)
         is_sealed = kz_tls_write(link->tls, bytes + at, piece, &link->sockets->sealed);
         send_sealed(link);
     }
-    free(bytes);
     if (!is_sealed) kz_link_end(link); /* the session is over */
     see_drained(link);
 }
@@ -169,8 +163,8 @@ void kz_link_end(struct link *link)
 
 void kz_link_say(struct link *link, const char *sentence)
 {
-    uint8_t *bytes = kz_memory_resize(NULL, GOODBYE_SIZE_MAX);
-    struct kz_writer writer = kz_writer_init(bytes, GOODBYE_SIZE_MAX);
+    uint8_t bytes[GOODBYE_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
 
     kz_goodbye_encode(&writer, 0, sentence);
     KZ_ASSERT(!writer.failed);
@@ -178,12 +172,5 @@ void kz_link_say(struct link *link, const char *sentence)
         kz_link_send(link, bytes, kz_writer_size(&writer));
     } else {
         kz_link_send_raw(link, bytes, kz_writer_size(&writer));
-        free(bytes);
     }
-}
-
-void kz_link_dismiss(struct link *link, const char *sentence)
-{
-    kz_link_say(link, sentence);
-    kz_link_end(link);
 }

@@ -1,7 +1,84 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/sockets/link.h"
 
-#include "node/core/memory.h"
+#include "node/shell/base/journal.h"
+#include "statemachine/base/memory.h"
+
+#include <assert.h>
+#include <netinet/tcp.h>
+#include <sys/resource.h>
+
+/* ---- Descriptors ---- */
+
+#define FILES 32 /* the ledger's, the loop's, small ones, and some to spare: a node has 19 open */
+
+static_assert(KZ_DESCRIPTORS_KEPT >= PEER_PLACES + KZ_ADMIN_CONNECTIONS_MAX + FILES,
+              "everything except clients has its descriptors");
+
+uint32_t kz_sockets_clients_size(uint32_t connections_max)
+{
+    uint32_t ending =
+        connections_max < KZ_ENDING_CONNECTIONS_MAX ? connections_max : KZ_ENDING_CONNECTIONS_MAX;
+    return connections_max + ending;
+}
+
+uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
+{
+    if (limit <= KZ_DESCRIPTORS_KEPT) return 0;
+    uint64_t room = limit - KZ_DESCRIPTORS_KEPT;
+    if (room >= kz_sockets_clients_size(connections)) return connections;
+
+    /* For each client another one may linger, up to the bound. */
+    uint64_t half = room / 2;
+    return (uint32_t)(half < KZ_ENDING_CONNECTIONS_MAX ? half : room - KZ_ENDING_CONNECTIONS_MAX);
+}
+
+enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
+                                struct kz_error *error)
+{
+    struct rlimit limit = {0, 0};
+    rlim_t wanted = (rlim_t)KZ_DESCRIPTORS_KEPT + kz_sockets_clients_size(connections);
+
+    (void)getrlimit(RLIMIT_NOFILE, &limit);
+    if (limit.rlim_cur < wanted) {
+        struct rlimit raised = {limit.rlim_max < wanted ? limit.rlim_max : wanted, limit.rlim_max};
+        if (setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+    }
+    uint32_t clients = kz_sockets_clients_fitting(limit.rlim_cur, connections);
+    if (clients == 0) {
+        return kz_error_set(error, KZ_USAGE,
+                            "this process may open %llu files, and a node needs more than %d: "
+                            "raise LimitNOFILE (ulimit -n)",
+                            (unsigned long long)limit.rlim_cur, KZ_DESCRIPTORS_KEPT + 1);
+    }
+    if (clients < connections) {
+        kz_journal(
+            KZ_NOTICE_WARNING,
+            "few_descriptors limit=%llu wanted=%llu connections=%u hint=\"so many clients are "
+            "let in: raise LimitNOFILE or lower --connections\"",
+            (unsigned long long)limit.rlim_cur, (unsigned long long)wanted, clients);
+    }
+    *out_connections = clients;
+    return KZ_OK;
+}
+
+/* ---- All links ---- */
+
+/* Returns: whether a peer's system has acknowledged nothing for a while. When a line is cut, TCP
+ * repeats later and later: after a cut of 14 s only 13 s after its end. So the node dials again.
+ * TCP_USER_TIMEOUT would also end the connection of a peer that is only slow to read. */
+static bool is_unheard(struct link *link, uint64_t now)
+{
+    struct tcp_info info = {.tcpi_retransmits = 0};
+    socklen_t size = sizeof info;
+    int file;
+
+    if (link->kind == KZ_SOCKET_CLIENT) return false;
+    if (uv_fileno((const uv_handle_t *)&link->tcp, &file) != 0) return false;
+    if (getsockopt(file, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+    if (info.tcpi_retransmits == 0) link->heard_ms = now;
+    return now - link->heard_ms > KZ_PEER_UNHEARD_MS;
+}
 
 static void sweep_link(struct link *link, uint64_t now)
 {
@@ -11,11 +88,12 @@ static void sweep_link(struct link *link, uint64_t now)
 
     if ((link->state == LINK_CONNECTING && age_ms > KZ_DIAL_MS) ||
         (link->state == LINK_ENDING && age_ms > KZ_LINGER_MS) ||
-        (has_begun && kz_link_is_unheard(link, now))) {
+        (has_begun && is_unheard(link, now))) {
         kz_link_drop(link);
     } else if (sentence != NULL) {
         link->sockets->figures.timed_out++;
-        kz_link_dismiss(link, sentence);
+        kz_link_say(link, sentence);
+        kz_link_end(link);
     }
 }
 
@@ -29,50 +107,46 @@ static void on_sweep(uv_timer_t *timer)
     kz_listening_catch_up(sockets);
 }
 
-uint32_t kz_sockets_clients_size(uint32_t connections_max)
-{
-    uint32_t ending =
-        connections_max < KZ_ENDING_CONNECTIONS_MAX ? connections_max : KZ_ENDING_CONNECTIONS_MAX;
-    return connections_max + ending;
-}
-
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
 {
     struct kz_sockets *sockets = kz_memory_zeroed(sizeof *sockets);
     uint32_t slot_count = kz_sockets_clients_size(options->connections_max) + PEER_PLACES;
 
-    KZ_ASSERT(slot_count <= 1u << KZ_LINK_SLOT_BITS);
     sockets->options = *options;
     sockets->slots = kz_memory_zeroed(slot_count * sizeof(struct link *));
     sockets->origins = kz_memory_zeroed(slot_count * sizeof sockets->origins[0]);
-    sockets->free_slots = kz_memory_zeroed(slot_count * sizeof sockets->free_slots[0]);
     sockets->arrived = kz_memory_resize(NULL, KZ_READ_SIZE);
     sockets->slot_count = slot_count;
-    for (uint32_t i = 0; i < slot_count; i++)
-        sockets->free_slots[sockets->free_count++] = (uint16_t)(slot_count - 1 - i);
+    sockets->tls = kz_tls_context_create(options->key);
+    if (sockets->tls == NULL) kz_panic(__FILE__, __LINE__, "no memory is left");
 
     uv_timer_init(options->loop, &sockets->sweep);
     sockets->sweep.data = sockets;
     uv_timer_start(&sockets->sweep, on_sweep, KZ_SWEEP_MS, KZ_SWEEP_MS);
-    kz_greeting_start(sockets);
-    kz_listening_start(sockets);
+    kz_worker_start(&sockets->greeter, options->loop, "kezekd-tls", sockets);
+    for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
+        uv_tcp_init(options->loop, &sockets->listeners[kind]);
+        sockets->listeners[kind].data = sockets;
+    }
     kz_dialing_start(sockets);
     return sockets;
 }
 
 void kz_sockets_stop(struct kz_sockets *sockets)
 {
-    kz_listening_stop(sockets);
-    kz_dialing_stop(sockets);
+    for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
+        sockets->is_behind[kind] = false;
+        uv_close((uv_handle_t *)&sockets->listeners[kind], NULL);
+    }
+    kz_sockets_dial(sockets, &(struct kz_membership_fields){.count = 0}, 0);
     for (uint32_t i = 0; i < sockets->slot_count; i++)
         if (sockets->slots[i] != NULL) kz_link_end(sockets->slots[i]);
-    kz_greeting_stop(sockets);
+    kz_worker_finish(&sockets->greeter);
 }
 
 void kz_sockets_destroy(struct kz_sockets *sockets)
 {
     free(sockets->slots);
-    free(sockets->free_slots);
     free(sockets->origins);
     free(sockets->arrived);
     free(sockets->sealed.bytes);
@@ -84,12 +158,11 @@ void kz_sockets_send(struct kz_sockets *sockets, const struct kz_outgoing *outgo
 {
     struct link *link = kz_link_find(sockets, outgoing->link);
 
-    if (link == NULL || link->state != LINK_OPEN) {
-        free(outgoing->bytes);
-        return;
+    if (link != NULL && link->state == LINK_OPEN) {
+        link->tells_drained |= outgoing->tell_drained;
+        kz_link_send(link, outgoing->bytes, outgoing->size);
     }
-    link->tells_drained |= outgoing->tell_drained;
-    kz_link_send(link, outgoing->bytes, outgoing->size);
+    free(outgoing->bytes);
 }
 
 void kz_sockets_close(struct kz_sockets *sockets, kz_link number)

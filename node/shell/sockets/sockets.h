@@ -53,6 +53,15 @@ struct kz_sockets_figures {
  * that were told to go and linger are included. */
 uint32_t kz_sockets_clients_size(uint32_t connections_max);
 
+/* Returns: how many of CONNECTIONS clients fit if LIMIT descriptors may be open. Pure. */
+uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections);
+
+/* Asks the system for enough descriptors for CONNECTIONS clients and everything else. So a flood of
+ * clients never keeps the node from opening a file. OUT_CONNECTIONS: for how many clients it grants
+ * them; the journal says so if they are fewer. Errors: KZ_USAGE when there is no room for any. */
+enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
+                                struct kz_error *error);
+
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options);
 
 /* Stops listening and dialing, and closes each link once what is queued for it has left (or the
@@ -60,12 +69,11 @@ struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options);
 void kz_sockets_stop(struct kz_sockets *sockets);
 void kz_sockets_destroy(struct kz_sockets *sockets); /* after the loop's end */
 
-/* Returns: what libuv's CODE for a listener at ADDRESS means: KZ_OK for 0, KZ_EXISTS when the port
- * is taken, else KZ_IO. */
-enum kz_status kz_listening_status(int code, const struct kz_address *address,
-                                   struct kz_error *error);
+/* Has LISTENER listen at ADDRESS. Errors: KZ_EXISTS when the port is taken, KZ_IO. */
+enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
+                                 uv_connection_cb on_accept, struct kz_error *error);
 
-/* Listens at ADDRESS for KIND (client or peer). Errors: KZ_EXISTS when the port is taken, KZ_IO. */
+/* Listens at ADDRESS for KIND (client or peer). Errors: the same. */
 enum kz_status kz_sockets_listen(struct kz_sockets *sockets, enum kz_socket_kind kind,
                                  const struct kz_address *address, struct kz_error *error);
 

@@ -1,10 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(name distance guards images inflight links old_copy peer_messages repair seeds start versions watch)
+foreach(name distance guards images inflight links old_copy peer_messages seeds start versions watch)
     kz_test(test_core_${name} test_${name}.c LINKS kz_test_sim)
 endforeach()
 foreach(name changes keys members succession)
     kz_test(test_core_${name} test_${name}.c changing.c LINKS kz_test_sim)
 endforeach()
-foreach(name checkpoints clocks commands digests full health reads roles)
+foreach(name checkpoints clocks commands digests full health reads roles strangers)
     kz_test(test_core_${name} test_${name}.c serving.c LINKS kz_test_sim)
 endforeach()
+foreach(name lost repair)
+    kz_test(test_core_${name} test_${name}.c rotting.c serving.c LINKS kz_test_sim)
+endforeach()
+if(KZ_SANITIZE) # As in the simulation. Within 30 seeds, each number of nodes meets each other option.
+    set_tests_properties(test_core_seeds PROPERTIES ENVIRONMENT KZ_SEEDS=30)
+endif()

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SUBMIT: what is appended, what is answered without an entry, what a lost leader says. */
+#include "node/core/bounds.h"
 #include "tests/node/core/serving.h"
 
 static int begin(void **state)
@@ -295,6 +296,61 @@ static void over_the_bound_in_flight_is_busy(void **state)
     assert_int_equal(answer.code, KZ_ANSWER_APPLIED);
 }
 
+static uint64_t counted; /* the node whose steps are counted */
+static uint64_t applied_before;
+static uint64_t applied_at_once;
+
+static void count_applied(void *context, struct kz_sim_node *node)
+{
+    (void)context;
+    if (node->id != counted || node->core == NULL) return;
+    uint64_t applied = kz_sim_figures(&sim, counted).applied_index;
+    if (applied - applied_before > applied_at_once) applied_at_once = applied - applied_before;
+    applied_before = applied;
+}
+
+static void count_steps_of(uint64_t id)
+{
+    counted = id;
+    applied_before = last_index(id);
+    applied_at_once = 0;
+    sim.options.after_step = count_applied;
+}
+
+/* Submits the applications FROM … FROM + COUNT − 1 at once. */
+static void submit_together(uint64_t from, uint64_t count)
+{
+    for (uint64_t i = from; i < from + count; i++) {
+        struct kz_entry entry = kz_sim_application(10 + i, 1 + i);
+        kz_sim_submit(&client, &entry);
+    }
+    kz_sim_run(&sim, 200);
+}
+
+static void commands_that_are_committed_together_are_answered_in_several_steps(void **state)
+{
+    (void)state;
+    const uint64_t count = 4 * KZ_STEP_APPLIED_MAX;
+    uint64_t first = last_index(leader);
+    count_steps_of(leader);
+    submit_together(0, count);
+    assert_true(applied_before >= first + count);
+    assert_int_equal(applied_at_once, KZ_STEP_APPLIED_MAX);
+}
+
+static void a_follower_that_is_far_behind_applies_no_more_than_comes(void **state)
+{
+    (void)state;
+    const uint64_t wave = 2048;
+    count_steps_of(other_than(leader));
+    sim.nodes[counted].paused_until_ms = UINT64_MAX;
+    for (uint64_t from = 0; from < KZ_PENDING_MAX + 2 * wave; from += wave)
+        submit_together(from, wave);
+    sim.nodes[counted].paused_until_ms = 0;
+    assert_true(kz_sim_converge(&sim, 5000));
+    assert_in_range(applied_at_once, KZ_STEP_APPLIED_MAX + 1, 3 * wave);
+}
+
 static void a_malformed_submit_ends_the_connection(void **state)
 {
     (void)state;
@@ -427,6 +483,10 @@ int main(void)
         cmocka_unit_test(independent_refusals_make_nobody_come_back),
         cmocka_unit_test(a_lone_voter_refuses_at_once),
         cmocka_unit_test_teardown(over_the_bound_in_flight_is_busy, end),
+        cmocka_unit_test_setup_teardown(
+            commands_that_are_committed_together_are_answered_in_several_steps, begin, end),
+        cmocka_unit_test_setup_teardown(a_follower_that_is_far_behind_applies_no_more_than_comes,
+                                        begin, end),
         cmocka_unit_test_setup_teardown(a_malformed_submit_ends_the_connection, begin, end),
         cmocka_unit_test_setup_teardown(whoever_does_not_say_hello_is_dismissed, begin, end),
         cmocka_unit_test_setup_teardown(a_leader_that_is_cut_off_says_unknown, begin, end),

@@ -2,6 +2,7 @@
 /* Silent divergence is found: a node whose state is another's stops at the next checkpoint and says
  * where, and without a majority all stop. The damage is a bit of an application in one machine's
  * memory. */
+#include "node/core/state.h"
 #include "statemachine/rules/state.h"
 #include "tests/node/core/serving.h"
 #include "tests/simulation/sim_disk.h"
@@ -54,7 +55,7 @@ static int begin_three(void **state)
 /* Changes an application in node ID's memory, and thereby all digests after it is next touched. */
 static void damage(uint64_t id, uint8_t bits)
 {
-    const struct kz_machine *machine = kz_core_machine(sim.nodes[id].core);
+    const struct kz_machine *machine = sim.nodes[id].core->machine;
     kz_application_at(machine, 0)->child[15] ^= bits;
     sim.nodes[id].damaged = true;
 }
@@ -63,8 +64,7 @@ static void damage(uint64_t id, uint8_t bits)
 static uint64_t reclassify(void)
 {
     struct kz_entry entry = {.type = KZ_RECLASSIFY};
-    entry.reclassify.application =
-        kz_application_at(kz_core_machine(sim.nodes[leader].core), 0)->number;
+    entry.reclassify.application = kz_application_at(sim.nodes[leader].core->machine, 0)->number;
     entry.reclassify.category = KZ_FIRST_PRIORITY;
     struct kz_answer answer = ask(entry);
     assert_int_equal(answer.result, KZ_RESULT_OK);

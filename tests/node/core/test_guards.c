@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The quota of refusals and the clock's guard, as functions of the time that they are given. */
-#include "node/core/clients/quota.h"
+#include "node/core/clients/askers.h"
 #include "node/core/peers/clock.h"
 
 #include <setjmp.h>

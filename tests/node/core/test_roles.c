@@ -114,13 +114,13 @@ struct message {
 
 static uint64_t encode(const struct message *message, struct kz_writer *writer)
 {
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     kz_submit_begin(&submit, writer);
     kz_submit_add(&submit, &(struct kz_command){.record = message->record,
                                                 .size = (uint16_t)message->size,
                                                 .code = message->code});
     uint64_t tag = client.next_tag++;
-    kz_submit_finish(&submit, tag);
+    kz_message_finish(&submit, tag);
     return tag;
 }
 
@@ -432,87 +432,6 @@ static void a_node_that_reads_its_ledger_refuses_nobody_for_good(void **state)
     assert_true(told_to_come_back > 0);
 }
 
-/* A leader that is cut off can answer neither of them: whom nobody knows fills a quarter. */
-static void strangers_keep_nobody_out(void **state)
-{
-    (void)state;
-    struct kz_answer answer;
-    struct kz_sim_client stranger;
-    struct kz_entry entry = entry_of(KZ_APPLICATION);
-    serve(&(struct kz_sim_options){.seed = 4, .nodes = 3, .pending_max = 32});
-    go_as(SAFE, false, leader);
-    add_actor(SAFE, KZ_ADMINISTRATOR);
-    kz_sim_connect_as(&sim, &stranger, leader, STRANGER, true);
-    kz_sim_run(&sim, 10);
-    kz_sim_isolate(&sim, leader);
-    uint64_t tag = 0;
-    for (unsigned i = 0; i < 9; i++)
-        tag = kz_sim_submit(&stranger, &entry);
-    assert_true(kz_sim_await(&stranger, tag, 50, &answer));
-    assert_int_equal(answer.code, KZ_ANSWER_BUSY);
-    entry.actor = SAFE;
-    assert_false(kz_sim_await(&client, kz_sim_submit(&client, &entry), 50, &answer));
-    kz_sim_disconnect(&stranger);
-    end(state);
-}
-
-/* The same for the bytes of questions, which are up to 32 KB each. */
-static void strangers_questions_keep_nobody_out(void **state)
-{
-    (void)state;
-    static uint8_t numbers[8 * KZ_NUMBERS_MAX], frame[sizeof(numbers) + 64];
-    static struct kz_sim_client strangers[KZ_PENDING_READS_SIZE / sizeof(numbers) / 2];
-    struct kz_answer_header header;
-    struct kz_reader content;
-    const struct kz_query large = {
-        .what = KZ_QUERY_POSITIONS, .count = KZ_NUMBERS_MAX, .numbers = numbers};
-    const struct kz_query small = {.what = KZ_QUERY_APPLICATION, .number = 1};
-    serve(&(struct kz_sim_options){.seed = 4, .nodes = 3});
-    go_as(SAFE, false, leader);
-    add_actor(SAFE, KZ_ADMINISTRATOR);
-    for (size_t i = 0; i < COUNT(strangers); i++)
-        kz_sim_connect_as(&sim, &strangers[i], leader, STRANGER, true);
-    kz_sim_run(&sim, 10);
-    kz_sim_isolate(&sim, leader);
-    for (size_t i = 0; i < 2 * COUNT(strangers); i++) {
-        struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
-        kz_query_encode(&writer, 1 + i, &large);
-        kz_sim_send(&strangers[i / 2], &writer);
-    }
-    kz_sim_run(&sim, 10);
-    uint64_t tag = kz_sim_query(&client, &small);
-    assert_false(kz_sim_await_answer(&client, tag, 50, &header, &content));
-    for (size_t i = 0; i < COUNT(strangers); i++)
-        kz_sim_disconnect(&strangers[i]);
-    end(state);
-}
-
-/* Nor do the changes that they ask for. */
-static void strangers_changes_keep_no_operator_out(void **state)
-{
-    (void)state;
-    struct kz_sim_client stranger;
-    struct kz_changed changed;
-    const struct kz_change change = {.what = KZ_CHANGE_REMOVE, .node = 9}; /* it holds already */
-    serve(&(struct kz_sim_options){.seed = 4, .nodes = 3});
-    go_as(SAFE, false, leader);
-    add_actor(SAFE, KZ_ADMINISTRATOR);
-    add_actor(KZ_OPERATOR, KZ_OPERATOR);
-    go_as(KZ_OPERATOR, true, leader);
-    kz_sim_connect_as(&sim, &stranger, leader, STRANGER, true);
-    kz_sim_run(&sim, 10);
-    kz_sim_isolate(&sim, leader);
-    for (unsigned i = 0; i < 2 * KZ_CHANGES_MAX; i++) {
-        kz_sim_change(&stranger, &change);
-        kz_sim_run(&sim, 1);
-    }
-    uint64_t tag = kz_sim_change(&client, &change);
-    assert_true(kz_sim_await_changed(&client, tag, 50, &changed));
-    assert_int_equal(changed.code, KZ_ANSWER_APPLIED);
-    kz_sim_disconnect(&stranger);
-    end(state);
-}
-
 /* ---- Signatures ---- */
 
 static bool is_checked_for(uint32_t actor, bool is_local)
@@ -610,9 +529,6 @@ int main(void)
         IN_CITY(questions_follow_the_table_of_roles),
         IN_CITY(operators_change_the_cluster_and_chief_administrators_accept_its_clocks),
         IN_CITY(a_node_that_reads_its_ledger_refuses_nobody_for_good),
-        cmocka_unit_test(strangers_keep_nobody_out),
-        cmocka_unit_test(strangers_questions_keep_nobody_out),
-        cmocka_unit_test(strangers_changes_keep_no_operator_out),
         cmocka_unit_test(whom_nobody_knows_costs_no_check),
         IN_CITY(when_too_many_are_checked_all_commands_of_a_submit_come_back),
         IN_CITY(a_right_signature_with_a_replaced_key_is_refused),

@@ -112,8 +112,8 @@ enum kz_status kz_alone_receive(uint64_t peer, uint8_t *bytes, size_t size)
 
 enum kz_status kz_alone_message(uint64_t peer, const struct raft_message *message)
 {
-    uint8_t frame[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(message, frame);
+    uint8_t frame[KZ_RAFT_APPEND_HEADER_SIZE];
+    size_t size = kz_raft_message_encode(message, 0, frame);
     return kz_alone_receive(peer, frame, size);
 }
 
@@ -127,7 +127,8 @@ static enum kz_status append_batch(uint64_t peer, uint64_t term, uint64_t previo
                                          .prev_log_term = previous_term,
                                          .leader_commit = commit,
                                          .n_entries = batch->count};
-    size_t size = kz_raft_append_seal(&header, frame, batch->size);
+    const struct raft_message append = {.type = RAFT_APPEND_ENTRIES, .append_entries = header};
+    size_t size = kz_raft_message_encode(&append, batch->size, frame);
     kz_batch_release(batch);
     return kz_alone_receive(peer, frame, size);
 }

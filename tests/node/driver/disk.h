@@ -5,8 +5,8 @@
 #define KZ_TEST_DISK_H
 
 #include "log/batch.h"
+#include "log/files/node_files.h"
 #include "log/log.h"
-#include "log/node_files.h"
 #include "node/core/raft/driver.h"
 
 #include <stdint.h>

@@ -316,7 +316,7 @@ static void frames_of_another_kind_are_refused(void **state)
 {
     (void)state;
     kz_alone_start("vvv", 1u << 20);
-    uint8_t frame[KZ_RAFT_SMALL_FRAME_SIZE_MAX] = {0};
+    uint8_t frame[KZ_RAFT_APPEND_HEADER_SIZE] = {0};
     kz_frame_seal(frame, 0x60, 0, 0);
     assert_int_equal(kz_alone_receive(1, frame, KZ_FRAME_HEADER_SIZE), KZ_NEWER);
     kz_frame_seal(frame, KZ_RAFT_TIMEOUT_NOW, 0, 3);

@@ -42,15 +42,15 @@ static void messages_come_back_as_they_were(void **state)
 {
     (void)state;
     for (unsigned i = 0; i < COUNT_OF(messages); i++) {
-        uint8_t bytes[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-        uint8_t again[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-        size_t size = kz_raft_message_encode(&messages[i], bytes);
+        uint8_t bytes[KZ_RAFT_APPEND_HEADER_SIZE];
+        uint8_t again[KZ_RAFT_APPEND_HEADER_SIZE];
+        size_t size = kz_raft_message_encode(&messages[i], 0, bytes);
         struct kz_frame frame = frame_of(bytes, size);
         struct raft_message message;
         assert_int_equal(decode(&frame, &message), KZ_OK);
         assert_int_equal(message.type, messages[i].type);
         assert_int_equal(message.server_id, 2);
-        assert_int_equal(kz_raft_message_encode(&message, again), size);
+        assert_int_equal(kz_raft_message_encode(&message, 0, again), size);
         assert_memory_equal(bytes, again, size);
         if (message.type == RAFT_REQUEST_VOTE)
             assert_int_equal(message.request_vote.candidate_id, 2);
@@ -60,8 +60,8 @@ static void messages_come_back_as_they_were(void **state)
 /* What comes of MESSAGE when byte AT of its frame is VALUE. */
 static enum kz_status decode_changed(const struct raft_message *message, size_t at, uint8_t value)
 {
-    uint8_t bytes[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(message, bytes);
+    uint8_t bytes[KZ_RAFT_APPEND_HEADER_SIZE];
+    size_t size = kz_raft_message_encode(message, 0, bytes);
     bytes[at] = value;
     kz_frame_seal(bytes, bytes[5], 0, size - KZ_FRAME_HEADER_SIZE);
     struct kz_frame frame = frame_of(bytes, size);
@@ -73,8 +73,8 @@ static void another_size_or_a_reserved_byte_is_malformed(void **state)
 {
     (void)state;
     for (unsigned i = 0; i < COUNT_OF(messages); i++) {
-        uint8_t bytes[KZ_RAFT_SMALL_FRAME_SIZE_MAX + 1] = {0};
-        size_t size = kz_raft_message_encode(&messages[i], bytes);
+        uint8_t bytes[KZ_RAFT_APPEND_HEADER_SIZE + 1] = {0};
+        size_t size = kz_raft_message_encode(&messages[i], 0, bytes);
         struct kz_frame frame = frame_of(bytes, size);
         struct raft_message message;
         for (size_t body = 0; body <= size - KZ_FRAME_HEADER_SIZE + 1; body++) {
@@ -95,8 +95,8 @@ static void a_term_of_zero_or_of_64_bits_is_malformed(void **state)
 {
     (void)state;
     for (unsigned i = 0; i < COUNT_OF(messages); i++) {
-        uint8_t bytes[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-        size_t size = kz_raft_message_encode(&messages[i], bytes);
+        uint8_t bytes[KZ_RAFT_APPEND_HEADER_SIZE];
+        size_t size = kz_raft_message_encode(&messages[i], 0, bytes);
         struct kz_frame frame = frame_of(bytes, size);
         struct raft_message message;
         kz_put_u64(bytes + KZ_FRAME_HEADER_SIZE, 0);
@@ -111,8 +111,8 @@ static void a_hint_lies_below_what_was_rejected(void **state)
     (void)state;
     struct raft_message message = messages[0];
     message.append_entries_result.last_log_index = 9;
-    uint8_t bytes[KZ_RAFT_SMALL_FRAME_SIZE_MAX];
-    size_t size = kz_raft_message_encode(&message, bytes);
+    uint8_t bytes[KZ_RAFT_APPEND_HEADER_SIZE];
+    size_t size = kz_raft_message_encode(&message, 0, bytes);
     struct kz_frame frame = frame_of(bytes, size);
     assert_int_equal(decode(&frame, &message), KZ_MALFORMED);
 }
@@ -139,7 +139,8 @@ static enum kz_status decode_append(uint64_t term, uint64_t previous, uint64_t p
                                          .prev_log_term = previous_term,
                                          .leader_commit = 1,
                                          .n_entries = count};
-    size_t size = kz_raft_append_seal(&header, bytes, batch->size);
+    const struct raft_message append = {.type = RAFT_APPEND_ENTRIES, .append_entries = header};
+    size_t size = kz_raft_message_encode(&append, batch->size, bytes);
     kz_batch_release(batch);
     struct kz_frame frame = frame_of(bytes, size);
     struct raft_message message;

@@ -35,7 +35,7 @@ static int64_t time_in(const struct kz_batch *batch, uint64_t index)
 static void check(const struct kz_tail_cache *cache, uint64_t kept_from, uint64_t last)
 {
     assert_int_equal(kz_tail_cache_end(cache), last + 1);
-    assert_int_equal(kz_tail_cache_time(cache), marks[last]);
+    assert_int_equal(kz_tail_cache_time(cache, last), marks[last]);
     assert_null(kz_tail_cache_find(cache, last + 1));
     assert_null(kz_tail_cache_find(cache, cache->floor));
     for (unsigned i = 0; i < 5 && last > cache->floor; i++) {
@@ -86,7 +86,7 @@ static void trimming_stops_at_what_is_not_applied_and_at_the_bound(void **state)
 {
     (void)state;
     struct kz_tail_cache cache = {.floor = 100, .floor_time = 7};
-    assert_int_equal(kz_tail_cache_time(&cache), 7);
+    assert_int_equal(kz_tail_cache_time(&cache, 100), 7);
     for (uint64_t first = 101; first < 121; first += 10) {
         struct kz_batch *batch = batch_of(first, 10, first);
         kz_tail_cache_append(&cache, batch);
@@ -98,7 +98,7 @@ static void trimming_stops_at_what_is_not_applied_and_at_the_bound(void **state)
     assert_null(kz_tail_cache_find(&cache, 110));
     assert_non_null(kz_tail_cache_find(&cache, 111));
     kz_tail_cache_truncate(&cache, 111);
-    assert_int_equal(kz_tail_cache_time(&cache), 110);
+    assert_int_equal(kz_tail_cache_time(&cache, 110), 110);
     assert_int_equal(cache.bytes, 0);
     cache.bytes_max = 1u << 20;
     struct kz_batch *batch = batch_of(111, 10, 111);

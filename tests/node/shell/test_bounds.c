@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/sockets/descriptors.h"
-#include "node/shell/sockets/handshake.h"
 #include "node/shell/sockets/link.h"
 
 #include <setjmp.h>
@@ -118,7 +116,7 @@ static void clients_get_the_descriptors_that_the_others_leave(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-        uint32_t clients = kz_descriptors_clients(table[i].limit, table[i].wanted);
+        uint32_t clients = kz_sockets_clients_fitting(table[i].limit, table[i].wanted);
         assert_int_equal(clients, table[i].clients);
         if (clients == 0) continue;
         assert_true(kz_sockets_clients_size(clients) + KZ_DESCRIPTORS_KEPT <= table[i].limit);
@@ -132,15 +130,14 @@ static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
     struct kz_sockets sockets = {.figures.open[KZ_SOCKET_PEER] = 1};
     struct link link = healthy(&sockets, KZ_SOCKET_PEER);
     link.state = LINK_GREETING;
-    sockets.accepted[0] = &link;
-    link.computed = kz_handshake_create(1, KZ_TLS_SERVER);
-    struct kz_handshake *handshake = link.computed;
+    LIST_INSERT_HEAD(&sockets.accepted, &link, accepted);
+    struct kz_handshake handshake = {.link = 1, .side = KZ_TLS_SERVER};
+    link.computed = &handshake;
     struct kz_key *key = kz_key_create();
     struct kz_tls_context *context = kz_tls_context_create(key);
     kz_link_leave(&link);
-    kz_handshake_compute(handshake, context);
-    assert_null(handshake->tls);
-    kz_handshake_destroy(handshake);
+    kz_greeting_compute(&handshake, context);
+    assert_null(handshake.tls);
     kz_tls_context_destroy(context);
     kz_key_destroy(key);
 }

@@ -5,7 +5,7 @@
 #include "client/tls/key.h"
 #include "client/wire/messages.h"
 #include "node/core/bounds.h"
-#include "node/shell/base/clocks.h"
+#include "node/shell/base/system.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -143,14 +143,14 @@ static struct kz_event *come(kz_link link, const struct command *command, unsign
     struct kz_event event = {.type = KZ_EVENT_FRAME, .link = link, .key = key, .is_local = true};
     uint8_t *frame = shell.frames[shell.count++ % SUBMITS];
     struct kz_writer writer = kz_writer_init(frame, KZ_CLIENT_FRAME_SIZE_MAX);
-    struct kz_submit_writer submit;
+    struct kz_message_writer submit;
     size_t size;
 
     kz_submit_begin(&submit, &writer);
     const struct kz_command added = {.record = command->bytes, .size = (uint16_t)command->size};
     while (count > 0 && kz_submit_add(&submit, &added))
         count--;
-    kz_submit_finish(&submit, shell.count);
+    kz_message_finish(&submit, shell.count);
     assert_int_equal(kz_frame_parse(frame, kz_writer_size(&writer), KZ_CLIENT_FRAME_SIZE_MAX,
                                     &event.frame, &size),
                      KZ_OK);
@@ -177,7 +177,7 @@ static struct command unsigned_command(void)
  * and waits with them. */
 static void check_order(uint32_t threads)
 {
-    int64_t now_ms = kz_clocks_real_us() / 1000;
+    int64_t now_ms = kz_system_real_us() / 1000;
     struct command right = sign(now_ms), stale = sign(now_ms - 2 * KZ_SIGNED_MS);
     struct command not_signed = unsigned_command();
     const struct command *commands[SUBMITS] = {&right,      &stale, &right, &right,
@@ -264,7 +264,7 @@ static void a_flood_is_told_to_come_back(void **state)
 static void what_a_closed_link_sent_is_not_checked(void **state)
 {
     (void)state;
-    struct command command = sign(kz_clocks_real_us() / 1000);
+    struct command command = sign(kz_system_real_us() / 1000);
     start(1);
     kz_inbox_add(&shell.inbox, &(struct kz_event){.type = KZ_EVENT_CLOSED, .link = LINK});
     come(LINK, &command, 1);

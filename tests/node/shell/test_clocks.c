@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/base/clocks.h"
+#include "node/shell/base/system.h"
+#include "node/shell/options/options.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

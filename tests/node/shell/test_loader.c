@@ -23,6 +23,7 @@ static int begin(void **state)
 static int end(void **state)
 {
     kz_worker_finish(&loader.worker);
+    kz_worker_finish(&loader.hasher);
     uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&loop), 0);
     kz_inbox_finish(&inbox);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/base/machine_memory.h"
+#include "node/shell/base/system.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -31,7 +31,7 @@ static uint64_t limit(void)
 {
     char membership[128];
     (void)snprintf(membership, sizeof membership, "%s/cgroup", root);
-    return kz_machine_memory_limit(membership, root);
+    return kz_system_memory_limit(membership, root);
 }
 
 static void the_least_limit_of_all_groups_around_the_process_counts(void **state)
@@ -63,7 +63,7 @@ static void the_least_limit_of_all_groups_around_the_process_counts(void **state
 static void the_machine_has_memory(void **state)
 {
     (void)state;
-    assert_true(kz_machine_memory() > 1 << 20);
+    assert_true(kz_system_memory() > 1 << 20);
 }
 
 int main(void)

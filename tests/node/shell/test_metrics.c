@@ -19,7 +19,7 @@ static void readiness_is_one_answer(void **state)
         size_t size;
         FILE *out = open_memstream(&text, &size);
         assert_int_equal(kz_metrics_write_page(&figures, "/readyz", out), ready ? 200 : 503);
-        kz_metrics_write(&figures, out);
+        assert_int_equal(kz_metrics_write_page(&figures, "/metrics", out), 200);
         fclose(out);
         assert_int_equal(strncmp(text, "no writes: node 3's disk is full\n", 33), 0);
         assert_non_null(strstr(text, ready ? "\nkezek_ready 1\n" : "\nkezek_ready 0\n"));
@@ -35,7 +35,7 @@ static void each_round_trip_has_its_line(void **state)
     size_t size;
     (void)state;
     FILE *out = open_memstream(&text, &size);
-    kz_metrics_write(&figures, out);
+    assert_int_equal(kz_metrics_write_page(&figures, "/metrics", out), 200);
     fclose(out);
     assert_non_null(strstr(text, "\nkezek_round_trip_seconds{node=\"2\"} 0.017\n"
                                  "kezek_round_trip_seconds{node=\"7\"} 1.300\n"));
@@ -69,11 +69,11 @@ static void a_histograms_columns_add_up(void **state)
     size_t size;
     (void)state;
 
-    kz_histogram_add(&figures.writer.append, 40000);
-    kz_histogram_add(&figures.writer.append, 120000);
-    kz_histogram_add(&figures.writer.append, 2000000000);
+    kz_histogram_add(&figures.disk.append, 40000);
+    kz_histogram_add(&figures.disk.append, 120000);
+    kz_histogram_add(&figures.disk.append, 2000000000);
     FILE *out = open_memstream(&text, &size);
-    kz_metrics_write(&figures, out);
+    assert_int_equal(kz_metrics_write_page(&figures, "/metrics", out), 200);
     fclose(out);
     assert_non_null(strstr(text, "kezek_append_seconds_bucket{le=\"5e-05\"} 1\n"
                                  "kezek_append_seconds_bucket{le=\"0.0001\"} 1\n"

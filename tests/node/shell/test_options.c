@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/options/command_line.h"
+#include "node/shell/options/options.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -28,7 +28,7 @@ static enum kz_status read_flags(const char *const *texts, struct kz_options *op
         strings[count++] = strdup(needed[i]);
     for (; *texts != NULL; texts++)
         strings[count++] = strdup(*texts);
-    enum kz_status status = kz_command_line_read(count, strings, options, error);
+    enum kz_status status = kz_options_read(count, strings, options, error);
     for (int i = 0; i < count; i++)
         free(strings[i]);
     return status;

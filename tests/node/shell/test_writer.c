@@ -20,7 +20,7 @@ struct fixture {
     struct kz_log *log;
     uv_loop_t loop;
     struct kz_inbox inbox;
-    struct kz_syncs syncs;
+    struct kz_disk_figures figures;
     struct kz_ledger_writer writer;
     struct kz_batch *given[2048]; /* kept until the end, as the core keeps them until STORED */
     uint32_t given_count;
@@ -33,13 +33,13 @@ static void set_up(struct fixture *fixture, uint64_t map_size)
 
     *fixture = (struct fixture){.directory = "/tmp/kezek-test-XXXXXX",
                                 .next_ticket = 1,
-                                .syncs = {.election_timeout_ms = UINT64_MAX}};
+                                .figures = {.election_timeout_ms = UINT64_MAX}};
     assert_non_null(mkdtemp(fixture->directory));
     assert_int_equal(
         kz_log_open(fixture->directory, KZ_LOG_CREATE, map_size, &fixture->log, &error), KZ_OK);
     assert_int_equal(uv_loop_init(&fixture->loop), 0);
     kz_ledger_writer_start(&fixture->writer, &fixture->loop, fixture->log, &fixture->inbox,
-                           &fixture->syncs);
+                           &fixture->figures);
 }
 
 static void remove_directory(const char *directory)
@@ -123,8 +123,8 @@ static void writes_that_wait_share_a_transaction(void **state)
     assert_true(last_event(&fixture).used_bytes > 0);
     assert_int_equal(kz_log_last_index(fixture.log), 3000);
     assert_true(fixture.inbox.count < 100);
-    assert_int_equal(fixture.writer.figures.entries, 3000);
-    assert_int_equal(fixture.writer.figures.waiting, 0);
+    assert_int_equal(fixture.figures.entries, 3000);
+    assert_int_equal(fixture.figures.waiting, 0);
     tear_down(&fixture);
 }
 
@@ -215,7 +215,7 @@ static void a_repair_takes_its_turn_and_stops_nothing(void **state)
     wait_for_ticket(&fixture, 2);
     assert_int_equal(repair(&fixture, 11), KZ_OK);
     assert_int_equal(kz_log_last_index(fixture.log), 20);
-    assert_int_equal(fixture.writer.figures.entries, 20);
+    assert_int_equal(fixture.figures.entries, 20);
     tear_down(&fixture);
 }
 
@@ -242,7 +242,7 @@ static void a_full_map_is_reported_once_and_nothing_overtakes(void **state)
     while (uv_now(&fixture.loop) < until_ms)
         uv_run(&fixture.loop, UV_RUN_NOWAIT);
     assert_int_equal(fixture.inbox.count, told);
-    assert_int_equal(fixture.writer.figures.waiting, 2);
+    assert_int_equal(fixture.figures.waiting, 2);
     tear_down(&fixture);
 }
 
@@ -265,7 +265,7 @@ static void a_journal_that_can_not_be_settled_is_told(void **state)
     give(&fixture, 0, 3, 1, 1, 0, 0);
     wait_for_ticket(&fixture, 3);
     assert_int_equal(last_event(&fixture).status, KZ_POISONED);
-    assert_int_equal(fixture.writer.figures.failures, 2);
+    assert_int_equal(fixture.figures.failures, 2);
     snprintf(path, sizeof path, "%s/journal", fixture.directory);
     assert_int_equal(remove(path), 0);
     tear_down(&fixture);

@@ -84,10 +84,10 @@ export function Telling({ application, child }: { application: Application; chil
 const nameOf = ({ way, address }: Address, own?: string) =>
   way !== "push" ? address : address === own ? telling.this_phone : telling.other_phone;
 
-function statusOf({ confirmed, outcome, told_at }: Address, now: string): string {
+function statusOf({ confirmed, news, outcome, told_at }: Address, now: string): string {
   if (outcome === "failed" || outcome === "trying") return telling[outcome];
   if (!confirmed) return telling.asked;
-  return told_at ? t(telling.told, { when: nearTime(told_at, now) }) : telling.on;
+  return told_at && news !== "confirm" ? t(telling.told, { when: nearTime(told_at, now) }) : telling.on;
 }
 
 /** A field for an address. People write a telephone number with spaces and brackets. */

@@ -1,0 +1,196 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Making and ending a client: its endpoints, who it is, and whom it knows. That is its key, the
+ * cluster file, and the clusters that are remembered in the folder `known` beside the key. */
+#include "client/lib/client.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define KNOWN_FOLDER       "/known"
+#define TIMEOUT_DEFAULT_MS 10000
+
+/* Returns: what the environment has under NAME; NULL when that is empty, as when it is not set. */
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+    return value != NULL && value[0] != '\0' ? value : NULL;
+}
+
+/* ---- Keys ---- */
+
+/* Writes the folder of the user's own key, and makes it. */
+static enum kz_status find_own_folder(char out_folder[static KZ_KNOWN_PATH_SIZE],
+                                      struct kz_error *error)
+{
+    const char *configuration = getenv("XDG_CONFIG_HOME");
+    const char *home = getenv("HOME");
+    bool has_configuration = configuration != NULL && configuration[0] == '/';
+
+    if (!has_configuration && (home == NULL || home[0] != '/')) {
+        return kz_error_set(error, KZ_USAGE,
+                            "there is no place for the key: give a key file, or set KEZEK_KEY");
+    }
+    int size =
+        snprintf(out_folder, KZ_KNOWN_PATH_SIZE, "%s%s/kezek",
+                 has_configuration ? configuration : home, has_configuration ? "" : "/.config");
+    if (size >= KZ_KNOWN_PATH_SIZE)
+        return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", out_folder);
+    return kz_known_make_directory(out_folder, error);
+}
+
+/* Opens the key of the file GIVEN (NULL: the environment's, else the user's own). OUT_KNOWN: the
+ * folder for what is remembered beside it, empty for a key in memory. */
+static enum kz_status open_key(const char *given, struct kz_key **out_key,
+                               char out_known[static KZ_KNOWN_PATH_SIZE], struct kz_error *error)
+{
+    char folder[KZ_KNOWN_PATH_SIZE] = "";
+    char path[KZ_KNOWN_PATH_SIZE + 8];
+    const char *named = given != NULL ? given : variable("KEZEK_KEY");
+
+    out_known[0] = '\0';
+    if (given != NULL && given[0] == '\0') {
+        *out_key = kz_key_create();
+        return *out_key != NULL ? KZ_OK : kz_error_set(error, KZ_NO_MEMORY, "out of memory");
+    }
+    if (named != NULL) {
+        const char *slash = strrchr(named, '/');
+        (void)snprintf(path, sizeof path, "%s", named);
+        (void)snprintf(folder, sizeof folder, "%.*s", slash == NULL ? 1 : (int)(slash - named),
+                       slash == NULL ? "." : named);
+    } else {
+        enum kz_status status = find_own_folder(folder, error);
+        if (status != KZ_OK) return status;
+        (void)snprintf(path, sizeof path, "%s/key", folder);
+    }
+    if (snprintf(out_known, KZ_KNOWN_PATH_SIZE, "%s" KNOWN_FOLDER, folder) >= KZ_KNOWN_PATH_SIZE)
+        return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", path);
+    return kz_key_open(path, out_key, error);
+}
+
+/* Opens the key and the cluster file, which may be NULL. */
+static enum kezek_code open_identity(struct kezek_client *client, const char *key_file,
+                                     const char *cluster_file, struct kezek_error *error)
+{
+    char known[KZ_KNOWN_PATH_SIZE];
+    struct kz_error trouble;
+
+    enum kz_status status = open_key(key_file, &client->key, known, &trouble);
+    if (status == KZ_OK) status = kz_known_init(&client->known, cluster_file, known, &trouble);
+    if (status != KZ_OK)
+        return kz_fail(error, status == KZ_NO_MEMORY ? KEZEK_NO_MEMORY : KEZEK_USAGE, "%s",
+                       trouble.text);
+
+    kz_key_hash(kz_key_public(client->key), client->key_hash);
+    client->tls_context = kz_tls_context_create(client->key);
+    if (client->tls_context == NULL)
+        return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a client");
+    return KEZEK_OK;
+}
+
+const uint8_t *kezek_client_key_hash(const struct kezek_client *client)
+{
+    return client == NULL ? NULL : client->key_hash;
+}
+
+size_t kezek_client_describe(const struct kezek_client *client, char *out, size_t capacity)
+{
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+
+    if (client == NULL || out == NULL || client->known.cluster.count == 0) return 0;
+    size_t size = kz_cluster_file_format(&client->known.cluster, text);
+    if (size >= capacity) return 0;
+    memcpy(out, text, size + 1);
+    return size;
+}
+
+/* ---- The client ---- */
+
+/* Reads "host:port,…" into the client. */
+static enum kezek_code parse_endpoints(struct kezek_client *client, const char *text,
+                                       struct kezek_error *error)
+{
+    const char *next = text == NULL ? "" : text;
+
+    while (*next != '\0') {
+        size_t size = strcspn(next, ",");
+        if (!kz_cluster_file_is_address(next, size)) {
+            return kz_fail(error, KEZEK_USAGE, "endpoint \"%.*s\" is not HOST:PORT", (int)size,
+                           next);
+        }
+        if (client->endpoint_count == ENDPOINTS_MAX) {
+            return kz_fail(error, KEZEK_USAGE, "more than %d endpoints", ENDPOINTS_MAX);
+        }
+        memcpy(client->endpoints[client->endpoint_count++], next, size);
+        next += size + (next[size] == ',');
+    }
+    if (client->endpoint_count == 0) {
+        return kz_fail(error, KEZEK_USAGE, "no endpoint: give HOST:PORT, several with commas");
+    }
+    return KEZEK_OK;
+}
+
+/* Opens the files that OPTIONS name, and takes the endpoints. */
+static enum kezek_code open_all(struct kezek_client *client, const struct kezek_options *options,
+                                struct kezek_error *error)
+{
+    const char *endpoints = options->endpoints;
+    const char *cluster_file = options->cluster_file;
+
+    if (endpoints == NULL && cluster_file == NULL) {
+        endpoints = variable("KEZEK_ENDPOINTS");
+        cluster_file = variable("KEZEK_CLUSTER_FILE");
+    }
+    client->knows_endpoints = endpoints == NULL && cluster_file != NULL;
+    enum kezek_code code =
+        client->knows_endpoints ? KEZEK_OK : parse_endpoints(client, endpoints, error);
+    if (code == KEZEK_OK) code = open_identity(client, options->key_file, cluster_file, error);
+    if (code != KEZEK_OK || !client->knows_endpoints) return code;
+
+    kz_endpoints_take_known(client);
+    if (client->endpoint_count > 0) return KEZEK_OK;
+    return kz_fail(error, KEZEK_USAGE, "%s names no node that is still there", cluster_file);
+}
+
+struct kezek_client *kezek_client_create(const struct kezek_options *given,
+                                         struct kezek_error *error)
+{
+    struct kezek_options options;
+
+    if (given == NULL) {
+        (void)kz_fail(error, KEZEK_USAGE, "a client needs options: at least endpoints");
+        return NULL;
+    }
+    if (kz_copy_sized(&options, sizeof options, given, error) != KEZEK_OK) return NULL;
+    struct kezek_client *client = calloc(1, sizeof *client);
+    if (client == NULL) {
+        (void)kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a client");
+        return NULL;
+    }
+    client->end = &client->calls;
+    client->earliest_ms = UINT64_MAX;
+    if (open_all(client, &options, error) != KEZEK_OK) {
+        kezek_client_destroy(client);
+        return NULL;
+    }
+    options.endpoints = options.cluster_file = options.key_file = NULL;
+    if (options.timeout_ms == 0) options.timeout_ms = TIMEOUT_DEFAULT_MS;
+    client->options = options;
+    client->next_tag = 1;
+    return client;
+}
+
+void kezek_client_destroy(struct kezek_client *client)
+{
+    if (client == NULL) return;
+    client->ended = true;
+    kz_calls_end(client, KEZEK_CLOSED, "the client was closed");
+    kz_buffer_finish(&client->input);
+    kz_buffer_finish(&client->output);
+    kz_session_end(client);
+    free(client->travelling.bytes);
+    kz_tls_context_destroy(client->tls_context);
+    kz_key_destroy(client->key);
+    kz_contents_finish(&client->contents);
+    free(client);
+}

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/files/directory.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define PID_TEXT_SIZE  32
+#define DIRECTORY_MODE 0700
+#define FILE_MODE      0600
+
+enum kz_status kz_file_fail(const char *verb, const char *path, struct kz_error *error)
+{
+    int code = errno;
+    enum kz_status status = KZ_IO;
+    if (code == ENOENT) status = KZ_NOT_FOUND;
+    if (code == ENOSPC || code == EDQUOT || code == EFBIG) status = KZ_NO_SPACE;
+    return kz_error_set(error, status, "cannot %s %s: %s", verb, path, strerror(code));
+}
+
+enum kz_status kz_path_join(const char *directory, const char *name,
+                            char out_path[static KZ_PATH_SIZE], struct kz_error *error)
+{
+    int size = snprintf(out_path, KZ_PATH_SIZE, "%s/%s", directory, name);
+    if (size > 0 && size < KZ_PATH_SIZE) return KZ_OK;
+    return kz_error_set(error, KZ_IO, "the path %.64s… is too long: use a shorter one", directory);
+}
+
+enum kz_status kz_directory_sync(const char *directory, struct kz_error *error)
+{
+    int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (file < 0) return kz_file_fail("open", directory, error);
+    enum kz_status status = fsync(file) == 0 ? KZ_OK : kz_file_fail("sync", directory, error);
+    (void)close(file);
+    return status;
+}
+
+enum kz_status kz_file_rename(const char *directory, const char *from, const char *to,
+                              struct kz_error *error)
+{
+    if (rename(from, to) != 0) return kz_file_fail("rename", from, error);
+    return kz_directory_sync(directory, error);
+}
+
+enum kz_status kz_directory_make_empty(const char *path, struct kz_error *error)
+{
+    if (mkdir(path, DIRECTORY_MODE) == 0) return KZ_OK;
+    if (errno != EEXIST) return kz_file_fail("make", path, error);
+
+    DIR *directory = opendir(path);
+    if (directory == NULL) return kz_file_fail("open", path, error);
+    enum kz_status status = KZ_OK;
+    const struct dirent *entry = NULL;
+    while (status == KZ_OK && (entry = readdir(directory)) != NULL) {
+        if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) continue;
+        if (unlinkat(dirfd(directory), entry->d_name, 0) != 0) {
+            status = kz_file_fail("empty", path, error);
+        }
+    }
+    (void)closedir(directory);
+    return status;
+}
+
+static enum kz_status locked_by_another(int file, const char *directory, struct kz_error *error)
+{
+    char text[PID_TEXT_SIZE] = "";
+    ssize_t size = pread(file, text, sizeof text - 1, 0);
+    long process = size > 0 ? strtol(text, NULL, 10) : 0;
+    return kz_error_set(error, KZ_LOCKED,
+                        "%s is in use by process %ld: stop it, or give another directory",
+                        directory, process);
+}
+
+/* Writes this process's id into the lock file, for the message above. */
+static void sign(int file)
+{
+    char text[PID_TEXT_SIZE];
+    int size = snprintf(text, sizeof text, "%ld\n", (long)getpid());
+    if (ftruncate(file, 0) != 0 || pwrite(file, text, (size_t)size, 0) != size) {
+        /* The lock holds without the id too. */
+    }
+}
+
+/* Makes DIRECTORY if there is none. Its parent is synced too: otherwise a crash could take away the
+ * directory with everything in it. */
+static enum kz_status make(const char *directory, struct kz_error *error)
+{
+    char parent[KZ_PATH_SIZE];
+    if (mkdir(directory, DIRECTORY_MODE) != 0) {
+        if (errno == EEXIST) return KZ_OK;
+        return kz_error_set(error, KZ_IO, "cannot make %s: %s; is the path right?", directory,
+                            strerror(errno));
+    }
+    enum kz_status status = kz_path_join(directory, "..", parent, error);
+    return status == KZ_OK ? kz_directory_sync(parent, error) : status;
+}
+
+/* Opens the lock file. A reader may hold one that it can not write. Returns: a descriptor, or -1
+ * with errno; EROFS: nothing can be written here, and there is no lock file. */
+static int open_lock(const char *path, bool is_reader)
+{
+    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
+    if (file >= 0 || (errno != EROFS && (errno != EACCES || !is_reader))) return file;
+    file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0 && errno == ENOENT) errno = EROFS;
+    return file;
+}
+
+enum kz_status kz_directory_lock(const char *directory, bool create, int *out_lock,
+                                 struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    enum kz_status status = kz_path_join(directory, "lock", path, error);
+    if (status == KZ_OK && create) status = make(directory, error);
+    if (status != KZ_OK) return status;
+
+    int file = open_lock(path, !create);
+    if (file < 0 && errno == EROFS && !create) {
+        *out_lock = -1;
+        return KZ_OK;
+    }
+    if (file < 0) return kz_file_fail("open", path, error);
+    if (flock(file, LOCK_EX | LOCK_NB) != 0) {
+        status = errno == EWOULDBLOCK ? locked_by_another(file, directory, error)
+                                      : kz_file_fail("lock", path, error);
+        (void)close(file);
+        return status;
+    }
+    sign(file);
+    *out_lock = file;
+    return KZ_OK;
+}
+
+void kz_directory_unlock(int lock)
+{
+    if (lock >= 0) (void)close(lock);
+}

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/files/node_files.h"
+
+#include "log/files/directory.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#define FILE_MODE 0600
+
+/* Reads the open FILE; what it lacks of its size is zeros, which are no copy. */
+static enum kz_status read_bytes(int file, const char *path, uint8_t out[static KZ_SMALL_FILE_SIZE],
+                                 struct kz_error *error)
+{
+    size_t size = 0;
+    memset(out, 0, KZ_SMALL_FILE_SIZE);
+    while (size < KZ_SMALL_FILE_SIZE) {
+        ssize_t got = pread(file, out + size, KZ_SMALL_FILE_SIZE - size, (off_t)size);
+        if (got < 0 && errno == EINTR) continue;
+        if (got < 0) return kz_file_fail("read", path, error);
+        if (got == 0) break;
+        size += (size_t)got;
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_node_file_read(const char *directory, const char *name,
+                                 uint8_t out_content[static KZ_CONTENT_SIZE],
+                                 struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    const uint8_t *content = NULL;
+    enum kz_status status = kz_path_join(directory, name, path, error);
+    if (status != KZ_OK) return status;
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0) return kz_file_fail("open", path, error);
+
+    status = read_bytes(file, path, bytes, error);
+    (void)close(file);
+    if (status != KZ_OK) return status;
+    status = kz_small_file_decode(name, bytes, &content);
+    if (status == KZ_NEWER) {
+        return kz_error_set(error, status,
+                            "%s was written by a later version of Kezek: start that version", path);
+    }
+    if (status != KZ_OK) return kz_error_set(error, status, "%s is damaged", path);
+    memcpy(out_content, content, KZ_CONTENT_SIZE);
+    return KZ_OK;
+}
+
+/* Writes COPY in the place WHICH, 0 or 1, and waits until it is durable. */
+static enum kz_status write_copy(int file, const char *path, int which,
+                                 const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
+{
+    size_t done = 0;
+    while (done < KZ_COPY_SIZE) {
+        ssize_t put = pwrite(file, copy + done, KZ_COPY_SIZE - done,
+                             (off_t)which * KZ_COPY_SIZE + (off_t)done);
+        if (put < 0 && errno == EINTR) continue;
+        if (put < 0) return kz_file_fail("write", path, error);
+        done += (size_t)put;
+    }
+    return fdatasync(file) == 0 ? KZ_OK : kz_file_fail("sync", path, error);
+}
+
+static enum kz_status write_both(int file, const char *path,
+                                 const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
+{
+    enum kz_status status = write_copy(file, path, 0, copy, error);
+    return status == KZ_OK ? write_copy(file, path, 1, copy, error) : status;
+}
+
+/* Makes the file under another name first, so that PATH is there as a whole or not at all. */
+static enum kz_status create(const char *directory, const char *path,
+                             const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
+{
+    char draft[KZ_PATH_SIZE + sizeof ".new"];
+    (void)snprintf(draft, sizeof draft, "%s.new", path);
+    int file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+    if (file < 0) return kz_file_fail("create", draft, error);
+    enum kz_status status = write_both(file, draft, copy, error);
+    (void)close(file);
+    if (status == KZ_OK) return kz_file_rename(directory, draft, path, error);
+    (void)unlink(draft);
+    return status;
+}
+
+/* Writes COPY over both copies of the open FILE, which holds OLD. An earlier write may have been
+ * interrupted between the two: then only the first is whole, and it is saved in the second place
+ * before it is overwritten. */
+static enum kz_status rewrite(int file, const char *path, const char *name,
+                              const uint8_t old[static KZ_SMALL_FILE_SIZE],
+                              const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
+{
+    enum kz_status status = KZ_OK;
+    if (kz_small_file_check(name, old) == KZ_OK &&
+        memcmp(old, old + KZ_COPY_SIZE, KZ_COPY_SIZE) != 0) {
+        status = write_copy(file, path, 1, old, error);
+    }
+    return status == KZ_OK ? write_both(file, path, copy, error) : status;
+}
+
+enum kz_status kz_node_file_write(const char *directory, const char *name,
+                                  const uint8_t content[static KZ_CONTENT_SIZE],
+                                  struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    uint8_t old[KZ_SMALL_FILE_SIZE];
+    uint8_t copy[KZ_COPY_SIZE];
+    const uint8_t *old_content = NULL;
+    kz_small_file_encode(name, content, copy);
+    enum kz_status status = kz_path_join(directory, name, path, error);
+    if (status != KZ_OK) return status;
+    int file = open(path, O_RDWR | O_CLOEXEC);
+    if (file < 0 && errno == ENOENT) return create(directory, path, copy, error);
+    if (file < 0) return kz_file_fail("open", path, error);
+
+    status = read_bytes(file, path, old, error);
+    if (status == KZ_OK) {
+        bool is_whole = kz_small_file_decode(name, old, &old_content) == KZ_OK;
+        status = is_whole ? rewrite(file, path, name, old, copy, error)
+                          : create(directory, path, copy, error);
+    }
+    (void)close(file);
+    return status;
+}
+
+enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_identity,
+                                struct kz_vote *out_vote, struct kz_error *error)
+{
+    uint8_t content[KZ_CONTENT_SIZE];
+    enum kz_status status = kz_node_file_read(directory, "identity", content, error);
+    if (status != KZ_OK || kz_identity_decode(content, out_identity, out_vote)) return status;
+    return kz_error_set(error, KZ_CORRUPT, "%s/identity is damaged", directory);
+}
+
+enum kz_status kz_identity_write(const char *directory, const struct kz_identity *identity,
+                                 const struct kz_vote *vote, struct kz_error *error)
+{
+    uint8_t content[KZ_CONTENT_SIZE];
+    kz_identity_encode(identity, vote, content);
+    return kz_node_file_write(directory, "identity", content, error);
+}

@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each event goes from here to the file that deals with it: a frame to who answers it, what the
+ * disk did to who waits for it.
+ *
+ * Invariants:
+ * 1. Nothing of a peer is heard before its hello was taken, nor on a link older than its newest.
+ * 2. Messages of a peer's link are numbered from 1 in their tags. One that is not the next
+ *    closes the link, so that raft never sees messages twice, with a gap or in another order. */
+#include "node/core/step/events.h"
+
+#include "client/tls/key.h"
+#include "node/core/clients/changes.h"
+#include "node/core/clients/proposals.h"
+#include "node/core/clients/reads.h"
+#include "node/core/clients/sessions.h"
+#include "node/core/clients/watchers.h"
+#include "node/core/ledger/agreement.h"
+#include "node/core/ledger/bootstrap.h"
+#include "node/core/ledger/replaying.h"
+#include "node/core/ledger/stamping.h"
+#include "node/core/ledger/storing.h"
+#include "node/core/ledger/succession.h"
+#include "node/core/notices.h"
+#include "node/core/peers/clock.h"
+#include "node/core/peers/distance.h"
+#include "node/core/peers/links.h"
+#include "node/core/peers/peer_messages.h"
+#include "node/core/peers/peers.h"
+#include "node/core/peers/pins.h"
+#include "node/core/raft/driver.h"
+#include "node/core/repair/repairing.h"
+#include "node/core/repair/scrubbing.h"
+#include "node/core/state.h"
+#include "node/core/step/hellos.h"
+#include "statemachine/base/assert.h"
+
+/* ---- Frames ---- */
+
+static void on_raft(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+{
+    if (core->phase != KZ_RUNNING) return; /* raft sends again */
+
+    struct kz_error error;
+    const struct kz_entry_limits limits = {kz_stamping_limit(core), kz_rules_known()};
+    enum kz_status status =
+        kz_driver_receive(core->driver, core->now_ms, link->peer, frame, &limits, &error);
+    if (status == KZ_MALFORMED || status == KZ_NEWER || status == KZ_MISMATCH)
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "%s", error.text);
+    else
+        kz_core_check(core, status, &error);
+}
+
+static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_frame type,
+                    struct kz_peer_pair pair)
+{
+    switch (type) {
+    case KZ_PEER_CLOCK:
+        kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK_ANSWER,
+                           (struct kz_peer_pair){pair.first, (uint64_t)core->wall_ms});
+        break;
+    case KZ_PEER_CLOCK_ANSWER:
+        peer->has_answered |= pair.first == peer->clock_asked_ms;
+        kz_distance_answered(&peer->distance, pair.first, core->now_ms);
+        kz_clock_measured(&core->clock, peer->id, peer->state.synchronized, pair.first,
+                          core->now_ms, core->wall_ms, (int64_t)pair.second);
+        break;
+    case KZ_PEER_CONFIRM:
+        if (core->phase != KZ_RUNNING) break;
+        kz_peers_send_pair(core, peer->id, KZ_PEER_CONFIRMED,
+                           (struct kz_peer_pair){kz_driver_term(core->driver), pair.second});
+        break;
+    case KZ_PEER_CONFIRMED: kz_reads_on_confirmed(core, peer, pair); break;
+    case KZ_PEER_READ_INDEX: kz_reads_on_ask(core, peer, pair.first); break;
+    case KZ_PEER_READ_INDEX_ANSWER: kz_reads_on_index(core, pair); break;
+    default: break;
+    }
+}
+
+static void on_greeted_frame(struct kz_core *core, struct kz_link_state *link,
+                             const struct kz_frame *frame)
+{
+    struct kz_peer *peer = kz_peers_find(core, link->peer);
+    KZ_ASSERT(peer != NULL && peer->accepted == link); /* a newer one closed this one */
+
+    kz_distance_heard(&peer->distance, core->now_ms);
+    switch (frame->type) {
+    case KZ_PEER_HELLO: kz_hellos_take(core, link, frame); return;
+    case KZ_PEER_FIRST_ENTRY: kz_bootstrap_on_first_entry(core, frame); return;
+    case KZ_PEER_DIGEST_REPORT: kz_agreement_on_report(core, link, peer, frame); return;
+    case KZ_PEER_FETCH: kz_repairing_on_fetch(core, peer, frame); return;
+    case KZ_PEER_FETCHED: kz_repairing_on_fetched(core, peer, frame); return;
+    default: break;
+    }
+    struct kz_peer_pair pair;
+    if (frame->type >= KZ_RAFT_FRAME_FIRST && frame->type <= KZ_RAFT_FRAME_LAST)
+        on_raft(core, link, frame);
+    else if (kz_peer_pair_decode(frame, &pair) == KZ_OK)
+        on_pair(core, peer, (enum kz_peer_frame)frame->type, pair);
+    else
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "a message of type 0x%02x is malformed",
+                        frame->type);
+}
+
+static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
+                          const struct kz_frame *frame)
+{
+    if (frame->tag != link->numbered + 1) {
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED,
+                        "message %llu came where %llu was to come", (unsigned long long)frame->tag,
+                        (unsigned long long)link->numbered + 1);
+        return;
+    }
+    link->numbered++;
+    if (link->greeted)
+        on_greeted_frame(core, link, frame);
+    else if (frame->type == KZ_PEER_HELLO)
+        kz_hellos_take(core, link, frame);
+    else
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the first message is a hello");
+}
+
+static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
+                            const struct kz_event *event)
+{
+    const struct kz_frame *frame = &event->frame;
+    if (!link->greeted) {
+        kz_sessions_greet(core, link, frame);
+        return;
+    }
+    switch (frame->type) {
+    case KZ_MESSAGE_SUBMIT: kz_proposals_gather(core, event); break;
+    case KZ_MESSAGE_QUERY: kz_reads_take(core, link, frame); break;
+    case KZ_MESSAGE_WATCH: kz_watchers_take(core, link, frame); break;
+    case KZ_MESSAGE_CHANGE: kz_changes_take(core, link, frame); break;
+    default: kz_sessions_dismiss(core, link, "a message of this type is not for a node"); break;
+    }
+}
+
+/* LINK sent bytes that are no frame, for the reason STATUS. */
+static void on_bad_frame(struct kz_core *core, struct kz_link_state *link, enum kz_status status)
+{
+    const char *sentence = "the frame is malformed, or its checksum is wrong";
+    if (status == KZ_TOO_LARGE) sentence = "the frame is larger than this port takes";
+    if (status == KZ_NEWER) sentence = "this node speaks version 1 of the protocol";
+    if (link->kind == KZ_LINK_CLIENT)
+        kz_sessions_dismiss(core, link, sentence);
+    else
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "%s", sentence);
+}
+
+/* ---- The disk ---- */
+
+static void on_stored(struct kz_core *core, const struct kz_event *event)
+{
+    struct kz_batch *last = kz_storing_on_stored(core, event);
+    if (last == NULL) return;
+
+    if (core->phase == KZ_STORING)
+        kz_bootstrap_on_stored(core, last);
+    else
+        kz_driver_stored(core->driver, core->now_ms, last);
+    if (!core->halted) kz_pins_mark(core);
+    kz_batch_release(last);
+}
+
+static void on_loaded(struct kz_core *core, const struct kz_event *event)
+{
+    struct kz_load_underway *place = kz_storing_find_load(core, event->ticket);
+    if (event->status == KZ_CORRUPT) {
+        kz_repairing_on_fault(core, place, &event->fault);
+        kz_batch_release(event->batch);
+        return;
+    }
+    const struct kz_load_underway load = *place;
+    struct kz_batch *batch = event->status == KZ_OK ? event->batch : NULL;
+    place->order.ticket = 0;
+    switch (load.purpose) {
+    case KZ_LOAD_DRIVER:
+        kz_driver_loaded(core->driver, core->now_ms, load.order.first, batch);
+        break;
+    case KZ_LOAD_WATCH: kz_watchers_on_loaded(core, &load, batch, event->results); break;
+    case KZ_LOAD_REPLAY: kz_replaying_on_loaded(core, batch, event->results); break;
+    case KZ_LOAD_PEER:
+        if (event->status == KZ_OK || event->status == KZ_NOT_FOUND)
+            kz_repairing_on_loaded(core, &load, batch, event->results);
+        break; /* else the peer asks again */
+    case KZ_LOAD_SCRUB: kz_scrubbing_on_loaded(core, &load, batch); break;
+    case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* the next point is hashed again */
+    }
+    kz_batch_release(event->batch);
+}
+
+/* ---- Links, and the rest ---- */
+
+static struct kz_link_state *add_link(struct kz_core *core, const struct kz_event *event,
+                                      enum kz_link_kind kind)
+{
+    struct kz_link_state *link = kz_links_add(&core->links, event->link, kind);
+    link->key = event->key;
+    link->is_local = event->is_local;
+    link->asker.as_of = UINT64_MAX; /* it is looked up when it asks */
+    if (kind == KZ_LINK_CLIENT) kz_key_hash(link->key, link->key_hash);
+    return link;
+}
+
+static void on_link_event(struct kz_core *core, const struct kz_event *event)
+{
+    struct kz_link_state *link = kz_links_find(&core->links, event->link);
+    if (link == NULL) return; /* closed by us meanwhile */
+
+    switch (event->type) {
+    case KZ_EVENT_FRAME:
+        if (link->kind == KZ_LINK_CLIENT)
+            on_client_frame(core, link, event);
+        else if (link->kind == KZ_LINK_DIALED)
+            kz_hellos_on_refused(core, link, &event->frame);
+        else
+            on_peer_frame(core, link, &event->frame);
+        break;
+    case KZ_EVENT_BAD_FRAME: on_bad_frame(core, link, event->status); break;
+    case KZ_EVENT_DRAINED: link->unread = 0; break;
+    default:
+        kz_peers_on_closed(core, link);
+        kz_links_remove(&core->links, link);
+        break;
+    }
+}
+
+static void on_stop(struct kz_core *core)
+{
+    if (core->stopping) return;
+    core->stopping = true;
+    core->stop_deadline_ms = core->now_ms + KZ_STOP_MS;
+    kz_core_notice(core, KZ_NOTICE_INFO, "draining applied=%llu",
+                   (unsigned long long)core->applied);
+    if (core->phase == KZ_RUNNING && core->role == KZ_LEADER)
+        core->handing_over =
+            kz_driver_transfer(core->driver, core->now_ms, kz_succession_find(core));
+}
+
+void kz_events_take(struct kz_core *core, const struct kz_event *event)
+{
+    switch (event->type) {
+    case KZ_EVENT_PEER_DIALED:
+        kz_peers_on_dialed(core, add_link(core, event, KZ_LINK_DIALED), event->peer);
+        break;
+    case KZ_EVENT_PEER_ACCEPTED: add_link(core, event, KZ_LINK_ACCEPTED); break;
+    case KZ_EVENT_CLIENT_ACCEPTED: add_link(core, event, KZ_LINK_CLIENT); break;
+    case KZ_EVENT_FRAME:
+    case KZ_EVENT_BAD_FRAME:
+    case KZ_EVENT_DRAINED:
+    case KZ_EVENT_CLOSED: on_link_event(core, event); break;
+    case KZ_EVENT_STORED: on_stored(core, event); break;
+    case KZ_EVENT_STORE_FAILED: kz_storing_on_failed(core, event); break;
+    case KZ_EVENT_LOADED: on_loaded(core, event); break;
+    case KZ_EVENT_REPAIRED: kz_repairing_on_repaired(core, event); break;
+    case KZ_EVENT_CLOCK: core->clock.own.synchronized = event->synchronized; break;
+    case KZ_EVENT_HASHED: kz_agreement_on_hashed(core, event->hashes); break;
+    case KZ_EVENT_STOP: on_stop(core); break;
+    }
+}
