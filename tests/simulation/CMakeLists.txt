@@ -7,21 +7,26 @@ kz_program(kezek-sim
     attack.c beyond.c checks.c families.c faults.c harm.c kezek_sim.c shrink.c steward.c verdict.c
     LINKS kz_test_sim)
 
-# kz_simulation(NAME arguments of tests/simulation/run). Under sanitizers a quarter of the seeds runs: what they look for
-# lies in the code, and not in the order of events.
-function(kz_simulation name what)
-    if(KZ_SANITIZE AND what MATCHES "^[0-9]+$")
-        math(EXPR what "${what} / 4")
-    endif()
-    add_test(NAME ${name}
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:kezek-sim> ${what} ${ARGN})
+# kz_simulation(NAME arguments of tests/simulation/run)
+function(kz_simulation name)
+    add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run $<TARGET_FILE:kezek-sim> ${ARGN})
     set_tests_properties(${name} PROPERTIES ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=0")
+endfunction()
+
+# kz_simulation_mode(MODE SEEDS). The attacks run SEEDS new seeds. Other runs take a quarter as many fixed ones, so that
+# their result depends on the code alone.
+function(kz_simulation_mode mode seeds)
+    math(EXPR fixed_seeds "${seeds} / 4")
+    kz_simulation(sim_${mode} ${fixed_seeds} --mode ${mode})
+    set_property(TEST sim_${mode} APPEND PROPERTY ENVIRONMENT KZ_SIM_FROM=1)
+    kz_simulation(sim_fresh_${mode} ${seeds} --mode ${mode})
+    set_tests_properties(sim_fresh_${mode} PROPERTIES LABELS release)
 endfunction()
 
 kz_simulation(sim_usage usage)
 kz_simulation(sim_stories stories)
-kz_simulation(sim_fresh 100)
-kz_simulation(sim_members 30 --mode members)
-kz_simulation(sim_hostile 40 --mode hostile)
-kz_simulation(sim_beyond 20 --mode beyond)
-kz_simulation(sim_far 12 --mode far)
+kz_simulation_mode(ordinary 160)
+kz_simulation_mode(members 32)
+kz_simulation_mode(hostile 40)
+kz_simulation_mode(beyond 20)
+kz_simulation_mode(far 12)
