@@ -2,7 +2,8 @@
 add_subdirectory(merkle)
 add_subdirectory(store)
 kz_library(kz_log
-    files/directory.c files/node_files.c files/progress.c files/small_file.c files/state_files.c files/streams.c
+    files/directory.c files/file_io.c files/node_files.c files/progress.c files/small_file.c files/state_files.c
+    files/streams.c
     ledger/head.c ledger/history.c ledger/journal.c ledger/tables.c ledger/tail.c
     append.c batch.c checkpoint.c digests.c log.c published.c read.c repair.c
     LINKS kz_image kz_record kz_merkle kz_store)

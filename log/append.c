@@ -36,6 +36,21 @@ static void remember(struct kz_log *log, const struct kz_log_write *write)
         kz_history_add(&log->history, write->batches[i]);
 }
 
+/* Updates the high-water mark after a write became durable. */
+static void note_reached(struct kz_log *log)
+{
+    const struct kz_reached reached = {log->transaction, log->journal.count};
+    if (kz_reached_note(&log->reached, reached, &log->warnings.last) != KZ_OK)
+        log->warnings.count++;
+}
+
+void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings)
+{
+    out_warnings->count = log->warnings.count;
+    if (log->warnings.count > 0) out_warnings->last = log->warnings.last;
+    log->warnings.count = 0;
+}
+
 /* ---- Into LMDB ---- */
 
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
@@ -88,7 +103,7 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     log->head = change->head;
     kz_tail_begin(&log->tail, &log->head);
     kz_journal_begin(&log->journal);
-    kz_reached_note(log->reached, number, 0);
+    note_reached(log);
     return KZ_OK;
 }
 
@@ -172,18 +187,28 @@ static bool is_small(const struct kz_log *log, const struct kz_log_write *write)
            (write->drop_from == 0 || write->drop_from >= kz_batch_end(log->tail.entries));
 }
 
+/* Returns: whether WRITE is durable in the journal. */
+static bool append_to_journal(struct kz_log *log, const struct kz_log_write *write)
+{
+    enum kz_status status =
+        kz_journal_append(&log->journal, log->head.checksum, write, &log->warnings.last);
+    if (status != KZ_OK) {
+        if (status != KZ_TOO_LARGE) log->warnings.count++;
+        return false;
+    }
+    kz_log_take(log, write);
+    log->sync_count++;
+    note_reached(log);
+    return true;
+}
+
 /* If WRITE does not fit into the journal, or the disk failed there, LMDB gets it, with all that the
  * journal had before. */
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error)
 {
-    if (is_small(log, write) && kz_log_can_take(log, write) &&
-        kz_journal_append(&log->journal, log->head.checksum, write)) {
-        kz_log_take(log, write);
-        log->sync_count++;
-        kz_reached_note(log->reached, log->transaction, log->journal.count);
+    if (is_small(log, write) && kz_log_can_take(log, write) && append_to_journal(log, write))
         return KZ_OK;
-    }
     enum kz_status status = append_to_lmdb(log, write, error);
     log->is_full = status == KZ_NO_SPACE;
     if (poisons(status)) log->poisoned = true;

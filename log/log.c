@@ -105,7 +105,42 @@ static enum kz_status read_journal(struct kz_log *log, const char *directory, ui
             return kz_error_set(error, KZ_CORRUPT, "%s/journal does not fit the ledger", directory);
     }
     if (status != KZ_NOT_FOUND) return status;
-    return log->journal.count >= reached ? KZ_OK : lacks_records(log, directory, reached, error);
+    if (log->journal.count < reached) return lacks_records(log, directory, reached, error);
+    /* A killed process may have left a record that is only in the page cache. A writer is about to
+     * treat it as durable, and a full disk can prevent the commit that would make it so. */
+    if (log->read_only || log->journal.count == 0) return KZ_OK;
+    return kz_journal_file_sync(&log->journal.file, error);
+}
+
+/* Adds advice to the message of a failed read of the journal or the high-water mark. */
+static enum kz_status refuse_unreadable(struct kz_error *error)
+{
+    if (error == NULL) return KZ_IO;
+    const struct kz_error reason = *error;
+    return kz_error_set(error, KZ_IO,
+                        "%s. The ledger is not opened without this file, because acknowledged "
+                        "entries could be lost. Do not delete it: check the disk and the file's "
+                        "permissions, then try again",
+                        reason.text);
+}
+
+/* Adds the journal's records to the ledger, and checks the result against the high-water mark. */
+static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
+{
+    struct kz_reached reached = {0};
+    if (log->read_only && !log->head.is_journaled) return KZ_OK;
+
+    enum kz_status status = kz_reached_read(directory, &reached, error);
+    uint64_t records = reached.transaction == log->transaction ? reached.records : 0;
+    if (status == KZ_OK && log->head.is_journaled)
+        status = read_journal(log, directory, records, error);
+    kz_journal_close(&log->journal);
+    if (status != KZ_OK) return status == KZ_IO ? refuse_unreadable(error) : status;
+    if (log->read_only || reached.transaction <= log->transaction) return KZ_OK;
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s/ledger is an older copy of this node's ledger: it ends with "
+                        "transaction %" PRIu64 ", but transaction %" PRIu64 " was durable",
+                        directory, log->transaction, reached.transaction);
 }
 
 /* Loads what the getters return. */
@@ -120,20 +155,9 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
     if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->history);
     if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->history);
     kz_tail_begin(&log->tail, &log->head);
-
-    struct kz_reached reached = kz_reached_read(directory);
-    uint64_t records = reached.transaction == log->transaction ? reached.records : 0;
-    if (status == KZ_OK && log->head.is_journaled)
-        status = read_journal(log, directory, records, error);
-    if (status == KZ_OK && !log->read_only && reached.transaction > log->transaction) {
-        status = kz_error_set(error, KZ_MISMATCH,
-                              "%s/ledger is an older copy of this node's ledger: it ends with "
-                              "transaction %" PRIu64 ", but transaction %" PRIu64 " was durable",
-                              directory, log->transaction, reached.transaction);
-    }
+    if (status == KZ_OK) status = recover(log, directory, error);
     if (status == KZ_OK && !log->read_only)
-        status = kz_reached_open(directory, &log->reached, error);
-    kz_journal_close(&log->journal);
+        status = kz_reached_open(&log->reached, directory, error);
     kz_transaction_abort(&transaction);
     return status;
 }
@@ -201,8 +225,8 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
 
     struct kz_log *log = kz_memory_zeroed(sizeof *log);
     log->read_only = mode == KZ_LOG_READ_ONLY;
-    log->reached = -1;
-    log->journal.file = -1;
+    log->reached.descriptor = -1;
+    log->journal.file.descriptor = -1;
     kz_tail_init(&log->tail);
     status = kz_store_open(path, log->read_only, map_size, &log->store, error);
     if (status == KZ_OK) status = load(log, directory, error);
@@ -219,28 +243,33 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, str
 {
     enum kz_status status = kz_log_settle(log, error); /* the journal begins anew */
     if (status == KZ_OK) status = kz_journal_open(directory, true, &log->journal, error);
-    if (status == KZ_OK) log->journals = true;
+    if (status == KZ_OK) {
+        log->journals = true;
+    } else {
+        log->warnings.count++;
+        log->warnings.last = *error;
+    }
     return status;
 }
 
 /* The last commit says that LMDB has all, so that programs without a journal can go on. */
-static void end_journal(struct kz_log *log)
+enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
-    if (!log->journals || !log->head.is_journaled || log->poisoned) return;
+    if (!log->journals || !log->head.is_journaled || log->poisoned) return KZ_OK;
     log->journals = false;
-    if (kz_log_begin_change(log, 0, NULL, &change) == KZ_OK)
-        (void)kz_log_end_change(&change, KZ_OK);
+    enum kz_status status = kz_log_begin_change(log, 0, error, &change);
+    return status == KZ_OK ? kz_log_end_change(&change, KZ_OK) : status;
 }
 
 void kz_log_close(struct kz_log *log)
 {
     if (log == NULL) return;
-    end_journal(log);
+    (void)kz_log_end_journal(log, NULL);
     kz_journal_close(&log->journal);
     kz_tail_finish(&log->tail);
     kz_store_close(log->store);
-    kz_progress_close(log->reached);
+    kz_progress_close(&log->reached);
     kz_history_finish(&log->history);
     free(log);
 }

@@ -7,7 +7,8 @@
  * 2. An entry is stored with a checksum. A read that finds it wrong returns KZ_CORRUPT and names
  * the index. Damaged entries are never served, dropped or skipped.
  * 3. After a failed commit the log is poisoned: every later append returns KZ_POISONED.
- * 4. What a log that was not closed had in its journal is there again when it is opened.
+ * 4. What a log that was not closed had in its journal is there again when it is opened. If the
+ *    journal cannot be read, opening fails with KZ_IO and changes nothing.
  *
  * Threads: one thread appends; any thread reads. The getters are for the appending thread, or for
  * the time before it starts. */
@@ -58,10 +59,12 @@ const struct kz_term_run *kz_log_term_runs(const struct kz_log *log, uint32_t *o
 /* Indexes of all `membership` entries in order; valid until the next append. */
 const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count);
 
-/* Reads the last `membership` entry with a sound record: its members and its index. Returns: the
- * batch that holds the members' texts, to be released; NULL if there is no such entry. */
-struct kz_batch *kz_log_read_members(struct kz_log *log, struct kz_membership_fields *out_members,
-                                     uint64_t *out_index);
+/* Reads the last `membership` entry with a sound record: its members and its index. OUT_BATCH holds
+ * the members' texts and must be released; it is NULL if there is no such entry. Errors: KZ_IO,
+ * KZ_NO_MEMORY. */
+enum kz_status kz_log_read_members(struct kz_log *log, struct kz_membership_fields *out_members,
+                                   uint64_t *out_index, struct kz_batch **out_batch,
+                                   struct kz_error *error);
 
 /* One write, done in this order:
  * 1. Drop all entries from DROP_FROM on (0: none). Applied entries are never dropped.
@@ -85,12 +88,28 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
 
 /* Has small writes stand in DIRECTORY's journal first (log/ledger/journal.h), which takes one sync
  * for each. LMDB gets them with the next large write, with kz_log_settle(), and when the log is
- * closed. Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without. */
+ * closed. Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without, and counts a warning.
+ */
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory,
                                   struct kz_error *error);
 
 /* Gives LMDB what the journal has. Errors: as kz_log_append(); what is durable stays so. */
 enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error);
+
+/* Moves the journal's records to LMDB and stops using the journal, so that `ledger/` is complete by
+ * itself. kz_log_close() does this too, but it cannot report a failure. Errors: as kz_log_append();
+ * the records then stay in the journal. */
+enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error);
+
+/* Failed writes and syncs that the log survived: those of the journal, whose records LMDB took
+ * instead, and those of the high-water mark. They are a sign of a failing disk. */
+struct kz_log_warnings {
+    uint64_t count;
+    struct kz_error last;
+};
+
+/* Copies the warnings since the previous call to OUT_WARNINGS. For the appending thread. */
+void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings);
 
 /* Reads the entries from FIRST on into one new batch: at least one, at most COUNT_MAX, and at most
  * SIZE_MAX bytes (or 64 MiB) unless the first alone is larger. Checks every checksum. Errors:

@@ -16,9 +16,10 @@ struct kz_log {
     struct kz_head head;       /* LMDB's */
     struct kz_history history; /* of LMDB and the tail */
     struct kz_journal journal;
-    struct kz_tail tail;  /* what the journal says behind `head` */
-    int reached;          /* the file; -1: none */
-    uint64_t transaction; /* number of the last commit */
+    struct kz_tail tail; /* what the journal says behind `head` */
+    struct kz_progress_file reached;
+    struct kz_log_warnings warnings; /* since kz_log_take_warnings() */
+    uint64_t transaction;            /* number of the last commit */
     uint64_t sync_count;
     bool read_only;
     bool journals; /* commits say that the journal may have more */

@@ -151,7 +151,9 @@ static enum kz_status check_number(const struct kz_founding *founding, struct kz
 {
     struct kz_membership_fields members;
     uint64_t index = 0;
-    struct kz_batch *batch = kz_log_read_members(log, &members, &index);
+    struct kz_batch *batch = NULL;
+    enum kz_status status = kz_log_read_members(log, &members, &index, &batch, error);
+    if (status != KZ_OK) return status;
     bool is_same = batch != NULL && memcmp(members.cluster, founding->cluster, KZ_ID_SIZE) == 0;
 
     kz_batch_release(batch);

@@ -61,10 +61,10 @@ enum kz_status kz_restoring_begin(struct kz_restoring *restoring, struct kz_sour
     if (status != KZ_OK) return status;
 
     struct kz_log *log = out_source->log;
-    restoring->former_batch =
-        kz_log_read_members(log, &restoring->former, &restoring->former_index);
+    status = kz_log_read_members(log, &restoring->former, &restoring->former_index,
+                                 &restoring->former_batch, error);
     if (founding->members.count == 0) take_voters(&founding->members, &restoring->former);
-    if (founding->members.count == 0) {
+    if (status == KZ_OK && founding->members.count == 0) {
         status = kz_error_set(error, KZ_USAGE,
                               "the ledger names no nodes: name those of the new cluster with "
                               "--cluster 1=ADDR:PORT,2=ADDR:PORT,…");

@@ -2,6 +2,7 @@
 #include "log/files/node_files.h"
 
 #include "log/files/directory.h"
+#include "log/files/file_io.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,14 +18,7 @@ static enum kz_status read_bytes(int file, const char *path, uint8_t out[static 
 {
     size_t size = 0;
     memset(out, 0, KZ_SMALL_FILE_SIZE);
-    while (size < KZ_SMALL_FILE_SIZE) {
-        ssize_t got = pread(file, out + size, KZ_SMALL_FILE_SIZE - size, (off_t)size);
-        if (got < 0 && errno == EINTR) continue;
-        if (got < 0) return kz_file_fail("read", path, error);
-        if (got == 0) break;
-        size += (size_t)got;
-    }
-    return KZ_OK;
+    return kz_file_read_at(file, path, 0, KZ_SMALL_FILE_SIZE, out, &size, error);
 }
 
 enum kz_status kz_node_file_read(const char *directory, const char *name,
@@ -56,14 +50,9 @@ enum kz_status kz_node_file_read(const char *directory, const char *name,
 static enum kz_status write_copy(int file, const char *path, int which,
                                  const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
 {
-    size_t done = 0;
-    while (done < KZ_COPY_SIZE) {
-        ssize_t put = pwrite(file, copy + done, KZ_COPY_SIZE - done,
-                             (off_t)which * KZ_COPY_SIZE + (off_t)done);
-        if (put < 0 && errno == EINTR) continue;
-        if (put < 0) return kz_file_fail("write", path, error);
-        done += (size_t)put;
-    }
+    enum kz_status status =
+        kz_file_write_at(file, path, (size_t)which * KZ_COPY_SIZE, copy, KZ_COPY_SIZE, error);
+    if (status != KZ_OK) return status;
     return fdatasync(file) == 0 ? KZ_OK : kz_file_fail("sync", path, error);
 }
 

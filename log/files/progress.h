@@ -1,33 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The two files that follow each write of a ledger. The simulation has its own in their place.
+/* The two files that are written with each append to a ledger. The simulator replaces this module.
  *
- * DIR/journal is a place of fixed size, which is written over and over. All of it has its room on
- * the disk from the beginning, so a write changes bytes and nothing else, and takes one sync.
+ * DIR/journal holds the write-ahead log. It has a fixed size and is allocated in full when it is
+ * opened for writing, so an append changes no metadata and needs one sync.
  *
- * DIR/reached says how far the ledger ever came. An older copy of a ledger's file has only right
- * checksums, yet it lacks entries that this node called durable. If the node went on with it, these
- * entries could be lost. So the number of the last transaction stands outside of the ledger. The
- * file is the first copy of a small file (log/files/small_file.h). It is written after each
- * transaction and each record, and not synced: it may be behind the ledger, and is never ahead. */
+ * DIR/reached is the ledger's high-water mark. An older copy of the ledger's file has only valid
+ * checksums, yet it lacks entries that this node acknowledged. The number of the last transaction
+ * is therefore stored outside the ledger, as the first copy of a small file
+ * (log/files/small_file.h). It is written after each transaction and each record, and it is not
+ * synced: it may be behind the ledger after a power cut, and it is never ahead. */
 #ifndef KZ_PROGRESS_H
 #define KZ_PROGRESS_H
 
-#include "statemachine/base/status.h"
+#include "log/files/directory.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-/* Opens DIRECTORY/journal to read. Or TO_WRITE: makes it, or clears the one that is there, which
- * may be another ledger's. OUT_SIZE: its size. Errors: KZ_NOT_FOUND, KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *out_file,
-                                    size_t *out_size, struct kz_error *error);
+/* Either of the two files. */
+struct kz_progress_file {
+    int descriptor; /* -1: closed */
+    size_t size;    /* of the write-ahead log */
+    char path[KZ_PATH_SIZE];
+};
 
-/* Returns: whether the SIZE bytes at BYTES are durable at OFFSET. */
-bool kz_journal_file_write(int file, const void *bytes, size_t size, size_t offset);
+/* Opens DIRECTORY/journal to read. With TO_WRITE, creates it, or clears the existing one, which may
+ * belong to another ledger. FILE stays closed on failure. Errors: KZ_NOT_FOUND, KZ_IO,
+ * KZ_NO_SPACE. */
+enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
+                                    bool to_write, struct kz_error *error);
 
-/* Returns: whether SIZE bytes from OFFSET on were read to OUT. */
-bool kz_journal_file_read(int file, void *out, size_t size, size_t offset);
+/* Writes SIZE bytes at OFFSET, without a sync. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
+                                     const void *bytes, size_t size, struct kz_error *error);
+
+/* Makes the file durable, including what another process wrote. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error);
+
+/* Reads SIZE bytes at OFFSET, all of which lie within the file's size. Errors: KZ_IO. */
+enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
+                                    void *out, struct kz_error *error);
 
 /* The content of DIR/reached: 8 bytes each. */
 struct kz_reached {
@@ -35,19 +48,22 @@ struct kz_reached {
     uint64_t records;     /* of the journal, behind it */
 };
 
-/* Returns: what DIRECTORY/reached says. A missing or damaged file says nothing: zeros. */
-struct kz_reached kz_reached_read(const char *directory);
+/* Reads DIRECTORY/reached. A missing or damaged file yields zeros, because a power cut can leave
+ * one. Errors: KZ_IO (the file exists and cannot be read), KZ_NEWER. */
+enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
+                               struct kz_error *error);
 
-/* Opens DIRECTORY/reached to write, or makes it. Errors: KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_reached_open(const char *directory, int *out_file, struct kz_error *error);
+/* Opens DIRECTORY/reached to write, or creates it. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_reached_open(struct kz_progress_file *file, const char *directory,
+                               struct kz_error *error);
 
 /* Removes DIRECTORY/reached, before a new ledger is made there. */
 enum kz_status kz_reached_forget(const char *directory, struct kz_error *error);
 
-/* Notes that TRANSACTION and RECORDS behind it are durable. If the write fails, the file keeps
- * earlier numbers. */
-void kz_reached_note(int file, uint64_t transaction, uint64_t records);
+/* Records that REACHED is durable. Errors: KZ_IO, KZ_NO_SPACE; the file is then behind. */
+enum kz_status kz_reached_note(const struct kz_progress_file *file, struct kz_reached reached,
+                               struct kz_error *error);
 
-void kz_progress_close(int file); /* either of them; -1 is fine */
+void kz_progress_close(struct kz_progress_file *file); /* a closed one is fine */
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/ledger/journal.h"
 
-#include "log/files/progress.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/checksum.h"
@@ -16,13 +15,13 @@ enum kz_status kz_journal_open(const char *directory, bool to_write, struct kz_j
                                struct kz_error *error)
 {
     kz_journal_begin(out_journal);
-    return kz_journal_file_open(directory, to_write, &out_journal->file, &out_journal->size, error);
+    out_journal->file.descriptor = -1;
+    return kz_journal_file_open(&out_journal->file, directory, to_write, error);
 }
 
 void kz_journal_close(struct kz_journal *journal)
 {
-    kz_progress_close(journal->file);
-    journal->file = -1;
+    kz_progress_close(&journal->file);
 }
 
 void kz_journal_begin(struct kz_journal *journal)
@@ -36,7 +35,8 @@ static size_t round_up(size_t size)
     return (size + STEP - 1) & ~(STEP - 1);
 }
 
-bool kz_journal_append(struct kz_journal *journal, uint64_t head, const struct kz_log_write *write)
+enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
+                                 const struct kz_log_write *write, struct kz_error *error)
 {
     uint32_t count = 0;
     size_t size = HEADER_SIZE + write->result_count;
@@ -45,7 +45,8 @@ bool kz_journal_append(struct kz_journal *journal, uint64_t head, const struct k
         size += write->batches[i]->size;
     }
     size_t room = round_up(size);
-    if (size > KZ_JOURNAL_RECORD_MAX || room > journal->size - journal->end) return false;
+    if (size > KZ_JOURNAL_RECORD_MAX || room > journal->file.size - journal->end)
+        return KZ_TOO_LARGE;
 
     uint8_t *buffer = journal->buffer;
     struct kz_writer writer = kz_writer_init(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE);
@@ -60,36 +61,48 @@ bool kz_journal_append(struct kz_journal *journal, uint64_t head, const struct k
     KZ_ASSERT(!writer.failed);
     kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head));
     memset(buffer + size, 0, room - size);
-    if (!kz_journal_file_write(journal->file, buffer, room, journal->end)) return false;
+    enum kz_status status =
+        kz_journal_file_write(&journal->file, journal->end, buffer, room, error);
+    if (status == KZ_OK) status = kz_journal_file_sync(&journal->file, error);
+    if (status != KZ_OK) return status;
     journal->end += room;
     journal->count++;
-    return true;
+    return KZ_OK;
 }
 
-/* Reads the record at OFFSET into the buffer. Returns: its size; 0 when there is none behind HEAD.
- */
-static size_t read_at(struct kz_journal *journal, uint64_t head, size_t offset)
+/* Reads the record at OFFSET into the buffer. Errors: KZ_NOT_FOUND (the bytes there are not a valid
+ * record that follows HEAD), KZ_IO. */
+static enum kz_status read_at(struct kz_journal *journal, uint64_t head, size_t offset,
+                              size_t *out_size, struct kz_error *error)
 {
+    const struct kz_progress_file *file = &journal->file;
     uint8_t *buffer = journal->buffer;
-    if (offset + STEP > journal->size) return 0;
-    if (!kz_journal_file_read(journal->file, buffer, STEP, offset)) return 0;
+    if (offset + STEP > file->size) return KZ_NOT_FOUND;
+    enum kz_status status = kz_journal_file_read(file, offset, STEP, buffer, error);
+    if (status != KZ_OK) return status;
+
     size_t size = kz_get_u32(buffer + CHECKSUM_SIZE);
-    if (size < HEADER_SIZE || size > KZ_JOURNAL_RECORD_MAX || size > journal->size - offset)
-        return 0;
-    if (size > STEP &&
-        !kz_journal_file_read(journal->file, buffer + STEP, size - STEP, offset + STEP))
-        return 0;
-    uint64_t sum = kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head);
-    return sum == kz_get_u64(buffer) ? size : 0;
+    if (size < HEADER_SIZE || size > KZ_JOURNAL_RECORD_MAX || size > file->size - offset)
+        return KZ_NOT_FOUND;
+    if (size > STEP)
+        status = kz_journal_file_read(file, offset + STEP, size - STEP, buffer + STEP, error);
+    if (status != KZ_OK) return status;
+    if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head) != kz_get_u64(buffer))
+        return KZ_NOT_FOUND;
+    *out_size = size;
+    return KZ_OK;
 }
 
-/* Returns: whether a record behind HEAD stands after the end. */
-static bool has_more(struct kz_journal *journal, uint64_t head)
+/* Decides what the bad record at the journal's end means, by reading the rest of the file. Returns:
+ * KZ_NOT_FOUND if it is the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
+static enum kz_status check_end(struct kz_journal *journal, uint64_t head, struct kz_error *error)
 {
-    for (size_t at = journal->end + STEP; at < journal->size; at += STEP) {
-        if (read_at(journal, head, at) != 0) return true;
-    }
-    return false;
+    size_t size = 0;
+    enum kz_status status = KZ_NOT_FOUND;
+    for (size_t at = journal->end + STEP; at < journal->file.size && status == KZ_NOT_FOUND;
+         at += STEP)
+        status = read_at(journal, head, at, &size, error);
+    return status == KZ_OK ? KZ_CORRUPT : status;
 }
 
 /* Reads the SIZE bytes of a whole record. */
@@ -114,10 +127,13 @@ static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number
 enum kz_status kz_journal_next(struct kz_journal *journal, uint64_t head,
                                struct kz_journal_record *out_record, struct kz_error *error)
 {
-    size_t size = read_at(journal, head, journal->end);
-    if (size == 0 && !has_more(journal, head)) return KZ_NOT_FOUND;
-    enum kz_status status =
-        size == 0 ? KZ_CORRUPT : decode(journal->buffer, size, journal->count, out_record);
+    size_t size = 0;
+    enum kz_status status = read_at(journal, head, journal->end, &size, error);
+    if (status == KZ_OK)
+        status = decode(journal->buffer, size, journal->count, out_record);
+    else if (status == KZ_NOT_FOUND)
+        status = check_end(journal, head, error);
+    if (status == KZ_NOT_FOUND || status == KZ_IO) return status;
     if (status == KZ_NEWER)
         return kz_error_set(error, status,
                             "the journal has entries of a later version: start that one again");

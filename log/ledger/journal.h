@@ -16,19 +16,20 @@
  *       32    … the entries (log/batch.h), then the results: a byte each, for the next entries
  *               without one
  *
- * A record that is not whole is the end: its write was interrupted, so nobody was told of it.
- * Behind damage stands another one. A damaged last record looks like the end, too; but DIR/reached
- * knows how many there were (log/files/progress.h). */
+ * A bad record is a torn write, which was never acknowledged, and marks the end. A bad record that
+ * is followed by a valid one means corruption. A corrupted last record looks like a torn write;
+ * only the count in DIR/reached reveals it (log/files/progress.h). A failed read is an error, and
+ * never the end. */
 #ifndef KZ_LOG_JOURNAL_H
 #define KZ_LOG_JOURNAL_H
 
+#include "log/files/progress.h"
 #include "log/log.h"
 
 #define KZ_JOURNAL_RECORD_MAX ((size_t)64 << 10)
 
 struct kz_journal {
-    int file; /* -1: there is none */
-    size_t size;
+    struct kz_progress_file file;
     size_t end;     /* of the records that count */
     uint32_t count; /* of these records */
     uint8_t buffer[KZ_JOURNAL_RECORD_MAX];
@@ -43,9 +44,10 @@ void kz_journal_close(struct kz_journal *journal); /* a closed one is fine */
 /* The next record begins at the file's beginning. */
 void kz_journal_begin(struct kz_journal *journal);
 
-/* Appends WRITE, which drops nothing, behind the HEAD with that checksum. Returns: whether it is
- * durable. If not, it did not fit, or the disk failed. */
-bool kz_journal_append(struct kz_journal *journal, uint64_t head, const struct kz_log_write *write);
+/* Appends WRITE, which drops nothing, behind the HEAD with that checksum, and syncs it. Errors:
+ * KZ_TOO_LARGE (it does not fit; ERROR is untouched), KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
+                                 const struct kz_log_write *write, struct kz_error *error);
 
 /* A record, as read. */
 struct kz_journal_record {
@@ -56,7 +58,7 @@ struct kz_journal_record {
 
 /* Reads the next record behind the HEAD with that checksum. Errors: KZ_NOT_FOUND (there is none),
  * KZ_CORRUPT (it is damaged, and another one is behind it), KZ_NEWER (only a later version can read
- * its entries). */
+ * its entries), KZ_IO. */
 enum kz_status kz_journal_next(struct kz_journal *journal, uint64_t head,
                                struct kz_journal_record *out_record, struct kz_error *error);
 

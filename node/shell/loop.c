@@ -311,10 +311,12 @@ static enum kz_status create_core(struct node *node)
     int failed = getentropy(&core.seed, sizeof core.seed);
     KZ_ASSERT(failed == 0);
     uint64_t members_index;
-    struct kz_batch *members =
-        kz_log_read_members(directory->log, &core.ledger.members, &members_index);
+    struct kz_batch *members;
+    enum kz_status status = kz_log_read_members(directory->log, &core.ledger.members,
+                                                &members_index, &members, &node->error);
+    if (status != KZ_OK) return status;
     kz_images_open(options->data, directory->log, &core, node->arena, &node->figures.image);
-    enum kz_status status = kz_core_create(&core, &node->core, &node->error);
+    status = kz_core_create(&core, &node->core, &node->error);
     if (status != KZ_OK) kz_core_image_close(core.image);
     kz_batch_release(members);
     return status;
@@ -391,7 +393,7 @@ static void close_handle(uv_handle_t *handle, void *context)
 static void finish(struct node *node)
 {
     end(node, node->status);
-    kz_worker_finish(&node->writer.worker);
+    kz_ledger_writer_finish(&node->writer);
     kz_worker_finish(&node->loader.worker);
     kz_checker_finish(&node->checker);
     kz_worker_finish(&node->loader.hasher);

@@ -67,6 +67,10 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "Two nodes got different queues from the same entries"}
+      - alert: KezekDiskErrors
+        expr: increase(kezek_append_failures_total[30m]) > 0 or increase(kezek_load_failures_total[30m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Reads, writes or syncs of the ledger have failed"}
       - alert: KezekSlowDisk
         expr: increase(kezek_slow_syncs_total[10m]) > 10
         labels: {severity: warning}

@@ -17,35 +17,44 @@ static uint8_t content[FILE_SIZE];
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *out_file,
-                                    size_t *out_size, struct kz_error *error)
+enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
+                                    bool to_write, struct kz_error *error)
 {
     (void)directory;
     (void)to_write;
     (void)error;
-    *out_file = 0;
-    *out_size = FILE_SIZE;
+    file->size = FILE_SIZE;
     return KZ_OK;
 }
 
-void kz_progress_close(int file)
+void kz_progress_close(struct kz_progress_file *file)
 {
     (void)file;
 }
 
-bool kz_journal_file_write(int file, const void *bytes, size_t size, size_t offset)
+enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
+                                     const void *bytes, size_t size, struct kz_error *error)
 {
     (void)file;
+    (void)error;
     memcpy(content + offset, bytes, size);
-    return true;
+    return KZ_OK;
 }
 
-bool kz_journal_file_read(int file, void *out, size_t size, size_t offset)
+enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
 {
     (void)file;
-    if (offset + size > FILE_SIZE) return false;
+    (void)error;
+    return KZ_OK;
+}
+
+enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
+                                    void *out, struct kz_error *error)
+{
+    (void)error;
+    KZ_ASSERT(offset + size <= file->size);
     memcpy(out, content + offset, size);
-    return true;
+    return KZ_OK;
 }
 
 /* Appends what RECORD says once more. */
@@ -59,8 +68,8 @@ static void append(struct kz_journal *journal, const struct kz_journal_record *r
                                        .results = results,
                                        .result_count = record->result_count};
     kz_journal_begin(journal);
-    bool is_there = kz_journal_append(journal, HEAD, &write);
-    KZ_ASSERT(is_there);
+    enum kz_status status = kz_journal_append(journal, HEAD, &write, NULL);
+    KZ_ASSERT(status == KZ_OK);
 }
 
 /* The input is a record from its number on. */

@@ -22,7 +22,7 @@
 #include <unistd.h>
 
 /* ---- LMDB's calls ----
- * What is written to DIR/reached may fail unseen, and is let through. */
+ * Writes to DIR/reached are let through: their failure is only a warning (test_journal.c). */
 
 ssize_t pwrite(int file, const void *bytes, size_t size, off_t offset)
 {

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The journal: what it says is there after a crash, whatever the crash interrupted. */
+#include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
 #include "log/files/progress.h"
 #include "log/ledger/journal.h"
 #include "log/log_state.h"
 
+#include <dlfcn.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -75,11 +78,11 @@ static void small_writes_take_one_sync_and_can_be_read(void **state)
     (void)state;
     struct kz_log *log = open_with_journal(directory);
     append(log, 1, 1); /* LMDB's: its head has to tell of the journal */
-    uint64_t syncs = kz_log_sync_count(log);
+    uint64_t before = kz_log_sync_count(log);
     uint64_t transaction = log->transaction;
     for (unsigned i = 0; i < 20; i++)
         append(log, 3, 1 + i / 10);
-    assert_int_equal(kz_log_sync_count(log), syncs + 20);
+    assert_int_equal(kz_log_sync_count(log), before + 20);
     assert_int_equal(log->transaction, transaction);
     assert_int_equal(kz_log_last_index(log), 61);
     assert_int_equal(kz_log_last_term(log), 2);
@@ -112,7 +115,9 @@ static void an_interrupted_record_is_the_end(void **state)
     append(log, 1, 1);
     append(log, 1, 1);
     append(log, 1, 1);
-    kz_reached_note(log->reached, log->transaction, 1); /* the last one was told to nobody */
+    /* The last record was never acknowledged. */
+    const struct kz_reached reached = {log->transaction, 1};
+    assert_int_equal(kz_reached_note(&log->reached, reached, NULL), KZ_OK);
     const char *copy = crash();
     damage(copy, STEP + 40);
     expect_entries(copy, 2);
@@ -201,6 +206,157 @@ static void an_entry_of_a_later_version_is_no_damage(void **state)
     assert_non_null(strstr(error.text, "later version"));
     kz_batch_release(batch);
     kz_log_close(log);
+}
+
+/* ---- A failing disk ---- */
+
+static enum { FAIL_SYNCS, FAIL_READS, FAIL_WRITES } failing; /* syncs fail in each mode */
+static bool is_short; /* the call transfers half of its bytes instead of failing */
+
+ssize_t pread(int file, void *out, size_t size, off_t offset)
+{
+    static ssize_t (*real)(int, void *, size_t, off_t);
+    if (real == NULL) *(void **)&real = dlsym(RTLD_NEXT, "pread");
+    if (failing != FAIL_READS || !call_fails()) return real(file, out, size, offset);
+    return is_short ? real(file, out, size / 2, offset) : -1;
+}
+
+ssize_t pwrite(int file, const void *bytes, size_t size, off_t offset)
+{
+    static ssize_t (*real)(int, const void *, size_t, off_t);
+    if (real == NULL) *(void **)&real = dlsym(RTLD_NEXT, "pwrite");
+    if (failing != FAIL_WRITES || !call_fails()) return real(file, bytes, size, offset);
+    return is_short ? real(file, bytes, size / 2, offset) : -1;
+}
+
+/* Leaves a crashed directory whose journal alone has entries 2 to 103, in a small record, a record
+ * of several blocks, and another small one. The high-water mark is stale, as after a power cut.
+ * The file is cut to 16 blocks, so that each read can be failed in turn. Returns: its path. */
+static const char *crash_with_stale_mark(void)
+{
+    char path[PATH_SIZE + 32];
+    struct kz_log *log = open_with_journal(directory);
+    append(log, 1, 1);
+    append(log, 1, 1);
+    append(log, 100, 1);
+    append(log, 1, 1);
+    assert_int_equal(log->journal.count, 3);
+    assert_true(log->journal.end > 3 * STEP);
+    const struct kz_reached stale = {log->transaction, 0};
+    assert_int_equal(kz_reached_note(&log->reached, stale, NULL), KZ_OK);
+    const char *copy = crash();
+    kz_log_close(log);
+    snprintf(path, sizeof path, "%s/journal", copy);
+    assert_int_equal(truncate(path, 16 * STEP), 0);
+    return copy;
+}
+
+/* Opens PATH while the N-th read or sync fails. Returns: whether there was such a call. */
+static bool open_with_fault(const char *path, enum kz_log_mode mode, int n,
+                            enum kz_status *out_status, struct kz_error *error)
+{
+    struct kz_log *log = NULL;
+    failing = FAIL_READS;
+    calls_left = n;
+    *out_status = kz_log_open(path, mode, 0, &log, error);
+    bool has_failed = calls_left < 0;
+    calls_left = -1;
+    if (*out_status == KZ_OK) assert_entries(log, 103);
+    kz_log_close(log);
+    return has_failed;
+}
+
+static void a_failed_read_stops_the_opening_and_loses_nothing(void **state)
+{
+    (void)state;
+    const char *copy = crash_with_stale_mark();
+    call_errno = EIO;
+    for (int mode = KZ_LOG_READ_ONLY; mode >= KZ_LOG_EXISTING; mode--) {
+        struct kz_error error;
+        enum kz_status status;
+        int journal_reads = 0;
+        int mark_reads = 0;
+        int journal_syncs = 0;
+        for (int n = 0; open_with_fault(copy, (enum kz_log_mode)mode, n, &status, &error); n++) {
+            assert_int_equal(status, KZ_IO);
+            bool is_read = strstr(error.text, "cannot read") != NULL;
+            bool is_journal = strstr(error.text, "/journal: Input/output error") != NULL;
+            journal_reads += is_read && is_journal;
+            journal_syncs += !is_read && is_journal;
+            mark_reads += strstr(error.text, "/reached: Input/output error") != NULL;
+        }
+        assert_int_equal(status, KZ_OK);
+        assert_int_equal(mark_reads, 2); /* its content, and its end */
+        assert_true(journal_reads >= 14);
+        assert_int_equal(journal_syncs, mode == KZ_LOG_EXISTING);
+    }
+}
+
+static void an_interrupted_or_short_read_of_the_journal_is_continued(void **state)
+{
+    (void)state;
+    const char *copy = crash_with_stale_mark();
+    struct kz_error error;
+    enum kz_status status;
+    int continued = 0;
+    call_errno = EINTR;
+    for (int round = 0; round < 2; round++) {
+        is_short = round == 1;
+        for (int n = 0; open_with_fault(copy, KZ_LOG_READ_ONLY, n, &status, &error); n++) {
+            continued += status == KZ_OK;
+            if (status == KZ_OK) continue;
+            assert_null(strstr(error.text, "/journal")); /* LMDB's own reads are not continued */
+        }
+    }
+    is_short = false;
+    assert_true(continued >= 2 * 16);
+}
+
+/* A small append writes the record, syncs it, and writes the high-water mark. */
+static void each_failed_write_or_sync_is_a_warning_and_loses_nothing(void **state)
+{
+    (void)state;
+    static const char *const verbs[] = {"cannot write", "cannot sync", "cannot write"};
+    static const char *const files[] = {"/journal: ", "/journal: ", "/reached: "};
+    struct kz_log_warnings warnings;
+    struct kz_log *log = open_with_journal(directory);
+    append(log, 1, 1);
+    failing = FAIL_WRITES;
+    call_errno = EIO;
+    for (int n = 0; n < 3; n++) {
+        calls_left = n;
+        append(log, 1, 1);
+        kz_log_take_warnings(log, &warnings);
+        assert_int_equal(warnings.count, 1);
+        assert_non_null(strstr(warnings.last.text, verbs[n]));
+        assert_non_null(strstr(warnings.last.text, files[n]));
+        expect_entries(crash(), 2 + (uint64_t)n);
+    }
+
+    is_short = true;
+    calls_left = 0;
+    append(log, 60, 1);
+    is_short = false;
+    expect_entries(crash(), 64);
+    append(log, 1000, 1); /* too large for a record, which is not a failure either */
+    kz_log_take_warnings(log, &warnings);
+    assert_int_equal(warnings.count, 0);
+    kz_log_close(log);
+}
+
+static void a_failure_to_end_the_journal_is_reported_and_loses_nothing(void **state)
+{
+    (void)state;
+    struct kz_error error;
+    struct kz_log *log = open_with_journal(directory);
+    append(log, 1, 1);
+    append(log, 1, 1);
+    failing = FAIL_SYNCS;
+    call_errno = EIO;
+    calls_left = 0;
+    assert_int_equal(kz_log_end_journal(log, &error), KZ_IO);
+    kz_log_close(log);
+    expect_entries(directory, 2);
 }
 
 /* ---- Any order ---- */
@@ -319,6 +475,14 @@ int main(void)
                                         tear_all_down),
         cmocka_unit_test_setup_teardown(what_the_journal_has_finds_room_in_a_full_map, set_up,
                                         tear_all_down),
+        cmocka_unit_test_setup_teardown(a_failed_read_stops_the_opening_and_loses_nothing, set_up,
+                                        tear_all_down),
+        cmocka_unit_test_setup_teardown(an_interrupted_or_short_read_of_the_journal_is_continued,
+                                        set_up, tear_all_down),
+        cmocka_unit_test_setup_teardown(each_failed_write_or_sync_is_a_warning_and_loses_nothing,
+                                        set_up, tear_all_down),
+        cmocka_unit_test_setup_teardown(a_failure_to_end_the_journal_is_reported_and_loses_nothing,
+                                        set_up, tear_all_down),
         cmocka_unit_test_setup_teardown(whatever_was_written_is_there_after_a_crash, set_up,
                                         tear_all_down),
     };

@@ -25,6 +25,11 @@ MUTANTS = [
         status = kz_log_append(log, &(struct kz_log_write){.drop_from = last}, error);
     }
 """),
+    ("unreadable-is-end: a failed read of the write-ahead log is taken for its end",
+     "if (status == KZ_NOT_FOUND || status == KZ_IO) return status;",
+     "if (status == KZ_NOT_FOUND || status == KZ_IO) return KZ_NOT_FOUND;"),
+    ("record-not-synced: a record of the write-ahead log is acknowledged without a sync",
+     "    if (status == KZ_OK) status = kz_journal_file_sync(&journal->file, error);\n", ""),
     ("two-transactions: entries and head are committed one after the other",
      "    return kz_blocks_append(transaction, head, write->results, write->result_count);\n",
      """    status = kz_blocks_append(transaction, head, write->results, write->result_count);
@@ -71,6 +76,6 @@ ON_FILES = ("ack-before-sync", "two-transactions")
 
 FILES = [
     ("record-forgotten: a damaged last record of the journal is taken for an interrupted one",
-     "return log->journal.count >= reached ?", "return true ?"),
+     "if (log->journal.count < reached) return", "if (false) return"),
 ]
 """These are found there alone: the simulation has files of its own."""

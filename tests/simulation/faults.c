@@ -23,6 +23,8 @@ static const struct {
     [KZ_FAULT_CRASH_VOTE] = {"crash-vote", NODE, SHORT_MS, 1000},
     [KZ_FAULT_STOP] = {"stop", NODE, SHORT_MS, 3000},
     [KZ_FAULT_ROLLING] = {"rolling", NOBODY, SHORT_MS, 8000},
+    [KZ_FAULT_POWER_CUT] = {"power-cut", NODE, SHORT_MS, 3000},
+    [KZ_FAULT_BLACKOUT] = {"blackout", NODE, LONG_MS, 8000},
     [KZ_FAULT_PAUSE] = {"pause", NODE, LONG_MS, 2000},
     [KZ_FAULT_CUT] = {"cut", PAIR, LONG_MS, 1500},
     [KZ_FAULT_HOLD] = {"hold", PAIR, LONG_MS, 1500},

@@ -26,6 +26,8 @@ enum kz_fault_kind {
     KZ_FAULT_CRASH_VOTE, /* likewise, the moment that it has voted next */
     KZ_FAULT_STOP,       /* node, restarts after ms (SIGTERM) */
     KZ_FAULT_ROLLING,    /* all nodes one behind the other, ms between them */
+    KZ_FAULT_POWER_CUT,  /* node, restarts after ms; a read of that start may fail */
+    KZ_FAULT_BLACKOUT,   /* node, down for ms; meanwhile all others have a power cut */
     KZ_FAULT_PAUSE,      /* node, for ms (SIGSTOP) */
     KZ_FAULT_CUT,        /* two nodes (10 a + b), for ms: no connection between them */
     KZ_FAULT_HOLD,       /* two nodes (10 a + b), for ms: what a sends to b waits */

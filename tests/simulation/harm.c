@@ -12,14 +12,15 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SLOW_MS    200
-#define FLAP_MS    60
-#define AGAIN_MS   100
-#define ROLLING_MS 300
-#define RESTART_MS 500
-#define CALM_MS    700 /* for a dial and a refusal, at the slowest */
-#define ALONE_MS   300 /* some entries of a leader */
-#define DAY_MS     INT64_C(86400000)
+#define SLOW_MS     200
+#define FLAP_MS     60
+#define AGAIN_MS    100
+#define ROLLING_MS  300
+#define RESTART_MS  500
+#define CALM_MS     700 /* for a dial and a refusal, at the slowest */
+#define ALONE_MS    300 /* some entries of a leader */
+#define START_READS 32  /* about as many reads as the opening of a ledger makes */
+#define DAY_MS      INT64_C(86400000)
 
 static void later(struct kz_harm *harm, uint64_t in_ms, enum kz_undo_kind kind, uint64_t a,
                   uint64_t b)
@@ -52,6 +53,29 @@ static void stop(struct kz_harm *harm, uint64_t id, uint64_t restart_ms)
     if (harm->sim->nodes[id].core == NULL) return;
     kz_sim_stop(harm->sim, id);
     later(harm, restart_ms, KZ_UNDO_START, id, 0);
+}
+
+/* Half of the starts after a power cut meet a read error. */
+static void cut_power(struct kz_harm *harm, uint64_t id, uint64_t restart_ms)
+{
+    struct kz_sim *sim = harm->sim;
+    if (sim->nodes[id].core == NULL) return;
+    kz_sim_cut_power(sim, id);
+    if (kz_sim_random(sim, 2) == 0)
+        sim->nodes[id].disk.failing_read = 1 + (unsigned)kz_sim_random(sim, START_READS);
+    later(harm, restart_ms, KZ_UNDO_START, id, 0);
+}
+
+/* The others commit without node ID for half of DOWN_MS, and then lose power together. They return
+ * around the same time as node ID, so a quorum can form in which only one node has those entries.
+ */
+static void black_out(struct kz_harm *harm, uint64_t id, uint64_t down_ms)
+{
+    crash(harm, id, down_ms);
+    for (unsigned other = 1; other <= harm->sim->options.nodes; other++) {
+        if (other != id)
+            later(harm, down_ms / 2, KZ_UNDO_POWER_CUT, other, kz_sim_random(harm->sim, down_ms));
+    }
 }
 
 static void roll(struct kz_harm *harm, uint64_t between_ms)
@@ -333,6 +357,8 @@ static void do_to_process(struct kz_harm *harm, const struct kz_sim_fault *fault
     case KZ_FAULT_CRASH_VOTE: harm->crash_after_vote[fault->a] = fault->b; break;
     case KZ_FAULT_STOP: stop(harm, fault->a, fault->b); break;
     case KZ_FAULT_ROLLING: roll(harm, fault->b); break;
+    case KZ_FAULT_POWER_CUT: cut_power(harm, fault->a, fault->b); break;
+    case KZ_FAULT_BLACKOUT: black_out(harm, fault->a, fault->b); break;
     default: harm->sim->nodes[fault->a].paused_until_ms = harm->sim->now_ms + fault->b; break;
     }
 }
@@ -391,6 +417,7 @@ static void undo(struct kz_harm *harm, const struct kz_undo *undo)
     case KZ_UNDO_FAST: node->disk.slow_ms = 0; break;
     case KZ_UNDO_READABLE: node->disk.unreadable = false; break;
     case KZ_UNDO_CLOCK: node->clock_off_ms = 0; break;
+    case KZ_UNDO_POWER_CUT: cut_power(harm, undo->a, undo->b); break;
     case KZ_UNDO_PUT_BACK: put_back(harm, undo->a); break;
     }
 }
@@ -477,6 +504,7 @@ static void look_after(struct kz_harm *harm, uint64_t id)
     node->disk.full = false;
     node->disk.slow_ms = 0;
     node->disk.unreadable = false;
+    node->disk.failing_read = 0;
     if (node->disk.medium != NULL) kz_sim_medium_restore(node->disk.medium);
     if (node->core != NULL && (node->stopping || node->lies)) kz_sim_crash(harm->sim, id);
     if (node->core == NULL && !harm->is_replaced[id]) kz_sim_start(harm->sim, id);

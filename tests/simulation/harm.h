@@ -19,7 +19,8 @@ enum kz_undo_kind {
     KZ_UNDO_FAST,
     KZ_UNDO_READABLE,
     KZ_UNDO_CLOCK,
-    KZ_UNDO_PUT_BACK, /* no undoing: an old copy of the node's disk */
+    KZ_UNDO_POWER_CUT, /* the second step of a blackout */
+    KZ_UNDO_PUT_BACK,  /* no undoing: an old copy of the node's disk */
 };
 
 /* What is still to be done, to or about a node or two. */

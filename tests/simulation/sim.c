@@ -365,6 +365,9 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
     node->last_error[0] = 0;
     node->starts++;
 
+    if (node->disk.medium != NULL && node->disk.log == NULL)
+        kz_sim_medium_fail_read(node->disk.medium, node->disk.failing_read);
+    node->disk.failing_read = 0;
     if (kz_sim_disk_open(&node->disk, &node->halt) != KZ_OK) {
         node->halted = true;
         tell(sim, node, "does not start: %s", node->halt.text);
@@ -411,12 +414,14 @@ void kz_sim_start(struct kz_sim *sim, uint64_t id)
                                       .client = text(node->addresses[id][1])};
     memcpy(options.self.key, node->key, KZ_PUBLIC_KEY_SIZE);
     uint64_t members_index;
-    struct kz_batch *members =
-        kz_log_read_members(node->disk.log, &options.ledger.members, &members_index);
+    struct kz_batch *members;
+    enum kz_status status = kz_log_read_members(node->disk.log, &options.ledger.members,
+                                                &members_index, &members, &node->halt);
+    KZ_ASSERT(status == KZ_OK);
     options.ledger.runs = kz_log_term_runs(node->disk.log, &options.ledger.run_count);
     if (sim->before_turn != NULL) sim->before_turn(id);
     options.image = kz_sim_image_open(node, &options);
-    enum kz_status status = kz_core_create(&options, &node->core, &node->halt);
+    status = kz_core_create(&options, &node->core, &node->halt);
     kz_batch_release(members);
     if (status != KZ_OK) {
         kz_core_image_close(options.image);
@@ -444,6 +449,12 @@ void kz_sim_start_all(struct kz_sim *sim)
 void kz_sim_crash(struct kz_sim *sim, uint64_t id)
 {
     if (sim->nodes[id].core != NULL) bring_down(sim, &sim->nodes[id]);
+}
+
+void kz_sim_cut_power(struct kz_sim *sim, uint64_t id)
+{
+    kz_sim_crash(sim, id);
+    if (sim->nodes[id].disk.medium != NULL) kz_sim_medium_lose_unsynced(sim->nodes[id].disk.medium);
 }
 
 void kz_sim_rot(struct kz_sim *sim, uint64_t id, uint64_t index, enum kz_damage damage)

@@ -80,11 +80,12 @@ struct kz_sim_disk {
     uint8_t *results;
     uint64_t applied;
     struct kz_sim_image image;
-    bool low;         /* writes are stored out of the room that is kept for a full disk */
-    bool doubtful;    /* the list may differ from the medium, because a write failed */
-    unsigned slow_ms; /* what a write or a load takes more */
-    bool full;        /* writes fail with KZ_NO_SPACE until it is not */
-    bool unreadable;  /* so do loads, with KZ_IO */
+    bool low;              /* writes are stored out of the room that is kept for a full disk */
+    bool doubtful;         /* the list may differ from the medium, because a write failed */
+    unsigned slow_ms;      /* what a write or a load takes more */
+    bool full;             /* writes fail with KZ_NO_SPACE until it is not */
+    bool unreadable;       /* so do loads, with KZ_IO */
+    unsigned failing_read; /* this read of the node's next start fails, from 1; 0: none does */
 };
 
 struct kz_sim_order; /* a write or a load under way */
@@ -154,9 +155,11 @@ uint64_t kz_sim_random(struct kz_sim *sim, uint64_t below);
 /* Nodes. All are down at first. The peer address of node I is "pI:1", the client address "cI:1". */
 void kz_sim_start(struct kz_sim *sim, uint64_t id);
 void kz_sim_start_all(struct kz_sim *sim); /* the founders */
-/* The power goes: of the writes under way the first may have reached the disk, the others are lost.
- */
+/* Kills the process. The first write under way may have reached the page cache or the disk; the
+ * others are lost. */
 void kz_sim_crash(struct kz_sim *sim, uint64_t id);
+/* Kills the process if it runs, and discards all that was not synced. */
+void kz_sim_cut_power(struct kz_sim *sim, uint64_t id);
 void kz_sim_wipe(struct kz_sim *sim, uint64_t id); /* the disk of a node that is down */
 void kz_sim_stop(struct kz_sim *sim, uint64_t id); /* SIGTERM */
 

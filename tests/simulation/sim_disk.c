@@ -139,11 +139,13 @@ enum kz_status kz_sim_disk_open(struct kz_sim_disk *disk, struct kz_error *error
     kz_sim_medium_set_full(disk->medium, disk->full);
     status =
         kz_log_open(kz_sim_medium_directory(disk->medium), KZ_LOG_EXISTING, 0, &disk->log, error);
+    bool has_failed_read = kz_sim_medium_end_read_fault(disk->medium);
     if (status == KZ_OK) list_all(disk);
-    if (status == KZ_OK)
-        (void)kz_log_use_journal(disk->log, kz_sim_medium_directory(disk->medium), error);
+    KZ_ASSERT(!has_failed_read || status == KZ_IO);
+    if (status != KZ_OK) return status;
+    (void)kz_log_use_journal(disk->log, kz_sim_medium_directory(disk->medium), error);
     disk->doubtful = false;
-    return status;
+    return KZ_OK;
 }
 
 void kz_sim_disk_close(struct kz_sim_disk *disk)

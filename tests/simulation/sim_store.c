@@ -7,7 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define JOURNAL_SIZE 32768 /* some records, so that LMDB's turn comes often */
+#define JOURNAL_SIZE    32768 /* some records, so that LMDB's turn comes often */
+#define WRITEBACK_NOTES 64    /* the kernel writes `reached` back after so many changes */
 
 struct row {
     uint64_t key;
@@ -38,6 +39,13 @@ struct damage {
     uint8_t rotten; /* the byte that it made */
 };
 
+/* The files of log/files/progress.h. */
+struct kz_sim_files {
+    struct kz_reached reached;
+    bool has_journal;
+    uint8_t journal[JOURNAL_SIZE];
+};
+
 struct kz_sim_medium {
     struct kz_sim_medium *next;
     struct damage damages[KZ_SIM_DAMAGES_MAX];
@@ -54,9 +62,11 @@ struct kz_sim_medium {
     bool fails_next;
     bool reaches_disk;
     bool writing;
-    uint64_t reached; /* log/files/progress.h */
-    uint64_t reached_records;
-    uint8_t *journal; /* log/files/progress.h, NULL: none */
+    unsigned failing_read; /* counts down to the read that fails; 0: none does */
+    bool has_failed_read;
+    struct kz_sim_files files;  /* as processes see them */
+    struct kz_sim_files synced; /* as a power cut leaves them */
+    unsigned note_count;        /* writes of `reached` */
     int number;
     char directory[32];
     char path[48];
@@ -97,12 +107,7 @@ struct kz_sim_medium *kz_sim_medium_copy(const struct kz_sim_medium *medium)
             (struct table){.rows = rows, .count = table->count, .capacity = table->count + 1};
     }
     copy->transactions = medium->transactions;
-    copy->reached = medium->reached;
-    copy->reached_records = medium->reached_records;
-    if (medium->journal != NULL) {
-        copy->journal = kz_memory_resize(NULL, JOURNAL_SIZE);
-        memcpy(copy->journal, medium->journal, JOURNAL_SIZE);
-    }
+    copy->files = copy->synced = medium->files;
     return copy;
 }
 
@@ -119,7 +124,6 @@ void kz_sim_medium_destroy(struct kz_sim_medium *medium)
         free(medium->tables[i].rows);
     }
     free(medium->undo);
-    free(medium->journal);
     free(medium);
 }
 
@@ -149,6 +153,32 @@ void kz_sim_medium_fail_next(struct kz_sim_medium *medium, bool reaches_disk)
 {
     medium->fails_next = true;
     medium->reaches_disk = reaches_disk;
+}
+
+void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium)
+{
+    medium->files = medium->synced;
+}
+
+void kz_sim_medium_fail_read(struct kz_sim_medium *medium, unsigned number)
+{
+    medium->failing_read = number;
+}
+
+bool kz_sim_medium_end_read_fault(struct kz_sim_medium *medium)
+{
+    bool has_failed = medium->has_failed_read;
+    medium->failing_read = 0;
+    medium->has_failed_read = false;
+    return has_failed;
+}
+
+/* Counts a read. Returns: KZ_IO if it is the one that fails. */
+static enum kz_status count_read(struct kz_sim_medium *medium, struct kz_error *error)
+{
+    if (medium->failing_read == 0 || --medium->failing_read > 0) return KZ_OK;
+    medium->has_failed_read = true;
+    return kz_error_set(error, KZ_IO, "cannot read %s", medium->directory);
 }
 
 /* ---- Rows ---- */
@@ -287,8 +317,9 @@ static void begin(struct kz_store *store, bool writing, struct kz_error *error,
 enum kz_status kz_transaction_begin_read(struct kz_store *store, struct kz_error *error,
                                          struct kz_transaction *out_transaction)
 {
-    begin(store, false, error, out_transaction);
-    return KZ_OK;
+    enum kz_status status = count_read(store->medium, error);
+    if (status == KZ_OK) begin(store, false, error, out_transaction);
+    return status;
 }
 
 enum kz_status kz_transaction_begin_write(struct kz_store *store, uint64_t size,
@@ -339,8 +370,11 @@ static struct table *table_of(const struct kz_transaction *transaction, enum kz_
 }
 
 /* Gives the row at PLACE. */
-static enum kz_status give(struct table *table, uint32_t place, struct kz_row *out_row)
+static enum kz_status give(const struct kz_transaction *transaction, struct table *table,
+                           uint32_t place, struct kz_row *out_row)
 {
+    enum kz_status status = count_read(transaction->store->medium, transaction->error);
+    if (status != KZ_OK) return status;
     if (place >= table->count) return KZ_NOT_FOUND;
     const struct row *row = &table->rows[place];
     table->found = place;
@@ -353,7 +387,7 @@ enum kz_status kz_table_find(struct kz_transaction *transaction, enum kz_table_i
 {
     struct table *rows = table_of(transaction, table);
     uint32_t place = place_of(rows, key);
-    return has_row(rows, place, key) ? give(rows, place, out_row) : KZ_NOT_FOUND;
+    return has_row(rows, place, key) ? give(transaction, rows, place, out_row) : KZ_NOT_FOUND;
 }
 
 enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_table_id table,
@@ -361,28 +395,28 @@ enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_t
 {
     struct table *rows = table_of(transaction, table);
     uint32_t place = place_of(rows, key);
-    if (has_row(rows, place, key)) return give(rows, place, out_row);
-    return place == 0 ? KZ_NOT_FOUND : give(rows, place - 1, out_row);
+    if (has_row(rows, place, key)) return give(transaction, rows, place, out_row);
+    return place == 0 ? KZ_NOT_FOUND : give(transaction, rows, place - 1, out_row);
 }
 
 enum kz_status kz_table_next(struct kz_transaction *transaction, enum kz_table_id table,
                              struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
-    return give(rows, rows->found + 1, out_row);
+    return give(transaction, rows, rows->found + 1, out_row);
 }
 
 enum kz_status kz_table_first(struct kz_transaction *transaction, enum kz_table_id table,
                               struct kz_row *out_row)
 {
-    return give(table_of(transaction, table), 0, out_row);
+    return give(transaction, table_of(transaction, table), 0, out_row);
 }
 
 enum kz_status kz_table_last(struct kz_transaction *transaction, enum kz_table_id table,
                              struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
-    return rows->count == 0 ? KZ_NOT_FOUND : give(rows, rows->count - 1, out_row);
+    return rows->count == 0 ? KZ_NOT_FOUND : give(transaction, rows, rows->count - 1, out_row);
 }
 
 enum kz_status kz_table_replace(struct kz_transaction *transaction, enum kz_table_id table,
@@ -502,17 +536,21 @@ static struct kz_sim_medium *medium_in(const char *directory)
     return medium;
 }
 
-enum kz_status kz_reached_open(const char *directory, int *out_file, struct kz_error *error)
+enum kz_status kz_reached_open(struct kz_progress_file *file, const char *directory,
+                               struct kz_error *error)
 {
     (void)error;
-    *out_file = medium_in(directory)->number;
+    file->descriptor = medium_in(directory)->number;
     return KZ_OK;
 }
 
-struct kz_reached kz_reached_read(const char *directory)
+enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
+                               struct kz_error *error)
 {
-    const struct kz_sim_medium *medium = medium_in(directory);
-    return (struct kz_reached){medium->reached, medium->reached_records};
+    struct kz_sim_medium *medium = medium_in(directory);
+    enum kz_status status = count_read(medium, error);
+    if (status == KZ_OK) *out_reached = medium->files.reached;
+    return status;
 }
 
 enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
@@ -522,52 +560,73 @@ enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
     return KZ_OK;
 }
 
-void kz_reached_note(int file, uint64_t transaction, uint64_t records)
+enum kz_status kz_reached_note(const struct kz_progress_file *file, struct kz_reached reached,
+                               struct kz_error *error)
 {
-    struct kz_sim_medium *medium = medium_of(file);
-    if (medium == NULL) return;
-    medium->reached = transaction;
-    medium->reached_records = records;
+    (void)error;
+    struct kz_sim_medium *medium = medium_of(file->descriptor);
+    medium->files.reached = reached;
+    if (++medium->note_count % WRITEBACK_NOTES == 0) medium->synced.reached = reached;
+    return KZ_OK;
 }
 
 /* ---- The journal (log/files/progress.h) ---- */
 
-enum kz_status kz_journal_file_open(const char *directory, bool to_write, int *out_file,
-                                    size_t *out_size, struct kz_error *error)
+static void sync_journal(struct kz_sim_medium *medium)
+{
+    medium->synced.has_journal = true;
+    memcpy(medium->synced.journal, medium->files.journal, JOURNAL_SIZE);
+}
+
+enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
+                                    bool to_write, struct kz_error *error)
 {
     struct kz_sim_medium *medium = medium_in(directory);
     if (to_write) {
-        free(medium->journal);
-        medium->journal = kz_memory_zeroed(JOURNAL_SIZE);
+        medium->files.has_journal = true;
+        memset(medium->files.journal, 0, JOURNAL_SIZE);
+        sync_journal(medium);
     }
-    if (medium->journal == NULL)
+    if (!medium->files.has_journal)
         return kz_error_set(error, KZ_NOT_FOUND, "%s has no journal", directory);
-    *out_file = medium->number;
-    *out_size = JOURNAL_SIZE;
+    file->descriptor = medium->number;
+    file->size = JOURNAL_SIZE;
     return KZ_OK;
 }
 
-void kz_progress_close(int file)
+void kz_progress_close(struct kz_progress_file *file)
 {
-    (void)file;
+    file->descriptor = -1;
 }
 
-/* A write in which the power goes leaves its first half. */
-bool kz_journal_file_write(int file, const void *bytes, size_t size, size_t offset)
+/* An interrupted write leaves its first half, which is not synced. */
+enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
+                                     const void *bytes, size_t size, struct kz_error *error)
 {
-    struct kz_sim_medium *medium = medium_of(file);
+    struct kz_sim_medium *medium = medium_of(file->descriptor);
     bool is_cut = medium->power_goes && medium->commits_left == 0;
     KZ_ASSERT(offset + size <= JOURNAL_SIZE);
-    if (medium->fails_next || medium->is_dark) return false;
-    memcpy(medium->journal + offset, bytes, is_cut ? size / 2 : size);
+    if (medium->fails_next || medium->is_dark) return kz_error_set(error, KZ_IO, "the disk failed");
+    memcpy(medium->files.journal + offset, bytes, is_cut ? size / 2 : size);
     medium->is_dark = is_cut;
-    if (medium->power_goes && !is_cut) medium->commits_left--;
-    return !is_cut;
+    if (is_cut) return kz_error_set(error, KZ_IO, "the power is gone");
+    if (medium->power_goes) medium->commits_left--;
+    return KZ_OK;
 }
 
-bool kz_journal_file_read(int file, void *out, size_t size, size_t offset)
+enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
 {
-    if (offset + size > JOURNAL_SIZE) return false;
-    memcpy(out, medium_of(file)->journal + offset, size);
-    return true;
+    (void)error;
+    sync_journal(medium_of(file->descriptor));
+    return KZ_OK;
+}
+
+enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
+                                    void *out, struct kz_error *error)
+{
+    struct kz_sim_medium *medium = medium_of(file->descriptor);
+    KZ_ASSERT(offset + size <= JOURNAL_SIZE);
+    enum kz_status status = count_read(medium, error);
+    if (status == KZ_OK) memcpy(out, medium->files.journal + offset, size);
+    return status;
 }

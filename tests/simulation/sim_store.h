@@ -31,6 +31,14 @@ void kz_sim_medium_restore(struct kz_sim_medium *medium);
 /* The next commit fails with KZ_IO; whether it reached the disk is BY_CHANCE's. */
 void kz_sim_medium_fail_next(struct kz_sim_medium *medium, bool reaches_disk);
 
+/* Discards what was written and not synced, as a power cut does. The ledger must be closed. */
+void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium);
+
+/* The NUMBER-th read from now on fails with KZ_IO; 0: none does. */
+void kz_sim_medium_fail_read(struct kz_sim_medium *medium, unsigned number);
+/* Cancels that fault. Returns: whether a read has failed. */
+bool kz_sim_medium_end_read_fault(struct kz_sim_medium *medium);
+
 #define KZ_SIM_DAMAGES_MAX 64
 
 /* Flips BIT of the row KEY of TABLE, unless it is flipped already. Returns: false when there is no

@@ -181,7 +181,8 @@ static void write_disk(const struct kz_node_figures *figures, FILE *out)
     histogram(out, "kezek_append_seconds",
               "Duration of the ledger's transactions, the disk's confirmation included.",
               &disk->append);
-    counter(out, "kezek_append_failures_total", "Transactions that failed.", disk->failures);
+    counter(out, "kezek_append_failures_total",
+            "Writes and syncs of the ledger and its write-ahead log that failed.", disk->failures);
     counter(out, "kezek_appended_entries_total", "Entries made durable here.", disk->entries);
     counter(out, "kezek_fsyncs_total", "fdatasync calls of the ledger.", disk->syncs);
     gauge(out, "kezek_ledger_bytes", "Bytes of the ledger's file in use.", disk->used_bytes);

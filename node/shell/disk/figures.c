@@ -24,6 +24,17 @@ void kz_figures_note_sync(struct kz_disk_figures *figures, const char *what, uin
                what, took_ms, figures->election_timeout_ms);
 }
 
+void kz_figures_note_warnings(struct kz_disk_figures *figures,
+                              const struct kz_log_warnings *warnings)
+{
+    if (warnings->count == 0) return;
+    figures->failures += warnings->count;
+    kz_journal(KZ_NOTICE_WARNING,
+               "disk_error count=%" PRIu64 " reason=\"%s\" hint=\"no entry was lost, but the disk "
+               "may be failing or full: check it, and read the kernel's log\"",
+               warnings->count, warnings->last.text);
+}
+
 void kz_figures_note_readers(struct kz_disk_figures *figures, const struct kz_readers *found)
 {
     figures->held_bytes = found->held_bytes;

@@ -3,6 +3,7 @@
 #ifndef KZ_FIGURES_H
 #define KZ_FIGURES_H
 
+#include "log/log.h"
 #include "log/store/room.h"
 #include "node/shell/base/histogram.h"
 
@@ -28,6 +29,10 @@ struct kz_disk_figures {
  * If that takes a majority of the nodes an election timeout, nobody is elected. WHAT was made
  * durable: a "vote", or a transaction of the "ledger". */
 void kz_figures_note_sync(struct kz_disk_figures *figures, const char *what, uint64_t took_ns);
+
+/* Logs and counts the failed writes and syncs that the ledger survived. */
+void kz_figures_note_warnings(struct kz_disk_figures *figures,
+                              const struct kz_log_warnings *warnings);
 
 /* Names who makes the ledger's file grow: a process that holds back KZ_HELD_PAGES_SIZE, and again
  * each KZ_HELD_PAGES_AGAIN_MS. FOUND is what a look found. */

@@ -32,6 +32,7 @@ struct chore {
     struct kz_repair_order order;
     enum kz_status status;
     struct kz_error error;
+    struct kz_log_warnings warnings; /* since the previous settling */
 };
 
 /* ---- What the loop hears of a write ---- */
@@ -215,6 +216,7 @@ static void on_repaired(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct chore *chore = (struct chore *)job;
 
+    if (chore->status == KZ_IO) writer->figures->failures++;
     if (chore->error.text[0] != '\0') {
         kz_journal(KZ_NOTICE_WARNING, "repair_failed index=%llu reason=\"%s\"",
                    (unsigned long long)chore->order.repair.index, chore->error.text);
@@ -241,6 +243,7 @@ static void settle(void *context, struct kz_job *job)
     struct chore *chore = (struct chore *)job;
 
     chore->status = kz_log_settle(writer->log, &chore->error);
+    kz_log_take_warnings(writer->log, &chore->warnings);
 }
 
 /* A full disk is told of by the next write, which waits for room. */
@@ -250,6 +253,7 @@ static void on_settled(void *context, struct kz_job *job)
     struct chore *chore = (struct chore *)job;
 
     writer->is_settling = false;
+    kz_figures_note_warnings(writer->figures, &chore->warnings);
     if (chore->status != KZ_OK && chore->status != KZ_NO_SPACE && chore->status != KZ_POISONED) {
         kz_journal(KZ_NOTICE_ERROR, "write_failed reason=\"%s\"", chore->error.text);
         writer->figures->failures++;
@@ -262,6 +266,22 @@ void kz_ledger_writer_settle(struct kz_ledger_writer *writer)
     if (writer->is_settling) return;
     writer->is_settling = true;
     kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct chore)), settle, on_settled);
+}
+
+void kz_ledger_writer_finish(struct kz_ledger_writer *writer)
+{
+    struct kz_error error;
+    struct kz_log_warnings warnings;
+
+    kz_worker_finish(&writer->worker);
+    if (kz_log_end_journal(writer->log, &error) != KZ_OK) {
+        kz_journal(KZ_NOTICE_WARNING,
+                   "write_failed reason=\"%s\" hint=\"the last entries stay in the write-ahead log "
+                   "until the next start: keep the file `journal` with the ledger\"",
+                   error.text);
+    }
+    kz_log_take_warnings(writer->log, &warnings);
+    kz_figures_note_warnings(writer->figures, &warnings);
 }
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
