@@ -27,6 +27,10 @@ kz_cluster_test(cluster_agreement test_agreement.py)
 kz_cluster_test(cluster_guide test_guide.py)
 kz_cluster_test(cluster_names test_names.py)
 kz_cluster_test(cluster_wishes test_wishes.py)
+if(TARGET kezek-failing-calls)
+    kz_cluster_test(cluster_wal_failed_writes test_write_ahead_log.py FailedWrites)
+    kz_cluster_test(cluster_wal_power_cut test_write_ahead_log.py PowerCut)
+endif()
 
 # These need the speed of a release build and a machine of their own: ctest -L release of the release preset. Most have
 # their seconds in tests/budget.

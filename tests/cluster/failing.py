@@ -45,7 +45,7 @@ UNFOUNDED_S = 3
 ERRORS = {"write": [errno.EIO, errno.ENOSPC, errno.EINTR, "short"],
           "send": [errno.EPIPE, errno.EAGAIN, errno.EINTR, "short"], "sync": [errno.EIO, errno.ENOSPC],
           "open": [errno.EIO, errno.EMFILE], "rename": [errno.EIO, errno.ENOSPC],
-          "fallocate": [errno.ENOSPC, errno.EOPNOTSUPP], "mmap": [errno.ENOMEM]}
+          "fallocate": [errno.ENOSPC, errno.EOPNOTSUPP], "mmap": [errno.ENOMEM], "read": [errno.EIO, errno.EINTR]}
 SIZES = (1, 3)
 COUNTINGS = 3
 MORE = 1.05

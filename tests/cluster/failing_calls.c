@@ -6,6 +6,7 @@
  *                                   `short`: half of a write is done (COUNT 1 unless given);
  *                                   `kill`: the process is killed there
  *   KZ_FAIL=malloc:@PLACE:ERROR     the first malloc at PLACE fails
+ *   KZ_FAIL_FILE=NAME               only reads, writes and syncs of a file with this name count
  *   KZ_FAIL_COUNT=FILE              no call fails; when the process ends by itself, FILE gets a
  *                                   line for each of the calls: its name and how many there were;
  *                                   and `place PLACE` for each place with a malloc
@@ -14,14 +15,17 @@
  *
  * Calls: malloc (calloc, realloc and posix_memalign too), write (to regular files, in all its
  * forms), send (the same to sockets), sync (fdatasync, fsync and msync), open (openat too), rename,
- * fallocate, mmap (of a file). Only calls of the process and its libraries through these names are
- * seen, which are all that Kezek and LMDB make.
+ * fallocate, mmap (of a file), read (pread too; of regular files outside /proc and /sys). Only
+ * calls of the process and its libraries through these names are seen, which are all that Kezek and
+ * LMDB make.
  *
  * A place is one way through the program to an allocation: all calls on the stack. */
+#undef _FORTIFY_SOURCE /* it would define read() and pread() inline */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <link.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -49,6 +53,7 @@ enum call {
     CALL_RENAME,
     CALL_FALLOCATE,
     CALL_MMAP,
+    CALL_READ,
     CALLS,
 };
 
@@ -56,8 +61,8 @@ enum call {
 #define KILL       (-2) /* neither: the process ends */
 #define PLACES_MAX 65536
 
-static const char *const names[CALLS] = {"malloc", "write",  "send",      "sync",
-                                         "open",   "rename", "fallocate", "mmap"};
+static const char *const names[CALLS] = {"malloc", "write",     "send", "sync", "open",
+                                         "rename", "fallocate", "mmap", "read"};
 
 static struct {
     bool chosen[CALLS];
@@ -66,6 +71,7 @@ static struct {
     int error;
     long slow_ms;
     const char *counting;
+    const char *file;           /* NULL: any */
     atomic_ulong seen;          /* of those chosen */
     atomic_ulong counts[CALLS]; /* of each, when they are counted */
     uint64_t place;             /* 0: the first is given by its number */
@@ -145,6 +151,7 @@ __attribute__((constructor)) static void read_plan(void)
 
     plan.slow_ms = slow == NULL ? 0 : strtol(slow, NULL, 10);
     plan.counting = getenv("KZ_FAIL_COUNT");
+    plan.file = getenv("KZ_FAIL_FILE");
     if (plan.counting != NULL) atomic_store(&plan.ready, true);
     if (colon == NULL) return;
     choose(text, (size_t)(colon - text));
@@ -203,6 +210,20 @@ static bool refuse(enum call call)
     return true;
 }
 
+/* Returns: whether calls on FILE count. The kernel's pseudo-files never do. */
+static bool is_chosen(int file)
+{
+    char link[64];
+    char path[PATH_MAX];
+    (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+    ssize_t size = readlink(link, path, sizeof path - 1);
+    if (size <= 0) return false;
+    path[size] = '\0';
+    if (strncmp(path, "/proc/", 6) == 0 || strncmp(path, "/sys/", 5) == 0) return false;
+    const char *name = strrchr(path, '/');
+    return plan.file == NULL || (name != NULL && strcmp(name + 1, plan.file) == 0);
+}
+
 /* What a write of SIZE bytes is to do: SIZE, half of it, or -1 with errno set. */
 static ssize_t allowed(int file, size_t size)
 {
@@ -210,6 +231,8 @@ static ssize_t allowed(int file, size_t size)
     if (!atomic_load(&plan.ready) || fstat(file, &about) != 0) return (ssize_t)size;
     if (!S_ISREG(about.st_mode) && !S_ISSOCK(about.st_mode)) return (ssize_t)size;
     if (file == STDERR_FILENO) return (ssize_t)size; /* the journal says what happened */
+
+    if (plan.file != NULL && !is_chosen(file)) return (ssize_t)size;
 
     int error = fails(S_ISREG(about.st_mode) ? CALL_WRITE : CALL_SEND);
     if (error == SHORT) return (ssize_t)(size > 1 ? size / 2 : size);
@@ -242,6 +265,31 @@ int posix_memalign(void **out, size_t alignment, size_t size)
 }
 
 /* ---- Files ---- */
+
+static bool refuse_read(int file)
+{
+    struct stat about;
+    if (!atomic_load(&plan.ready) || fstat(file, &about) != 0 || !S_ISREG(about.st_mode))
+        return false;
+    return is_chosen(file) && refuse(CALL_READ);
+}
+
+ssize_t read(int file, void *out, size_t size)
+{
+    if (refuse_read(file)) return -1;
+    return NEXT(ssize_t(*)(int, void *, size_t), "read")(file, out, size);
+}
+
+ssize_t pread64(int file, void *out, size_t size, off_t offset)
+{
+    if (refuse_read(file)) return -1;
+    return NEXT(ssize_t(*)(int, void *, size_t, off_t), "pread64")(file, out, size, offset);
+}
+
+ssize_t pread(int file, void *out, size_t size, off_t offset)
+{
+    return pread64(file, out, size, offset);
+}
 
 ssize_t write(int file, const void *bytes, size_t size)
 {
@@ -287,13 +335,13 @@ static void dawdle(void)
 int fdatasync(int file)
 {
     dawdle();
-    return refuse(CALL_SYNC) ? -1 : NEXT(int (*)(int), "fdatasync")(file);
+    return is_chosen(file) && refuse(CALL_SYNC) ? -1 : NEXT(int (*)(int), "fdatasync")(file);
 }
 
 int fsync(int file)
 {
     dawdle();
-    return refuse(CALL_SYNC) ? -1 : NEXT(int (*)(int), "fsync")(file);
+    return is_chosen(file) && refuse(CALL_SYNC) ? -1 : NEXT(int (*)(int), "fsync")(file);
 }
 
 int msync(void *address, size_t size, int flags)
