@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezek-audit follow: a copy of a running cluster's ledger, checked as it grows. */
 #include "client/audit/audit.h"
+#include "client/follower/event_loop.h"
 #include "client/follower/follower.h"
 
 #include <inttypes.h>
@@ -115,7 +116,7 @@ static int follow(const struct kz_follower_options *given, uint64_t to)
     options.context = &following;
 
     (void)signal(SIGPIPE, SIG_IGN);
-    if (uv_loop_init(&loop) != 0) return KZ_EXIT_FAILED;
+    if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
     if (kz_follower_open(&loop, &options, &following.follower, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
         return kz_report_error(&error);

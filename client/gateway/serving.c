@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/serving.h"
 
+#include "client/follower/event_loop.h"
 #include "client/gateway/calls/cache.h"
 #include "client/gateway/calls/claims.h"
 #include "client/gateway/calls/codes.h"
@@ -246,6 +247,7 @@ int kz_serve(const struct kz_gateway_options *options)
 {
     static struct serving serving;
     struct kz_gateway *gateway = &serving.gateway;
+    struct kz_error error = {.text = ""};
 
     serving.options = options;
     gateway->is_demo = options->demo;
@@ -258,7 +260,10 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_limits_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, options->hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
-    if (uv_loop_init(&serving.loop) != 0) return 1;
+    if (kz_event_loop_init(&serving.loop, &error) != KZ_OK) {
+        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        return 1;
+    }
     gateway->loop = &serving.loop;
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_codes_create();

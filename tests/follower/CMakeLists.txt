@@ -6,3 +6,12 @@ if(TARGET kezekd)
             ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     endforeach()
 endif()
+
+# A sanitizer's runtime has an allocator of its own, and must be loaded first.
+if(TARGET kezek-gateway AND NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
+    add_library(kezek-loop-without-memory MODULE loop_without_memory.c)
+    target_link_libraries(kezek-loop-without-memory PRIVATE kz_options ${CMAKE_DL_LIBS})
+    set_target_properties(kezek-loop-without-memory PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
+    add_test(NAME follower_event_loop COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_event_loop.py
+        $<TARGET_FILE:kezek-gateway> $<TARGET_FILE:kezek-audit> $<TARGET_FILE:kezek-loop-without-memory>)
+endif()

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/identity/keeper.h"
 
+#include "client/follower/event_loop.h"
 #include "client/gateway/identity/iin.h"
 #include "client/gateway/journal.h"
 #include "client/gateway/sockets/answerer.h"
@@ -75,7 +76,10 @@ int kz_keeper_run(const char *socket_path, const struct kz_key_file *keys, uint3
 
     keeper = (struct keeper){.keys = keys, .rate = rate, .room = KZ_KEEPER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
-    if (uv_loop_init(&keeper.loop) != 0) return 1;
+    if (kz_event_loop_init(&keeper.loop, &error) != KZ_OK) {
+        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        return 1;
+    }
     keeper.counted_ms = uv_now(&keeper.loop);
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
         (void)uv_signal_init(&keeper.loop, &keeper.signals[i]);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/messages/process.h"
 
+#include "client/follower/event_loop.h"
 #include "client/follower/follower.h"
 #include "client/gateway/calls/limits.h"
 #include "client/gateway/calls/nodes_clock.h"
@@ -240,8 +241,8 @@ int kz_messages_run(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     process.options = options;
-    if (uv_loop_init(&process.loop) != 0) return 1;
     bool is_open =
+        kz_event_loop_init(&process.loop, &error) == KZ_OK &&
         kz_book_open(options->addresses, &process.book, &error) == KZ_OK &&
         open_cluster(&process, &error) && open_teller(&process, &error) == KZ_OK &&
         kz_answerer_open(&process.loop, options->messages, KZ_ASKER_LINE_MAX, kz_answers_take,
