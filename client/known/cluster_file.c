@@ -2,6 +2,7 @@
 #include "client/known/cluster_file.h"
 
 #include "client/lines/value.h"
+#include "log/files/atomic_file.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/utf8.h"
@@ -13,7 +14,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define FILE_MODE 0644 /* nothing in it is secret */
@@ -222,17 +222,8 @@ enum kz_status kz_cluster_file_write(const char *path, const struct kz_known_clu
                                      struct kz_error *error)
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX];
-    char temporary[KZ_KNOWN_PATH_SIZE + 8];
     size_t size = kz_cluster_file_format(cluster, text);
+    const struct kz_atomic_file file = {.bytes = text, .size = size, .mode = FILE_MODE};
 
-    (void)snprintf(temporary, sizeof temporary, "%s.XXXXXX", path);
-    int file = mkostemp(temporary, O_CLOEXEC);
-    bool is_written = file >= 0 && write(file, text, size) == (ssize_t)size &&
-                      fchmod(file, FILE_MODE) == 0 && rename(temporary, path) == 0;
-    int code = errno;
-    if (file >= 0) (void)close(file);
-    if (is_written) return KZ_OK;
-
-    if (file >= 0) (void)unlink(temporary);
-    return kz_error_set(error, KZ_IO, "cannot write the cluster file %s: %s", path, strerror(code));
+    return kz_atomic_file_write(path, &file, error);
 }

@@ -54,7 +54,7 @@ enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *o
                                     struct kz_error *error);
 
 /* Replaces the cluster file at PATH as a whole: whoever reads meanwhile gets the old or the new
- * one. Errors: KZ_IO. */
+ * one. Errors: those of kz_atomic_file_write(). */
 enum kz_status kz_cluster_file_write(const char *path, const struct kz_known_cluster *cluster,
                                      struct kz_error *error);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/known/known.h"
 
+#include "log/files/directory.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
@@ -12,7 +13,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define DIRECTORY_MODE  0700
 #define NAME_SIZE       80 /* of a file in the directory, with a closing zero */
 #define CLUSTER_ID_TEXT (2 * KZ_ID_SIZE + 1)
 #define KEY_TEXT        (2 * KZ_KEY_SIZE + 1)
@@ -31,10 +31,8 @@ enum kz_status kz_known_make_directory(const char *path, struct kz_error *error)
         if (path[i] != '/' && path[i] != '\0') continue;
         memcpy(part, path, i);
         part[i] = '\0';
-        if (mkdir(part, DIRECTORY_MODE) != 0 && errno != EEXIST) {
-            return kz_error_set(error, KZ_IO, "cannot make the directory %s: %s", part,
-                                strerror(errno));
-        }
+        enum kz_status status = kz_directory_make(part, error);
+        if (status != KZ_OK) return status;
     }
     return KZ_OK;
 }
@@ -82,9 +80,7 @@ static void link_address(const struct kz_known *known, const char *address)
     path_of(known, address, path);
     if (readlink(path, present, sizeof present - 1) > 0 && strcmp(present, file) == 0) return;
     (void)unlink(path);
-    if (symlink(file, path) != 0) {
-        /* Nothing is lost but that. */
-    }
+    if (symlink(file, path) == 0) (void)kz_directory_sync(known->directory, NULL);
 }
 
 /* ---- The nodes of the cluster ---- */
@@ -133,13 +129,15 @@ static bool take_node(struct kz_known_cluster *cluster, const struct kz_known_no
     return true;
 }
 
-/* Takes in what the file at PATH has beyond CLUSTER. Returns: false if it is about another one. */
-static bool take_file(struct kz_known_cluster *cluster, const char *path)
+/* Takes in what the file at PATH has beyond CLUSTER. A missing or malformed file has nothing to
+ * add. Errors: KZ_MISMATCH (the file is about another cluster), KZ_IO. */
+static enum kz_status take_file(struct kz_known_cluster *cluster, const char *path,
+                                struct kz_error *error)
 {
     struct kz_known_cluster present = {.count = 0};
 
-    (void)kz_cluster_file_read(path, &present, NULL); /* there may be none */
-    if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return false;
+    if (kz_cluster_file_read(path, &present, error) == KZ_IO) return KZ_IO;
+    if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return KZ_MISMATCH;
     for (unsigned i = 0; i < present.count; i++) {
         const struct kz_known_node *node = &present.nodes[i];
         struct kz_known_node *ours = find_key(cluster, node->key);
@@ -147,15 +145,16 @@ static bool take_file(struct kz_known_cluster *cluster, const char *path)
         if (ours == NULL) ours = find_room(cluster);
         if (ours != NULL) *ours = *node;
     }
-    return true;
+    return KZ_OK;
 }
 
 /* Writes the file at PATH, with what other programs have written meanwhile. One that is about
  * another cluster by now stays as it is. */
 static enum kz_status save(struct kz_known *known, const char *path, struct kz_error *error)
 {
-    if (!take_file(&known->cluster, path)) return KZ_OK;
-    return kz_cluster_file_write(path, &known->cluster, error);
+    enum kz_status status = take_file(&known->cluster, path, error);
+    if (status == KZ_MISMATCH) return KZ_OK;
+    return status == KZ_OK ? kz_cluster_file_write(path, &known->cluster, error) : status;
 }
 
 /* Writes the news, where the given file can not be written. */
@@ -232,10 +231,12 @@ enum kz_status kz_known_init(struct kz_known *known, const char *path, const cha
     bool has_place = directory != NULL && directory[0] != '\0' &&
                      strlen(directory) + NAME_SIZE < KZ_KNOWN_PATH_SIZE;
     if (status != KZ_OK || !has_place) return status;
+    /* A directory that this user may not enter holds none of this user's news. */
+    if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
     (void)snprintf(known->news, sizeof known->news, "%s/%s.news", directory,
                    kz_hex_write(known->cluster.id, KZ_ID_SIZE, id));
-    (void)take_file(&known->cluster, known->news);
-    return KZ_OK;
+    /* The news may retire a key that the given file still lists, so a failed read is an error. */
+    return take_file(&known->cluster, known->news, error) == KZ_IO ? KZ_IO : KZ_OK;
 }
 
 /* ---- Deciding ---- */
@@ -293,16 +294,18 @@ static enum kz_status refuse_key(const struct kz_known *known, const struct kz_m
                         kz_hex_write(node->key, KZ_KEY_SIZE, theirs), node->id, ours, advice);
 }
 
-/* Returns: whether nothing is known of NODE: neither its id nor its address. */
-static bool is_stranger(const struct kz_known *known, const struct kz_met_node *node)
+/* Accepts NODE, whose key is not known, if neither its id nor its address is known either. */
+static enum kz_status check_stranger(const struct kz_known *known, const struct kz_met_node *node,
+                                     struct kz_error *error)
 {
     char path[KZ_KNOWN_PATH_SIZE];
     struct stat link;
 
-    if (find_expected(&known->cluster, node) != NULL) return false;
-    if (known->directory[0] == '\0') return true;
+    if (find_expected(&known->cluster, node) != NULL) return refuse_key(known, node, error);
+    if (known->directory[0] == '\0') return KZ_OK;
     path_of(known, node->address, path);
-    return lstat(path, &link) != 0;
+    if (lstat(path, &link) == 0) return refuse_key(known, node, error);
+    return errno == ENOENT ? KZ_OK : kz_file_fail("read", path, error);
 }
 
 /* The first connection with a cluster. */
@@ -345,7 +348,7 @@ enum kz_status kz_known_check(struct kz_known *known, const struct kz_met_node *
     const struct kz_known_node *found = find_key(&known->cluster, node->key);
     /* A node that is to join is remembered when the others name it. Until then it would look like
      * one that was removed. */
-    if (found == NULL && !known->is_given && is_stranger(known, node)) return KZ_OK;
+    if (found == NULL && !known->is_given) return check_stranger(known, node, error);
     if (found == NULL || found->until > 0) return refuse_key(known, node, error);
     link_address(known, node->address);
     return KZ_OK;

@@ -33,7 +33,8 @@ struct kz_met_node {
     const uint8_t *key;
 };
 
-/* Makes the directory PATH and those above it, for their owner alone. Errors: KZ_IO. */
+/* Makes the directory PATH and those above it, for their owner alone. Errors: those of
+ * kz_directory_make(). */
 enum kz_status kz_known_make_directory(const char *path, struct kz_error *error);
 
 /* Begins with the cluster file at PATH, and its news in DIRECTORY; without a file (NULL) clusters
@@ -43,8 +44,8 @@ enum kz_status kz_known_init(struct kz_known *known, const char *path, const cha
                              struct kz_error *error);
 
 /* Decides whether NODE can be trusted, and remembers the first one of its cluster. Errors:
- * KZ_MISMATCH with both keys and what to do; KZ_IO: it can not be remembered; KZ_MALFORMED: what
- * was remembered can not be read. */
+ * KZ_MISMATCH with both keys and what to do; KZ_IO, KZ_NO_SPACE: the directory cannot be read or
+ * written; KZ_MALFORMED: what was remembered can not be read. */
 enum kz_status kz_known_check(struct kz_known *known, const struct kz_met_node *node,
                               struct kz_error *error);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/snapshot/configuration.h"
 
+#include "log/files/atomic_file.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/ini_lines.h"
 
@@ -11,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 struct reading {
     struct kz_ini_lines lines;
@@ -47,9 +47,10 @@ enum kz_status kz_configuration_read(const char *path, struct kz_configuration *
     if (reading.lines.file == NULL) return kz_file_fail("open", path, error);
 
     (void)ini_parse_stream(kz_ini_lines_next, &reading.lines, take_key, &reading);
-    bool failed = ferror(reading.lines.file) != 0;
+    enum kz_status status =
+        ferror(reading.lines.file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
     (void)fclose(reading.lines.file);
-    if (failed) return kz_error_set(error, KZ_IO, "cannot read %s", path);
+    if (status != KZ_OK) return status;
     if (out->id != 0 && out->data[0] != '\0') return KZ_OK;
     return kz_error_set(error, KZ_USAGE, "%s does not say which node this is: it has no %s", path,
                         out->id == 0 ? "id" : "data");
@@ -97,28 +98,33 @@ static bool copy_lines(const struct kz_configuration *configuration, FILE *from,
         }
     }
     free(line);
-    return ferror(from) == 0 && fflush(to) == 0 && ferror(to) == 0 && fsync(fileno(to)) == 0;
+    return feof(from) != 0 && ferror(from) == 0 && ferror(to) == 0;
 }
 
-/* Writes the file DRAFT, which takes the place of PATH. */
+/* Replaces the file at PATH with a copy that has the new number, and the same mode and owner. */
 static enum kz_status replace(const struct kz_configuration *configuration, const char *path,
-                              const char *draft, struct kz_error *error)
+                              struct kz_error *error)
 {
     struct stat before;
+    char *text = NULL;
+    size_t size = 0;
     FILE *from = fopen(path, "re");
-    if (from == NULL || fstat(fileno(from), &before) != 0) {
-        enum kz_status status = kz_file_fail("open", path, error);
-        if (from != NULL) (void)fclose(from);
-        return status;
+    if (from == NULL) return kz_file_fail("open", path, error);
+
+    FILE *to = open_memstream(&text, &size);
+    bool is_read = to != NULL && fstat(fileno(from), &before) == 0 &&
+                   copy_lines(configuration, from, to) && fflush(to) == 0;
+    enum kz_status status = KZ_OK;
+    if (is_read) {
+        const struct kz_atomic_file file = {
+            .bytes = text, .size = size, .mode = before.st_mode & 0777, .owner = &before};
+        status = kz_atomic_file_write(path, &file, error);
+    } else {
+        status = kz_file_fail("read", path, error);
     }
-    FILE *to = fopen(draft, "we");
-    bool done = to != NULL && fchmod(fileno(to), before.st_mode & 0777) == 0 &&
-                fchown(fileno(to), before.st_uid, before.st_gid) == 0 &&
-                copy_lines(configuration, from, to) && rename(draft, path) == 0;
-    enum kz_status status = done ? KZ_OK : kz_file_fail("write", draft, error);
     if (to != NULL) (void)fclose(to);
     (void)fclose(from);
-    if (!done) (void)unlink(draft);
+    free(text);
     return status;
 }
 
@@ -127,16 +133,14 @@ enum kz_status kz_configuration_set_cluster(struct kz_configuration *configurati
                                             struct kz_error *error)
 {
     char number[2 * KZ_ID_SIZE + 1];
-    char draft[KZ_PATH_SIZE + sizeof ".new"];
     (void)kz_hex_write(cluster, KZ_ID_SIZE, number);
     if (configuration->cluster_id_line == 0) return KZ_OK;
     if (strcasecmp(configuration->cluster_id, number) == 0) return KZ_OK;
 
     char *path = realpath(configuration->path, NULL); /* a link stays one */
     if (path == NULL) return kz_file_fail("find", configuration->path, error);
-    (void)snprintf(draft, sizeof draft, "%s.new", path);
     memcpy(configuration->cluster_id, number, sizeof number);
-    enum kz_status status = replace(configuration, path, draft, error);
+    enum kz_status status = replace(configuration, path, error);
     free(path);
     return status;
 }

@@ -2,13 +2,13 @@
 /* Private keys in PEM files. */
 #include "client/tls/pair.h"
 
+#include "log/files/atomic_file.h"
+
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <openssl/crypto.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -105,60 +105,25 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
     return KZ_OK;
 }
 
-/* Returns: whether PAIR stands in FILE, on the disk. */
-static bool write_pair(int file, EVP_PKEY *pair)
-{
-    BIO *memory = BIO_new(BIO_s_secmem());
-    char *text = NULL;
-    bool is_written = false;
-
-    if (memory != NULL && PEM_write_bio_PrivateKey(memory, pair, NULL, NULL, 0, NULL, NULL)) {
-        long size = BIO_get_mem_data(memory, &text);
-        is_written = write(file, text, (size_t)size) == size && fsync(file) == 0;
-    }
-    BIO_free(memory);
-    return is_written;
-}
-
-/* Returns: whether the name of PATH is on the disk as well. */
-static bool sync_folder(const char *path)
-{
-    char *folder = strdup(path);
-    int file = folder == NULL ? -1 : open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool is_synced = file >= 0 && fsync(file) == 0;
-
-    if (file >= 0) close(file);
-    free(folder);
-    return is_synced;
-}
-
-/* Writes a new key beside PATH and gives it that name, unless another process was first. */
+/* Writes a new key to PATH, unless another process was first. */
 static enum kz_status make(const char *path, const struct kz_pair_kind *kind,
                            struct kz_error *error)
 {
-    size_t size = strlen(path) + sizeof ".XXXXXX";
-    char *draft = malloc(size);
     EVP_PKEY *pair = kz_crypto_is_there() ? kind->draw() : NULL;
+    BIO *memory = pair == NULL ? NULL : BIO_new(BIO_s_secmem());
     enum kz_status status = KZ_OK;
 
-    if (draft == NULL || pair == NULL) {
+    if (memory != NULL && PEM_write_bio_PrivateKey(memory, pair, NULL, NULL, 0, NULL, NULL)) {
+        char *text = NULL;
+        long size = BIO_get_mem_data(memory, &text);
+        const struct kz_atomic_file file = {
+            .bytes = text, .size = (size_t)size, .mode = 0600, .create_only = true};
+        status = kz_atomic_file_write(path, &file, error);
+    } else {
         status = kz_error_set(error, KZ_NO_MEMORY, "no memory for the key %s", path);
-        goto out;
     }
-    memcpy(draft, path, size - sizeof ".XXXXXX");
-    memcpy(draft + size - sizeof ".XXXXXX", ".XXXXXX", sizeof ".XXXXXX");
-    int file = mkostemp(draft, O_CLOEXEC); /* mode 0600 */
-    if (file < 0 || !write_pair(file, pair) || (link(draft, path) != 0 && errno != EEXIST) ||
-        !sync_folder(path)) {
-        status = kz_error_set(error, KZ_IO, "cannot write the key %s: %s", path, strerror(errno));
-    }
-    if (file >= 0) {
-        close(file);
-        unlink(draft);
-    }
-out:
+    BIO_free(memory);
     EVP_PKEY_free(pair);
-    free(draft);
     return status;
 }
 

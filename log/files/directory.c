@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/files/directory.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -48,6 +47,35 @@ enum kz_status kz_file_rename(const char *directory, const char *from, const cha
     return kz_directory_sync(directory, error);
 }
 
+enum kz_status kz_directory_make(const char *path, struct kz_error *error)
+{
+    char parent[KZ_PATH_SIZE];
+    if (mkdir(path, DIRECTORY_MODE) != 0) {
+        if (errno == EEXIST) return KZ_OK;
+        return kz_error_set(error, KZ_IO, "cannot make %s: %s; is the path right?", path,
+                            strerror(errno));
+    }
+    enum kz_status status = kz_path_join(path, "..", parent, error);
+    if (status == KZ_OK) status = kz_directory_sync(parent, error);
+    if (status != KZ_OK) (void)rmdir(path); /* the next attempt would take it for durable */
+    return status;
+}
+
+enum kz_status kz_directory_next(DIR *directory, const char *path, const char **out_name,
+                                 struct kz_error *error)
+{
+    const struct dirent *entry = NULL;
+    do {
+        errno = 0;
+        entry = readdir(directory);
+    } while (entry != NULL &&
+             (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0));
+    if (entry == NULL && errno != 0)
+        return kz_error_set(error, KZ_IO, "cannot list %s: %s", path, strerror(errno));
+    *out_name = entry == NULL ? NULL : entry->d_name;
+    return KZ_OK;
+}
+
 enum kz_status kz_directory_make_empty(const char *path, struct kz_error *error)
 {
     if (mkdir(path, DIRECTORY_MODE) == 0) return KZ_OK;
@@ -55,13 +83,12 @@ enum kz_status kz_directory_make_empty(const char *path, struct kz_error *error)
 
     DIR *directory = opendir(path);
     if (directory == NULL) return kz_file_fail("open", path, error);
-    enum kz_status status = KZ_OK;
-    const struct dirent *entry = NULL;
-    while (status == KZ_OK && (entry = readdir(directory)) != NULL) {
-        if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) continue;
-        if (unlinkat(dirfd(directory), entry->d_name, 0) != 0) {
-            status = kz_file_fail("empty", path, error);
-        }
+    const char *name = NULL;
+    enum kz_status status = kz_directory_next(directory, path, &name, error);
+    while (status == KZ_OK && name != NULL) {
+        status = unlinkat(dirfd(directory), name, 0) == 0
+                     ? kz_directory_next(directory, path, &name, error)
+                     : kz_file_fail("empty", path, error);
     }
     (void)closedir(directory);
     return status;
@@ -87,20 +114,6 @@ static void sign(int file)
     }
 }
 
-/* Makes DIRECTORY if there is none. Its parent is synced too: otherwise a crash could take away the
- * directory with everything in it. */
-static enum kz_status make(const char *directory, struct kz_error *error)
-{
-    char parent[KZ_PATH_SIZE];
-    if (mkdir(directory, DIRECTORY_MODE) != 0) {
-        if (errno == EEXIST) return KZ_OK;
-        return kz_error_set(error, KZ_IO, "cannot make %s: %s; is the path right?", directory,
-                            strerror(errno));
-    }
-    enum kz_status status = kz_path_join(directory, "..", parent, error);
-    return status == KZ_OK ? kz_directory_sync(parent, error) : status;
-}
-
 /* Opens the lock file. A reader may hold one that it can not write. Returns: a descriptor, or -1
  * with errno; EROFS: nothing can be written here, and there is no lock file. */
 static int open_lock(const char *path, bool is_reader)
@@ -117,7 +130,7 @@ enum kz_status kz_directory_lock(const char *directory, bool create, int *out_lo
 {
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_path_join(directory, "lock", path, error);
-    if (status == KZ_OK && create) status = make(directory, error);
+    if (status == KZ_OK && create) status = kz_directory_make(directory, error);
     if (status != KZ_OK) return status;
 
     int file = open_lock(path, !create);

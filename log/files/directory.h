@@ -5,6 +5,7 @@
 
 #include "statemachine/base/status.h"
 
+#include <dirent.h>
 #include <stdbool.h>
 
 #define KZ_PATH_SIZE 4096
@@ -23,6 +24,15 @@ void kz_directory_unlock(int lock);
 
 /* Makes the names in DIRECTORY durable. Errors: KZ_IO. */
 enum kz_status kz_directory_sync(const char *directory, struct kz_error *error);
+
+/* Creates the directory PATH, private to its owner, unless it exists. Its parent is synced, since a
+ * power cut could otherwise lose it with all its files. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_directory_make(const char *path, struct kz_error *error);
+
+/* Reads the next name of the open DIRECTORY at PATH, skipping "." and "..". OUT_NAME is NULL at the
+ * end, and valid until the next call. Errors: KZ_IO. */
+enum kz_status kz_directory_next(DIR *directory, const char *path, const char **out_name,
+                                 struct kz_error *error);
 
 /* Makes the directory PATH, or removes the files in it. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_directory_make_empty(const char *path, struct kz_error *error);

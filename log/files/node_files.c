@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/files/node_files.h"
 
+#include "log/files/atomic_file.h"
 #include "log/files/directory.h"
 #include "log/files/file_io.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -63,19 +63,16 @@ static enum kz_status write_both(int file, const char *path,
     return status == KZ_OK ? write_copy(file, path, 1, copy, error) : status;
 }
 
-/* Makes the file under another name first, so that PATH is there as a whole or not at all. */
-static enum kz_status create(const char *directory, const char *path,
-                             const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
+/* Creates the file at PATH with COPY in both places. */
+static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY_SIZE],
+                             struct kz_error *error)
 {
-    char draft[KZ_PATH_SIZE + sizeof ".new"];
-    (void)snprintf(draft, sizeof draft, "%s.new", path);
-    int file = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
-    if (file < 0) return kz_file_fail("create", draft, error);
-    enum kz_status status = write_both(file, draft, copy, error);
-    (void)close(file);
-    if (status == KZ_OK) return kz_file_rename(directory, draft, path, error);
-    (void)unlink(draft);
-    return status;
+    uint8_t bytes[KZ_SMALL_FILE_SIZE];
+    memcpy(bytes, copy, KZ_COPY_SIZE);
+    memcpy(bytes + KZ_COPY_SIZE, copy, KZ_COPY_SIZE);
+    const struct kz_atomic_file file = {
+        .bytes = bytes, .size = sizeof bytes, .mode = FILE_MODE, .is_sole_writer = true};
+    return kz_atomic_file_write(path, &file, error);
 }
 
 /* Writes COPY over both copies of the open FILE, which holds OLD. An earlier write may have been
@@ -105,14 +102,13 @@ enum kz_status kz_node_file_write(const char *directory, const char *name,
     enum kz_status status = kz_path_join(directory, name, path, error);
     if (status != KZ_OK) return status;
     int file = open(path, O_RDWR | O_CLOEXEC);
-    if (file < 0 && errno == ENOENT) return create(directory, path, copy, error);
+    if (file < 0 && errno == ENOENT) return create(path, copy, error);
     if (file < 0) return kz_file_fail("open", path, error);
 
     status = read_bytes(file, path, old, error);
     if (status == KZ_OK) {
         bool is_whole = kz_small_file_decode(name, old, &old_content) == KZ_OK;
-        status = is_whole ? rewrite(file, path, name, old, copy, error)
-                          : create(directory, path, copy, error);
+        status = is_whole ? rewrite(file, path, name, old, copy, error) : create(path, copy, error);
     }
     (void)close(file);
     return status;

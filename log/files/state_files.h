@@ -16,7 +16,9 @@
 
 #define KZ_STATE_FILES_MAX 64 /* looked at; more can only be foreign */
 
-/* Lists the images there are, the newest first. Returns: how many. */
+/* Lists the images there are, the newest first. Returns: how many. An image only shortens a
+ * replay of the ledger, so one that cannot be listed is left out, and no caller may conclude
+ * anything from its absence. */
 unsigned kz_state_files_list(const char *directory,
                              uint64_t out_indexes[static KZ_STATE_FILES_MAX]);
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_test(test_gateway_book messages/test_book.c LINKS kz_gateway)
+target_link_options(test_gateway_book PRIVATE -Wl,--wrap=fsync -Wl,--wrap=fdatasync)
 kz_test(test_gateway_teller messages/test_teller.c LINKS kz_gateway kz_rules_check)
 
 # A gateway beside real nodes.

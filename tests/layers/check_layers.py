@@ -13,7 +13,10 @@ import re
 import subprocess
 import sys
 
-# Folder → the folders of this project that its files may include. The longest folder that matches counts.
+# The headers of kz_fs, the part of log/files that does not need LMDB.
+FS = ["log/files/atomic_file.h", "log/files/directory.h"]
+
+# Folder → the folders and headers of this project that its files may include. The longest folder that matches counts.
 ALLOWED = {
     "statemachine/base": ["statemachine/base"],
     "statemachine/record": ["statemachine/base", "statemachine/record"],
@@ -26,14 +29,14 @@ ALLOWED = {
     "log": ["statemachine/base", "statemachine/image", "statemachine/record", "log"],
     "node/core": ["statemachine", "log", "client/replies", "client/tls", "client/wire", "node/core"],
     "node/shell": ["statemachine", "log", "client/tls", "client/wire", "node/core", "node/shell"],
-    "client/tls": ["statemachine/base", "log/merkle", "client/tls"],
+    "client/tls": ["statemachine/base", "log/merkle", *FS, "client/tls"],
     "client/wire": ["statemachine/base", "statemachine/record", "client/wire"],
     "client/replies": ["statemachine", "client/wire", "client/replies"],
     "client/lines": ["statemachine/base", "statemachine/record", "client/lines"],
     "client/words": ["statemachine/base", "client/words"],
     "client/explain": ["statemachine", "client/explain"],
     "client/report": ["statemachine", "client/words", "client/report"],
-    "client/known": ["statemachine/base", "statemachine/record", "client/lines", "client/tls", "client/known"],
+    "client/known": ["statemachine/base", "statemachine/record", *FS, "client/lines", "client/tls", "client/known"],
     "client/proof": ["statemachine", "log", "client/known", "client/tls", "client/proof"],
     "client/lib": ["statemachine/base", "statemachine/record", "log/merkle", "client/known", "client/lines", "client/tls",
                    "client/wire", "client/lib"],
@@ -125,7 +128,7 @@ def check_include(path: str, quote: str, target: str) -> str | None:
     allowed = ALLOWED[folder_of(path)]
     if rises(path, target):
         return f'"{target}" is on a higher floor'
-    if any(target.startswith(folder + "/") for folder in allowed):
+    if target in allowed or any(target.startswith(folder + "/") for folder in allowed):
         return None
     return f'"{target}": {folder_of(path)} may include {", ".join(allowed) or "nothing of the project"}'
 

@@ -171,7 +171,7 @@ static void what_is_no_file_is_refused(void **state)
     assert_int_equal(kz_key_open(path, &key, &error), KZ_MALFORMED);
     unlink(path);
     assert_int_equal(kz_key_open("/nowhere/key", &key, &error), KZ_IO);
-    assert_non_null(strstr(error.text, "cannot write the key /nowhere/key: No such file"));
+    assert_non_null(strstr(error.text, "cannot write /nowhere/key: No such file"));
 }
 
 int main(void)

@@ -2,10 +2,10 @@
 /* What a demonstration has beside the rest: anybody may try staff's pages, and move the clock. */
 #include "client/gateway/calls/handlers.h"
 #include "client/gateway/calls/writing.h"
+#include "log/files/atomic_file.h"
 #include "log/merkle/sha256.h"
 #include "statemachine/base/base64.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -97,16 +97,13 @@ void kz_post_demo_staff(struct kz_call *call)
 /* ---- The clock ---- */
 
 /* Writes the wanted time, whole or not at all, for who starts the nodes. */
-static bool write_wanted(const char *path, const char *instant)
+static enum kz_status write_wanted(const char *path, const char *instant, struct kz_error *error)
 {
-    char temporary[1100];
+    char line[KZ_INSTANT_SIZE + 1];
+    int size = snprintf(line, sizeof line, "%s\n", instant);
+    const struct kz_atomic_file file = {.bytes = line, .size = (size_t)size, .mode = 0644};
 
-    (void)snprintf(temporary, sizeof temporary, "%s.new", path);
-    FILE *file = fopen(temporary, "we");
-    if (file == NULL) return false;
-    bool is_written = fprintf(file, "%s\n", instant) > 0;
-    is_written = fclose(file) == 0 && is_written;
-    return is_written && rename(temporary, path) == 0;
+    return kz_atomic_file_write(path, &file, error);
 }
 
 void kz_post_demo_clock(struct kz_call *call)
@@ -117,6 +114,7 @@ void kz_post_demo_clock(struct kz_call *call)
     json_int_t territory = json_integer_value(json_object_get(call->body, "territory"));
     char instant[KZ_INSTANT_SIZE];
     struct kz_local local;
+    struct kz_error error;
 
     if (gateway->demo_clock_file == NULL) {
         kz_reply_word(call, "not_found", "this demonstration's clock can not be moved");
@@ -136,9 +134,9 @@ void kz_post_demo_clock(struct kz_call *call)
     int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - SHORTLY_MS;
     if (wanted < view.now) wanted = view.now;
     kz_instant_write(wanted, local.territory.utc_offset_minutes, instant);
-    if (write_wanted(gateway->demo_clock_file, instant)) {
+    if (write_wanted(gateway->demo_clock_file, instant, &error) == KZ_OK) {
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
-        kz_reply_word(call, "busy", strerror(errno));
+        kz_reply_word(call, "busy", error.text);
     }
 }

@@ -1,39 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/identity/key_file.h"
 
+#include "log/files/atomic_file.h"
+#include "log/files/directory.h"
 #include "statemachine/base/hex.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #define LINE_SIZE 80
 
-/* Makes the file with new keys, whole or not at all. */
+/* Creates the file with new keys, unless another process was first. */
 static enum kz_status make(const char *path, struct kz_error *error)
 {
-    char temporary[1100];
+    char text[KZ_KEY_FILE_YEARS * LINE_SIZE];
     uint8_t key[KZ_MAC_SIZE];
     char hex[2 * KZ_MAC_SIZE + 1];
+    struct kz_atomic_file file = {.bytes = text, .mode = 0600, .create_only = true};
 
-    (void)snprintf(temporary, sizeof temporary, "%s.new", path);
-    int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
-    if (file == NULL)
-        return kz_error_set(error, KZ_IO, "can not make %s: %s", temporary, strerror(errno));
-    bool is_written = true;
     for (int year = 0; year < KZ_KEY_FILE_YEARS; year++) {
-        is_written = is_written && getrandom(key, sizeof key, 0) == sizeof key &&
-                     fprintf(file, "%02d %s\n", year, kz_hex_write(key, sizeof key, hex)) > 0;
+        if (getrandom(key, sizeof key, 0) != sizeof key)
+            return kz_file_fail("generate keys for", path, error);
+        file.size += (size_t)snprintf(text + file.size, LINE_SIZE, "%02d %s\n", year,
+                                      kz_hex_write(key, sizeof key, hex));
     }
-    is_written = fflush(file) == 0 && fsync(fd) == 0 && is_written;
-    is_written = fclose(file) == 0 && is_written;
-    if (is_written && rename(temporary, path) == 0) return KZ_OK;
-    return kz_error_set(error, KZ_IO, "can not write %s: %s", path, strerror(errno));
+    return kz_atomic_file_write(path, &file, error);
 }
 
 static bool read_line(const char *line, struct kz_key_file *file)
@@ -52,10 +46,14 @@ enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
 {
     char line[LINE_SIZE];
     struct stat attributes = {.st_mode = 0};
-    enum kz_status status = access(path, F_OK) == 0 ? KZ_OK : make(path, error);
-
-    if (status != KZ_OK) return status;
+    enum kz_status status = KZ_OK;
     FILE *file = fopen(path, "re");
+
+    if (file == NULL && errno == ENOENT) {
+        status = make(path, error);
+        if (status != KZ_OK) return status;
+        file = fopen(path, "re");
+    }
     if (file == NULL || fstat(fileno(file), &attributes) != 0)
         status = kz_error_set(error, KZ_IO, "can not open %s: %s", path, strerror(errno));
     memset(out_file, 0, sizeof *out_file);
@@ -67,6 +65,7 @@ enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
                 "%s:%d: a line of a key file has two digits, a space and 64 hex digits", path,
                 number);
     }
+    if (file != NULL && ferror(file) != 0) status = kz_file_fail("read", path, error);
     if (file != NULL) (void)fclose(file);
     if (status == KZ_OK && (attributes.st_mode & 077) != 0) /* now it is known to be a key file */
         return kz_error_set(error, KZ_USAGE, "others may read %s; type: chmod 600 %s", path, path);

@@ -17,7 +17,7 @@ struct kz_key_file {
     uint8_t keys[KZ_KEY_FILE_YEARS][KZ_MAC_SIZE];
 };
 
-/* Errors: KZ_IO; KZ_USAGE when others may read it; KZ_MALFORMED with the line. */
+/* Errors: KZ_IO, KZ_NO_SPACE; KZ_USAGE when others may read it; KZ_MALFORMED with the line. */
 enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
                                 struct kz_error *error);
 

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/messages/book.h"
 
+#include "log/files/atomic_file.h"
 #include "log/files/directory.h"
+#include "log/files/file_io.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/queue/index.h"
 
+#include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -26,13 +28,11 @@ struct kz_book {
     struct kz_index by_application;
     uint64_t last_number;
     int lock;
-    int file;
+    int file;         /* -1: nothing may be appended before the file is rewritten */
     off_t size;       /* of the file, up to the last whole record */
     uint32_t records; /* in the file */
     bool is_stale;    /* the file lacks something, or has what was erased */
-    char directory[KZ_PATH_SIZE];
     char path[KZ_PATH_SIZE];
-    char new_path[KZ_PATH_SIZE];
 };
 
 static uint64_t hash_of(uint64_t number)
@@ -132,19 +132,63 @@ static size_t encode(const struct kz_address *address,
     return HEAD_SIZE + size;
 }
 
-/* Returns: whether the file has the SIZE bytes behind its last record. A disk that is getting full
- * takes a part of them first, and says why only when it is asked again. */
-static bool write_all(const struct kz_book *book, const uint8_t *bytes, size_t size)
+/* Closes a file in which appended records would not be durable. */
+static void abandon_file(struct kz_book *book)
 {
-    size_t written = 0;
+    if (book->file >= 0) (void)close(book->file);
+    book->file = -1;
+    book->is_stale = true;
+}
 
-    while (written < size) {
-        ssize_t more =
-            pwrite(book->file, bytes + written, size - written, book->size + (off_t)written);
-        if (more <= 0) return false;
-        written += (size_t)more;
-    }
-    return true;
+/* Returns whether the open file is certainly still the one at the book's path. */
+static bool is_file_in_place(const struct kz_book *book)
+{
+    struct stat opened;
+    struct stat named;
+
+    return fstat(book->file, &opened) == 0 && stat(book->path, &named) == 0 &&
+           opened.st_ino == named.st_ino;
+}
+
+/* Returns the content of a file with all addresses. The caller erases and frees it. */
+static uint8_t *encode_all(const struct kz_book *book, size_t *out_size)
+{
+    uint8_t record[HEAD_SIZE + KZ_ADDRESS_BYTES_MAX];
+    const struct kz_address *address = NULL;
+    size_t size = HEADER_SIZE;
+
+    for (uint32_t cursor = 0; (address = kz_book_next(book, &cursor)) != NULL;)
+        size += encode(address, record);
+    uint8_t *bytes = kz_allocator_system.allocate(NULL, size + sizeof record);
+    memcpy(bytes, NAME, sizeof NAME);
+    kz_put_u32(bytes + sizeof NAME, VERSION);
+    size = HEADER_SIZE;
+    for (uint32_t cursor = 0; (address = kz_book_next(book, &cursor)) != NULL;)
+        size += encode(address, bytes + size);
+    *out_size = size;
+    return bytes;
+}
+
+/* Replaces the file with one that has each address once. */
+static enum kz_status rewrite(struct kz_book *book, struct kz_error *error)
+{
+    size_t size = 0;
+    uint8_t *bytes = encode_all(book, &size);
+    const struct kz_atomic_file file = {
+        .bytes = bytes, .size = size, .mode = 0600, .is_sole_writer = true};
+    enum kz_status status = kz_atomic_file_write(book->path, &file, error);
+
+    explicit_bzero(bytes, size);
+    free(bytes);
+    /* If only the sync of the directory failed, the open file has already lost its name. */
+    if (status == KZ_OK || !is_file_in_place(book)) abandon_file(book);
+    if (status != KZ_OK) return status;
+    book->file = open(book->path, O_WRONLY | O_CLOEXEC);
+    if (book->file < 0) return kz_file_fail("open", book->path, error);
+    book->size = (off_t)size;
+    book->records = book->addresses.count;
+    book->is_stale = false;
+    return KZ_OK;
 }
 
 /* Adds a record with ADDRESS. What was written of it before an error is cut off again. */
@@ -153,13 +197,15 @@ static enum kz_status append(struct kz_book *book, const struct kz_address *addr
 {
     uint8_t bytes[HEAD_SIZE + KZ_ADDRESS_BYTES_MAX];
     size_t size = encode(address, bytes);
+    enum kz_status status = book->file >= 0 ? KZ_OK : rewrite(book, error);
 
-    if (write_all(book, bytes, size)) {
+    if (status != KZ_OK) return status;
+    status = kz_file_write_at(book->file, book->path, (size_t)book->size, bytes, size, error);
+    if (status == KZ_OK) {
         book->size += (off_t)size;
         book->records++;
         return KZ_OK;
     }
-    enum kz_status status = kz_file_fail("write", book->path, error);
     (void)!ftruncate(book->file, book->size); /* else the next record replaces it, or a start */
     book->is_stale = true;
     return status;
@@ -176,7 +222,10 @@ enum kz_status kz_book_put(struct kz_book *book, const struct kz_address *addres
 {
     enum kz_status status = append(book, address, error);
     if (status != KZ_OK || fdatasync(book->file) == 0) return status;
-    return kz_file_fail("sync", book->path, error);
+    status = kz_file_fail("sync", book->path, error);
+    /* The kernel may have dropped the record, and a gap would hide all records after it. */
+    abandon_file(book);
+    return status;
 }
 
 enum kz_status kz_book_erase(struct kz_book *book, struct kz_address *address,
@@ -187,50 +236,6 @@ enum kz_status kz_book_erase(struct kz_book *book, struct kz_address *address,
     forget(book, address);
     book->is_stale = true;
     return kz_book_put(book, &erased, error);
-}
-
-static bool write_header(FILE *file)
-{
-    uint8_t header[HEADER_SIZE] = {0};
-
-    memcpy(header, NAME, sizeof NAME);
-    kz_put_u32(header + sizeof NAME, VERSION);
-    return fwrite(header, sizeof header, 1, file) == 1;
-}
-
-/* Writes all addresses to the new file, and puts it into the place of the old one. */
-static enum kz_status rewrite(struct kz_book *book, struct kz_error *error)
-{
-    uint8_t bytes[HEAD_SIZE + KZ_ADDRESS_BYTES_MAX];
-    uint32_t cursor = 0;
-    const struct kz_address *address = NULL;
-    off_t size = HEADER_SIZE;
-
-    (void)unlink(book->new_path);
-    int fd = open(book->new_path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    int kept = fd < 0 ? -1 : fcntl(fd, F_DUPFD_CLOEXEC, 0);
-    FILE *file = kept < 0 ? NULL : fdopen(fd, "w");
-    bool is_written = file != NULL && write_header(file);
-    while (is_written && (address = kz_book_next(book, &cursor)) != NULL) {
-        size_t record_size = encode(address, bytes);
-        is_written = fwrite(bytes, record_size, 1, file) == 1;
-        size += (off_t)record_size;
-    }
-    is_written = is_written && fflush(file) == 0 && fsync(fd) == 0;
-    enum kz_status status = is_written ? KZ_OK : kz_file_fail("write", book->new_path, error);
-    if (file != NULL) (void)fclose(file);
-    if (status == KZ_OK)
-        status = kz_file_rename(book->directory, book->new_path, book->path, error);
-    if (status != KZ_OK) {
-        if (kept >= 0) (void)close(kept);
-        return status;
-    }
-    if (book->file >= 0) (void)close(book->file);
-    book->file = kept;
-    book->size = size;
-    book->records = book->addresses.count;
-    book->is_stale = false;
-    return KZ_OK;
 }
 
 enum kz_status kz_book_tidy(struct kz_book *book, struct kz_error *error)
@@ -285,12 +290,14 @@ static enum kz_status read_file(struct kz_book *book, struct kz_error *error)
     if (fstat(book->file, &stat) != 0) return kz_file_fail("read", book->path, error);
     size_t size = (size_t)stat.st_size;
     uint8_t *bytes = kz_allocator_system.allocate(NULL, size + 1);
-    enum kz_status status = KZ_OK;
-    if (pread(book->file, bytes, size, 0) != (ssize_t)size) {
-        status = kz_file_fail("read", book->path, error);
-    } else if (size < HEADER_SIZE || memcmp(bytes, NAME, sizeof NAME) != 0) {
+    size_t size_read = 0;
+    enum kz_status status =
+        kz_file_read_at(book->file, book->path, 0, size, bytes, &size_read, error);
+    if (status == KZ_OK && size_read != size) {
+        status = kz_error_set(error, KZ_IO, "%s changed while it was read", book->path);
+    } else if (status == KZ_OK && (size < HEADER_SIZE || memcmp(bytes, NAME, sizeof NAME) != 0)) {
         status = kz_error_set(error, KZ_CORRUPT, "%s is no file of addresses", book->path);
-    } else if (kz_get_u32(bytes + sizeof NAME) != VERSION) {
+    } else if (status == KZ_OK && kz_get_u32(bytes + sizeof NAME) != VERSION) {
         status = kz_error_set(error, KZ_NEWER, "%s is of a later version: install it", book->path);
     }
     size_t end = status == KZ_OK ? take_all(book, bytes, size) : size;
@@ -314,15 +321,13 @@ enum kz_status kz_book_open(const char *directory, struct kz_book **out_book,
     kz_index_init(&book->by_number, &kz_allocator_system);
     kz_index_init(&book->by_application, &kz_allocator_system);
     book->file = book->lock = -1;
-    (void)snprintf(book->directory, sizeof book->directory, "%s", directory);
     enum kz_status status = kz_path_join(directory, "addresses", book->path, error);
-    if (status == KZ_OK) status = kz_path_join(directory, "addresses.new", book->new_path, error);
     if (status == KZ_OK) status = kz_directory_lock(directory, true, &book->lock, error);
     if (status == KZ_OK) {
         book->file = open(book->path, O_RDWR | O_CLOEXEC);
         if (book->file >= 0) {
             status = read_file(book, error);
-        } else if (access(book->path, F_OK) == 0) {
+        } else if (errno != ENOENT) {
             status = kz_file_fail("open", book->path, error);
         }
     }

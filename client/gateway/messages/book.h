@@ -55,7 +55,9 @@ unsigned kz_book_list(const struct kz_book *book, uint64_t application,
 struct kz_address *kz_book_next(const struct kz_book *book, uint32_t *cursor);
 
 /* Writes the file anew if it has what was erased, if it lacks what could not be written, or if most
- * of it was replaced. Errors: KZ_IO, KZ_NO_SPACE; the old file stays in use. */
+ * of it was replaced. Errors: KZ_IO, KZ_NO_SPACE; the old file stays in use unless it was
+ * already replaced. In that case, and after a failed sync, the next write rewrites the file first.
+ */
 enum kz_status kz_book_tidy(struct kz_book *book, struct kz_error *error);
 
 #endif

@@ -5,6 +5,7 @@
 #include "client/gateway/messages/book.h"
 #include "statemachine/base/hex.h"
 
+#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -13,6 +14,31 @@
 
 static char directory[64];
 static char path[80];
+
+static bool directory_sync_fails;
+static bool data_sync_fails; /* and loses the last byte, as a failed write-back loses data */
+
+int __real_fsync(int file);
+int __wrap_fsync(int file);
+int __real_fdatasync(int file);
+int __wrap_fdatasync(int file);
+
+int __wrap_fsync(int file)
+{
+    struct stat about;
+    assert_int_equal(fstat(file, &about), 0);
+    if (!directory_sync_fails || !S_ISDIR(about.st_mode)) return __real_fsync(file);
+    errno = EIO;
+    return -1;
+}
+
+int __wrap_fdatasync(int file)
+{
+    if (!data_sync_fails) return __real_fdatasync(file);
+    assert_int_equal(ftruncate(file, lseek(file, 0, SEEK_END) - 1), 0);
+    errno = EIO;
+    return -1;
+}
 
 static int begin(void **state)
 {
@@ -192,6 +218,41 @@ static void what_a_full_disk_did_not_take_is_written_later(void **state)
     kz_book_close(book);
 }
 
+/* Adds an address to BOOK, closes it, and checks that the address is there after a restart. */
+static void check_that_the_next_address_is_kept(struct kz_book *book)
+{
+    struct kz_address *found[KZ_ADDRESSES_MAX];
+    (void)add(book, 9, KZ_WAY_MAIL, "next@example.kz");
+    kz_book_close(book);
+    book = open_book();
+    assert_int_equal(kz_book_list(book, 9, found), 1);
+    kz_book_close(book);
+}
+
+static void an_address_is_kept_after_a_failed_sync_of_the_directory(void **state)
+{
+    struct kz_book *book = open_book();
+    (void)state;
+    assert_int_equal(kz_book_erase(book, add(book, 5, KZ_WAY_MAIL, "ana@example.kz"), NULL), KZ_OK);
+    directory_sync_fails = true;
+    enum kz_status status = kz_book_tidy(book, NULL);
+    directory_sync_fails = false;
+    assert_int_equal(status, KZ_IO);
+    check_that_the_next_address_is_kept(book);
+}
+
+static void an_address_is_kept_after_a_failed_sync_of_the_file(void **state)
+{
+    struct kz_book *book = open_book();
+    struct kz_address *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    (void)state;
+    data_sync_fails = true;
+    enum kz_status status = kz_book_put(book, address, NULL);
+    data_sync_fails = false;
+    assert_int_equal(status, KZ_IO);
+    check_that_the_next_address_is_kept(book);
+}
+
 static void only_addresses_are_addresses(void **state)
 {
     static const struct {
@@ -239,6 +300,10 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_record_that_was_cut_off_is_dropped, begin, end),
         cmocka_unit_test_setup_teardown(what_a_full_disk_did_not_take_is_written_later, begin, end),
         cmocka_unit_test_setup_teardown(damage_is_told_and_nothing_is_written_over, begin, end),
+        cmocka_unit_test_setup_teardown(an_address_is_kept_after_a_failed_sync_of_the_directory,
+                                        begin, end),
+        cmocka_unit_test_setup_teardown(an_address_is_kept_after_a_failed_sync_of_the_file, begin,
+                                        end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

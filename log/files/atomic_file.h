@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Atomic, durable writing of a whole file. The content goes to a temporary file in the same
+ * directory, which is synced and then given its final name; the directory is synced last. A reader
+ * sees either the previous file or the complete new one, also after a power cut. */
+#ifndef KZ_ATOMIC_FILE_H
+#define KZ_ATOMIC_FILE_H
+
+#include "statemachine/base/status.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <sys/stat.h>
+
+struct kz_atomic_file {
+    const void *bytes;
+    size_t size;
+    mode_t mode;              /* the permissions; the umask does not apply */
+    const struct stat *owner; /* if not NULL, the file gets this user and group */
+    bool create_only;         /* an existing file is kept, and that is not an error */
+    /* No other process writes this file at the same time. The temporary file is then PATH.new, so
+     * the next write removes what a crash left behind. Otherwise it has a random name. */
+    bool is_sole_writer;
+};
+
+/* Writes FILE to PATH. After an error PATH is unchanged, unless only the sync of the directory
+ * failed: then PATH is the new file, but a power cut may undo that. Errors: KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_atomic_file_write(const char *path, const struct kz_atomic_file *file,
+                                    struct kz_error *error);
+
+#endif
