@@ -43,8 +43,9 @@ enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
 
     size_t size = fread(text, 1, KZ_PROOF_TEXT_SIZE, file);
     bool failed = ferror(file) != 0;
+    int code = errno;
     (void)fclose(file);
-    if (failed) return kz_error_set(error, KZ_USAGE, "cannot read %s", path);
+    if (failed) return kz_error_set(error, KZ_USAGE, "cannot read %s: %s", path, strerror(code));
     const char *fault = kz_saved_fault(text, size);
     if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
     size = mend(text, size);

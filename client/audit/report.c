@@ -14,6 +14,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 struct request {
     const char *data;
@@ -70,7 +71,9 @@ static int write_file(const char *path, bool is_csv, const struct kz_findings *f
         } else {
             kz_page_write(&paper, request->language, findings);
         }
-        bool is_written = ferror(file) == 0;
+        /* Some write errors show only in a sync. Pipes and devices cannot be synced (EINVAL). */
+        bool is_written = fflush(file) == 0 && ferror(file) == 0 &&
+                          (fdatasync(fileno(file)) == 0 || errno == EINVAL);
         if (fclose(file) == 0 && is_written) return KZ_EXIT_OK;
     }
     kz_report("cannot write %s: %s", path, strerror(errno));

@@ -34,7 +34,7 @@ int kz_cli_fail_usage(const struct subcommand *subcommand)
 static const char *find_new_key(const struct cli *cli)
 {
     const char *named = cli->key_file != NULL ? cli->key_file : getenv("KEZEK_KEY");
-    bool is_new = named != NULL && named[0] != '\0' && access(named, F_OK) != 0;
+    bool is_new = named != NULL && named[0] != '\0' && access(named, F_OK) != 0 && errno == ENOENT;
     return is_new ? named : NULL;
 }
 

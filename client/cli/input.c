@@ -17,8 +17,9 @@ bool kz_input_take(struct input *input, const char **out_text, size_t *out_size)
     size_t left = input->end - input->start;
     const char *newline = memchr(first, '\n', left);
     size_t size = newline == NULL ? left : (size_t)(newline - first) + 1;
+    bool is_complete = input->ended && input->error == 0; /* a failed read may have cut a line */
 
-    if (newline == NULL && !input->ended && left <= KZ_LINE_INPUT_SIZE_MAX) return false;
+    if (newline == NULL && !is_complete && left <= KZ_LINE_INPUT_SIZE_MAX) return false;
     if (size == 0) return false;
     input->start += size;
     *out_text = first;

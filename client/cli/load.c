@@ -124,7 +124,10 @@ static bool check_file(struct load *load, struct input *input)
     load->lines = load->bytes = 0;
     input->start = input->end = 0;
     input->ended = false;
-    return !load->malformed && lseek(input->file, 0, SEEK_SET) == 0;
+    if (load->malformed) return false;
+    if (lseek(input->file, 0, SEEK_SET) == 0) return true;
+    (void)kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
+    return false;
 }
 
 /* Reads one line and sends it, or says what is wrong. */
@@ -201,10 +204,11 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     bool is_stdin = strcmp(load.path, "-") == 0;
     static struct input input;
     input.file = is_stdin ? STDIN_FILENO : open(load.path, O_RDONLY | O_CLOEXEC);
-    if (input.file < 0) return kz_cli_fail(EXIT_USAGE, "%s: %s", load.path, strerror(errno));
+    if (input.file < 0 || fstat(input.file, &status) != 0)
+        return kz_cli_fail(EXIT_USAGE, "%s: %s", load.path, strerror(errno));
 
     if (is_stdin) load.path = "<stdin>";
-    if (fstat(input.file, &status) == 0 && S_ISREG(status.st_mode)) {
+    if (S_ISREG(status.st_mode)) {
         load.bytes_in_all = (uint64_t)status.st_size;
         if (!check_file(&load, &input)) {
             (void)close(input.file);

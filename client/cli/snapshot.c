@@ -214,8 +214,8 @@ static int save_directory(const struct cli *cli, const char *from, const char *d
 
     enum kz_status status = kz_source_open(from, KZ_LOG_READ_ONLY, &source, &error);
     if (status == KZ_OK) {
-        kz_owner_become(dirname(path));
-        status = kz_draft_open(directory, false, &draft, &error);
+        status = kz_owner_become(dirname(path), &error);
+        if (status == KZ_OK) status = kz_draft_open(directory, false, &draft, &error);
         if (status == KZ_OK) {
             status = copy_to(cli, &draft, source.log, &error);
             kz_draft_close(&draft);

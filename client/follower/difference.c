@@ -54,5 +54,5 @@ enum kz_status kz_difference_keep(const char *data, const struct kz_difference *
                       write_bytes(file, &difference->sent) && fsync(file) == 0;
     if (!is_written) status = kz_file_fail("write", path, error);
     (void)close(file);
-    return status;
+    return status == KZ_OK ? kz_directory_sync(data, error) : status;
 }

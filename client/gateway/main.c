@@ -5,6 +5,7 @@
 #include "client/gateway/messages/process.h"
 #include "client/gateway/serving.h"
 #include "client/gateway/trials/process.h"
+#include "log/files/streams.h"
 
 #include <string.h>
 
@@ -26,7 +27,7 @@ static enum kz_gateway_command read_command(int argc, char *const *argv)
     return KZ_COMMAND_SERVE;
 }
 
-int main(int argc, char **argv)
+static int run(int argc, char **argv)
 {
     static struct kz_gateway_options options;
     struct kz_error error = {.text = ""};
@@ -50,4 +51,10 @@ int main(int argc, char **argv)
     if (options.check_config) return 0;
     if (command == KZ_COMMAND_KEYS) return run_keys(&options);
     return command == KZ_COMMAND_MESSAGES ? kz_messages_run(&options) : kz_serve(&options);
+}
+
+int main(int argc, char **argv)
+{
+    kz_streams_hold();
+    return kz_streams_finish("kezek-gateway", run(argc, argv));
 }

@@ -7,6 +7,7 @@
 #include "statemachine/base/hex.h"
 #include "statemachine/base/utf8.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,23 +27,33 @@ json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
     return json;
 }
 
+/* Writes the reason for errno to OUT_REASON. Returns NULL. */
+static json_t *fail_reading(json_error_t *out_reason)
+{
+    *out_reason = (json_error_t){.line = -1, .column = -1};
+    (void)snprintf(out_reason->text, sizeof out_reason->text, "cannot read the file: %s",
+                   strerror(errno));
+    return NULL;
+}
+
 json_t *kz_value_load_file(const char *path, json_error_t *out_reason)
 {
     size_t size = 0;
     char *text = NULL;
     FILE *file = fopen(path, "re");
-    if (file == NULL) return json_load_file(path, 0, out_reason); /* says why */
+    if (file == NULL) return fail_reading(out_reason);
 
     FILE *memory = open_memstream(&text, &size);
     char part[4096];
-    for (size_t count = 1; memory != NULL && count > 0;) {
-        count = fread(part, 1, sizeof part, file);
-        (void)fwrite(part, 1, count, memory);
+    bool is_read = memory != NULL;
+    while (is_read && feof(file) == 0) {
+        size_t count = fread(part, 1, sizeof part, file);
+        is_read = ferror(file) == 0 && fwrite(part, 1, count, memory) == count;
     }
-    bool is_read = memory != NULL && fclose(memory) == 0 && ferror(file) == 0;
+    is_read = is_read && fflush(memory) == 0;
+    json_t *json = is_read ? kz_value_load(text, size, out_reason) : fail_reading(out_reason);
+    if (memory != NULL) (void)fclose(memory);
     (void)fclose(file);
-    json_t *json =
-        is_read ? kz_value_load(text, size, out_reason) : json_load_file(path, 0, out_reason);
     free(text);
     return json;
 }

@@ -44,7 +44,8 @@ static enum kz_status move(const char *directory, const char *name,
     char to[KZ_PATH_SIZE];
     struct stat file;
     enum kz_status status = kz_path_join(directory, name, from, error);
-    if (status != KZ_OK || lstat(from, &file) != 0) return status;
+    if (status != KZ_OK) return status;
+    if (lstat(from, &file) != 0) return errno == ENOENT ? KZ_OK : kz_file_fail("read", from, error);
 
     if (folder[0] == '\0') status = make_folder(directory, folder, error);
     if (status == KZ_OK) status = kz_path_join(folder, name, to, error);

@@ -6,7 +6,6 @@
 #include "log/files/node_files.h"
 #include "log/files/progress.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -24,23 +23,25 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
         return kz_error_set(error, KZ_IO, "cannot open %s: %s", path, strerror(errno));
     }
     /* lost+found: the directory is a disk of its own. */
-    static const char *const allowed[] = {".", "..", "lock", PLACE, "lost+found"};
+    static const char *const allowed[] = {"lock", PLACE, "lost+found"};
     enum kz_status status = KZ_OK;
+    enum kz_status listed = KZ_OK;
     bool is_node = false;
-    const struct dirent *entry = NULL;
-    while (!is_node && (entry = readdir(directory)) != NULL) {
+    const char *name = NULL;
+    while (!is_node && (listed = kz_directory_next(directory, path, &name, error)) == KZ_OK &&
+           name != NULL) {
         bool is_allowed = false;
         for (size_t i = 0; i < sizeof allowed / sizeof allowed[0]; i++) {
-            if (strcmp(entry->d_name, allowed[i]) == 0) is_allowed = true;
+            if (strcmp(name, allowed[i]) == 0) is_allowed = true;
         }
-        is_node = may_be_node && kz_aside_is_own(entry->d_name);
+        is_node = may_be_node && kz_aside_is_own(name);
         if (!is_allowed && status == KZ_OK) {
             status = kz_error_set(error, KZ_EXISTS, "%s is not empty: it has %s. Name a new folder",
-                                  path, entry->d_name);
+                                  path, name);
         }
     }
     (void)closedir(directory);
-    return is_node ? KZ_OK : status;
+    return is_node || listed != KZ_OK ? listed : status;
 }
 
 static void remove_draft(const struct kz_draft *directory)
@@ -100,7 +101,7 @@ void kz_draft_close(struct kz_draft *directory)
     char name[KZ_DRAFT_PATH_SIZE + 32];
     remove_draft(directory);
     (void)snprintf(name, sizeof name, "%s/ledger", directory->path);
-    if (access(name, F_OK) != 0) {
+    if (access(name, F_OK) != 0 && errno == ENOENT) {
         (void)snprintf(name, sizeof name, "%s/lock", directory->path);
         (void)unlink(name);
     }

@@ -3,9 +3,11 @@
 #ifndef KZ_OWNER_H
 #define KZ_OWNER_H
 
+#include "statemachine/base/status.h"
+
 /* Makes new files belong to the owner of DIRECTORY, if root runs this program and the directory is
- * there. Only what the owner may do can be done meanwhile. */
-void kz_owner_become(const char *directory);
+ * there. Only what the owner may do can be done meanwhile. Errors: KZ_IO. */
+enum kz_status kz_owner_become(const char *directory, struct kz_error *error);
 
 /* Is root again, if it was. */
 void kz_owner_end(void);

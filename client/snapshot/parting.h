@@ -8,12 +8,14 @@
 
 #include "log/log.h"
 
-/* Returns: the last index, up to LAST, at which both have the same entry; 0: none. A damaged entry
- * counts by its term. */
-uint64_t kz_parting_find(struct kz_log *one, struct kz_log *other, uint64_t last);
+/* Finds the last index, up to LAST, at which both have the same entry; 0: none. A damaged entry
+ * counts by its term. Errors: KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_parting_find(struct kz_log *one, struct kz_log *other, uint64_t last,
+                               uint64_t *out_shared, struct kz_error *error);
 
-/* Returns: how many of the entries after SHARED, up to LAST, are commands: they have a request id.
- * Damaged entries are not counted. */
-uint64_t kz_parting_count_commands(struct kz_log *log, uint64_t shared, uint64_t last);
+/* Counts the entries after SHARED, up to LAST, that are commands: they have a request id. Damaged
+ * entries are not counted. Errors: KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_parting_count_commands(struct kz_log *log, uint64_t shared, uint64_t last,
+                                         uint64_t *out_count, struct kz_error *error);
 
 #endif

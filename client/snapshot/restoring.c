@@ -98,6 +98,13 @@ static enum kz_status number_administrator(struct kz_founding *founding,
         end->rules, RULES_WITH_FOUNDERS);
 }
 
+/* Returns whether STATUS means that a file could not be read, so that its content is unknown. A
+ * restore replaces a file that is missing or damaged, but never such a one. */
+static bool is_unreadable(enum kz_status status)
+{
+    return status == KZ_IO || status == KZ_NO_MEMORY || status == KZ_NO_SPACE;
+}
+
 /* ---- SOURCE is DATA ---- */
 
 static bool is_same_directory(const char *a, const char *b)
@@ -127,7 +134,9 @@ static enum kz_status found_in_place(struct kz_restoring *restoring, struct kz_s
     const struct kz_vote none = {.term = 0};
     struct kz_identity identity = nobody;
     struct kz_vote vote = none;
-    bool has_identity = kz_identity_read(data, &identity, &vote, NULL) == KZ_OK;
+    enum kz_status status = kz_identity_read(data, &identity, &vote, error);
+    if (is_unreadable(status)) return status;
+    bool has_identity = status == KZ_OK;
     if (is_alone(restoring, &identity)) {
         uint32_t count = 0;
         const struct kz_term_run *runs = kz_log_term_runs(source->log, &count);
@@ -140,7 +149,7 @@ static enum kz_status found_in_place(struct kz_restoring *restoring, struct kz_s
     kz_log_close(source->log);
     source->log = NULL;
     /* An older copy of the ledger is good enough where nothing newer is left. */
-    enum kz_status status = kz_reached_forget(data, error);
+    status = kz_reached_forget(data, error);
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_EXISTING, 0, &source->log, error);
     if (status == KZ_OK) status = kz_identity_write(data, &nobody, &none, error);
     if (status != KZ_OK) return status;
@@ -182,11 +191,17 @@ static enum kz_status compare(const struct kz_restoring *restoring, struct kz_lo
     uint64_t last = find_last(present, identity);
     uint64_t term = kz_terms_find(runs, count, last);
     bool is_newer = term > end->term || (term == end->term && last > end->index);
-    uint64_t shared = kz_parting_find(source, present, last < end->index ? last : end->index);
     /* A later leader may have replaced entries that have no result. */
     uint64_t counted = term < end->term ? kz_log_applied_index(present) : last;
-    uint64_t here = kz_parting_count_commands(present, shared, counted);
-    uint64_t there = kz_parting_count_commands(source, shared, end->index);
+    uint64_t shared = 0;
+    uint64_t here = 0;
+    uint64_t there = 0;
+    enum kz_status status =
+        kz_parting_find(source, present, last < end->index ? last : end->index, &shared, error);
+    if (status == KZ_OK) status = kz_parting_count_commands(present, shared, counted, &here, error);
+    if (status == KZ_OK)
+        status = kz_parting_count_commands(source, shared, end->index, &there, error);
+    if (status != KZ_OK) return status;
 
     if (here == 0 && (there > 0 || !is_newer)) return KZ_OK;
     if (there > 0) {
@@ -206,7 +221,7 @@ static enum kz_status compare(const struct kz_restoring *restoring, struct kz_lo
         data, last, term, restoring->source, end->index, end->term, data, data, data);
 }
 
-/* Looks at the ledger that DATA holds, if it can be read. */
+/* Looks at the ledger that DATA holds, unless it is missing or damaged. */
 static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_log *source,
                                       struct kz_error *error)
 {
@@ -215,10 +230,19 @@ static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_
     struct kz_log *present = NULL;
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote;
-    enum kz_status status = KZ_OK;
-    if (kz_log_open(data, KZ_LOG_READ_ONLY, 0, &present, NULL) != KZ_OK) return KZ_OK;
+    struct kz_error reason = {.text = ""};
+    enum kz_status status = kz_identity_read(data, &identity, &vote, error);
+    if (is_unreadable(status)) return status;
 
-    (void)kz_identity_read(data, &identity, &vote, NULL);
+    status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &present, &reason);
+    if (is_unreadable(status)) {
+        return kz_error_set(error, status,
+                            "%s. That ledger may have newer entries, so it was not replaced. To "
+                            "give it up, first type: mv %s/ledger %s/ledger.old",
+                            reason.text, data, data);
+    }
+    if (status != KZ_OK) return KZ_OK;
+
     restoring->was_done = kz_founding_is_in(founding, present);
     if (!restoring->was_done) {
         status = compare(restoring, source, present, &identity, error);
@@ -264,15 +288,14 @@ static enum kz_status copy_to_data(struct kz_restoring *restoring, struct kz_log
 enum kz_status kz_restoring_run(struct kz_restoring *restoring, struct kz_source *source,
                                 struct kz_error *error)
 {
-    enum kz_status status = KZ_OK;
     struct kz_ledger_end end;
     bool is_in_place = is_same_directory(restoring->source, restoring->data);
-    kz_owner_become(restoring->data);
-    if (is_in_place) {
+    enum kz_status status = kz_owner_become(restoring->data, error);
+    if (status == KZ_OK && is_in_place) {
         status = kz_survey_run(source->log, "checked", NULL, &end, error);
         if (status == KZ_OK) status = number_administrator(&restoring->founding, &end, error);
         if (status == KZ_OK) status = found_in_place(restoring, source, error);
-    } else {
+    } else if (status == KZ_OK) {
         status = copy_to_data(restoring, source->log, error);
     }
     kz_owner_end();

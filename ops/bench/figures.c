@@ -58,7 +58,7 @@ static bool fetch(const char *address, size_t size, char out[static ANSWER_SIZE_
     }
     (void)close(fd);
     out[used] = '\0';
-    return used > 0;
+    return got >= 0 && used > 0; /* missing samples of a partial answer would count as zero */
 }
 
 /* Returns: the sample NAME (with its labels) of the exposition TEXT; 0 when there is none. */

@@ -51,6 +51,12 @@ if(TARGET kezek-audit)
         "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so")
 endif()
 
+if(TARGET kezek-audit AND TARGET kezek-gateway)
+    add_test(NAME client_io_errors COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_io_errors.py)
+    set_tests_properties(client_io_errors PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+endif()
+
 if(TARGET kezekd)
     add_test(NAME cli_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_live.py)
     add_test(NAME older_register_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_older_register.py)

@@ -4,6 +4,8 @@
 import base64
 import datetime
 import json
+import os
+import re
 import secrets
 import unittest
 
@@ -215,9 +217,25 @@ class Staff(unittest.TestCase):
             actors = self.ask(town, chief, "/api/v1/actors")[1]["actors"]
             return {actor["number"]: (actor["since"], actor["last_entry"]) for actor in actors}
 
+        self.check_devices_of_a_damaged_copy(town, chief)
         self.assertEqual(dates()[12], ("2026-11-25", None))
         town.wait_for(lambda: dates()[10] == ("2026-11-24", "2026-11-25"))
         self.check_register(town, chief)
+
+    def check_devices_of_a_damaged_copy(self, town, chief) -> None:
+        """An entry that cannot be read is not taken for the end of the ledger, which would give wrong dates."""
+        with (town.directory / "copy/ledger/data.mdb").open("r+b", buffering=0) as file:
+            name = "Екібастұз".encode()
+            offsets = [match.start() for match in re.finditer(name, file.read())]
+
+            def put(byte: bytes) -> None:
+                for offset in offsets:
+                    os.pwrite(file.fileno(), byte, offset)
+
+            put(b"?")
+            status, problem = self.ask(town, chief, "/api/v1/actors")
+            put(name[:1])
+        self.assertEqual((status, problem.get("type")), (503, "busy"))
 
     def check_register(self, town, chief) -> None:
         """Who brings in a register learns who is in the queue, enters the others with their old dates, and closes it."""

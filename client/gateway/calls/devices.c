@@ -34,6 +34,7 @@ struct kz_devices {
     struct device *items; /* in the order of their numbers */
     uint32_t count;
     uint32_t capacity;
+    struct kz_error error; /* the reason, if `read` stayed below `stored` */
 };
 
 struct kz_devices *kz_devices_create(void)
@@ -84,32 +85,39 @@ static struct device *find_or_add(struct kz_devices *devices, uint32_t number)
     return found;
 }
 
-static void take(struct kz_devices *devices, uint64_t index, const uint8_t *record, uint32_t size)
+/* Takes the entry after the last one that was read. */
+static enum kz_status take(struct kz_devices *devices, const uint8_t *record, uint32_t size)
 {
     int64_t time = kz_record_time(record);
     uint32_t author = kz_record_actor(record);
     struct kz_entry entry;
     uint8_t result = 0;
 
+    if (kz_record_type(record) == KZ_ACTOR && kz_record_decode(record, size, &entry) == KZ_OK) {
+        enum kz_status status =
+            kz_log_read_results(devices->log, devices->read + 1, 1, &result, &devices->error);
+        if (status != KZ_OK) return status;
+        if (result == KZ_RESULT_OK) find_or_add(devices, entry.actor_entry.number)->since = time;
+    }
     if (author != 0) find_or_add(devices, author)->last = time;
-    if (kz_record_type(record) != KZ_ACTOR || kz_record_decode(record, size, &entry) != KZ_OK ||
-        kz_log_read_results(devices->log, index, 1, &result, NULL) != KZ_OK ||
-        result != KZ_RESULT_OK)
-        return;
-    find_or_add(devices, entry.actor_entry.number)->since = time;
+    devices->read++;
+    return KZ_OK;
 }
 
 static void read_entries(uv_work_t *work)
 {
     struct kz_devices *devices = work->data;
-    struct kz_batch *batch = NULL;
+    enum kz_status status = KZ_OK;
 
-    while (devices->read < devices->stored &&
-           kz_log_read(devices->log, devices->read + 1, PIECE, PIECE_SIZE, &batch, NULL) == KZ_OK) {
-        for (uint32_t i = 0; i < batch->count; i++) {
+    while (status == KZ_OK && devices->read < devices->stored) {
+        struct kz_batch *batch = NULL;
+        uint64_t left = devices->stored - devices->read;
+        status = kz_log_read(devices->log, devices->read + 1, left < PIECE ? (uint32_t)left : PIECE,
+                             PIECE_SIZE, &batch, &devices->error);
+        for (uint32_t i = 0; status == KZ_OK && i < batch->count; i++) {
             uint32_t size = 0;
             const uint8_t *record = kz_batch_record(batch, i, &size);
-            take(devices, ++devices->read, record, size);
+            status = take(devices, record, size);
         }
         kz_batch_release(batch);
     }
@@ -125,7 +133,11 @@ static void on_read(uv_work_t *work, int status)
     while (devices->waiters != NULL) {
         struct waiter *waiter = devices->waiters;
         devices->waiters = waiter->next;
-        waiter->answer(waiter->call);
+        if (devices->read < devices->stored) {
+            kz_reply_word(waiter->call, "busy", devices->error.text);
+        } else {
+            waiter->answer(waiter->call);
+        }
         free(waiter);
     }
     devices->is_busy = false;

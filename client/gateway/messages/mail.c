@@ -197,11 +197,13 @@ static enum kz_status read_login(struct kz_mail *mail, const char *path, struct 
     FILE *file = fopen(path, "re");
     if (file == NULL) return kz_file_fail("read", path, error);
     bool is_there = fgets(line, sizeof line, file) != NULL;
+    enum kz_status status = ferror(file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
     (void)fclose(file);
     const char *name = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
     line[strcspn(line, "\r\n")] = '\0';
     (void)snprintf(mail->name, sizeof mail->name, "%s", name);
     explicit_bzero(line, sizeof line);
+    if (status != KZ_OK) return status;
     char *colon = strchr(mail->name, ':');
     if (!is_there || colon == NULL || colon == mail->name)
         return kz_error_set(error, KZ_USAGE, "%s: its first line has to be NAME:PASSWORD", path);

@@ -192,8 +192,11 @@ static enum kz_status read_file(struct reading *reading)
     reading->is_file = true;
     int line = ini_parse_stream(kz_ini_lines_next, &lines, take_key, reading);
     bool is_unread = ferror(lines.file) != 0;
+    int code = errno;
     fclose(lines.file);
-    if (is_unread) return kz_error_set(reading->error, KZ_USAGE, "config: can not read %s", path);
+    if (is_unread)
+        return kz_error_set(reading->error, KZ_USAGE, "config: can not read %s: %s", path,
+                            strerror(code));
     if (line == 0 && lines.too_long)
         return kz_error_set(reading->error, KZ_USAGE,
                             "%s:%u: the line is too long; allowed: 198 bytes", path, lines.line);

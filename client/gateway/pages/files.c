@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/pages/files.h"
 
+#include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/record/words.h"
 
 #include <errno.h>
-#include <fts.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,19 +47,18 @@ static const char *type_of(const char *path)
 
 /* ---- Reading ---- */
 
-static enum kz_status read_bytes(const FTSENT *entry, struct kz_file_bytes *out,
+static enum kz_status read_bytes(const char *path, size_t size, struct kz_file_bytes *out,
                                  struct kz_error *error)
 {
-    size_t size = (size_t)entry->fts_statp->st_size;
-    FILE *file = fopen(entry->fts_accpath, "re");
+    FILE *file = fopen(path, "re");
 
-    if (file == NULL)
-        return kz_error_set(error, KZ_IO, "can not open %s: %s", entry->fts_path, strerror(errno));
+    if (file == NULL) return kz_file_fail("open", path, error);
     out->bytes = kz_allocator_system.allocate(NULL, size + 1);
     out->size = fread(out->bytes, 1, size, file);
+    enum kz_status status = ferror(file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
     (void)fclose(file);
-    if (out->size == size) return KZ_OK;
-    return kz_error_set(error, KZ_IO, "%s changed while it was read", entry->fts_path);
+    if (status != KZ_OK || out->size == size) return status;
+    return kz_error_set(error, KZ_IO, "%s changed while it was read", path);
 }
 
 static struct kz_file *add(struct kz_files *files)
@@ -75,19 +74,50 @@ static struct kz_file *add(struct kz_files *files)
     return &files->items[files->count++];
 }
 
-static enum kz_status take(struct kz_files *files, const FTSENT *entry, size_t root_size,
+static enum kz_status take(struct kz_files *files, const char *path, size_t size, size_t root_size,
                            struct kz_error *error)
 {
-    files->bytes += (size_t)entry->fts_statp->st_size;
+    files->bytes += size;
     if (files->bytes > KZ_FILES_SIZE_MAX)
         return kz_error_set(error, KZ_TOO_LARGE, "the pages have more than 64 MiB");
 
     struct kz_file *file = add(files);
-    file->path = strdup(entry->fts_path + root_size);
+    file->path = strdup(path + root_size);
     if (file->path == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the pages");
     file->type = type_of(file->path);
-    enum kz_status status = read_bytes(entry, &file->plain, error);
+    enum kz_status status = read_bytes(path, size, &file->plain, error);
     if (status == KZ_OK) file->hash = kz_hash64(file->plain.bytes, file->plain.size, 0);
+    return status;
+}
+
+/* Takes all files below the directory PATH, except hidden ones, and follows links. fts(3) and
+ * nftw(3) are not used, because they take a failed readdir() for the end of a directory.
+ * KZ_PATH_SIZE bounds the depth of the recursion. */
+static enum kz_status take_all(struct kz_files *files, const char *path, size_t root_size,
+                               struct kz_error *error)
+{
+    DIR *directory = opendir(path);
+    if (directory == NULL) return kz_file_fail("open", path, error);
+
+    enum kz_status status = KZ_OK;
+    while (status == KZ_OK) {
+        char inner[KZ_PATH_SIZE];
+        struct stat file;
+        const char *name = NULL;
+        status = kz_directory_next(directory, path, &name, error);
+        if (status != KZ_OK || name == NULL) break;
+        if (name[0] == '.') continue;
+        status = kz_path_join(path, name, inner, error);
+        if (status != KZ_OK) break;
+        if (stat(inner, &file) != 0) {
+            if (errno != ENOENT) status = kz_file_fail("read", inner, error);
+        } else if (S_ISDIR(file.st_mode)) {
+            status = take_all(files, inner, root_size, error);
+        } else if (S_ISREG(file.st_mode)) {
+            status = take(files, inner, (size_t)file.st_size, root_size, error);
+        }
+    }
+    (void)closedir(directory);
     return status;
 }
 
@@ -102,21 +132,9 @@ static enum kz_status read_all(struct kz_files *files, const char *directory,
     if (size >= sizeof root) return kz_error_set(error, KZ_USAGE, "%s is too long", directory);
     memcpy(root, directory, size);
     root[size] = '\0';
-    char *const roots[] = {root, NULL};
-    FTS *walk = fts_open(roots, FTS_LOGICAL | FTS_NOCHDIR, NULL);
-    if (walk == NULL) return kz_error_set(error, KZ_IO, "can not open %s", directory);
 
-    enum kz_status status = KZ_OK;
-    FTSENT *entry;
-    while (status == KZ_OK && (entry = fts_read(walk)) != NULL) {
-        if (entry->fts_level > 0 && entry->fts_name[0] == '.') {
-            (void)fts_set(walk, entry, FTS_SKIP);
-        } else if (entry->fts_info == FTS_F) {
-            status = take(files, entry, size, error);
-        }
-    }
-    (void)fts_close(walk);
-    if (status == KZ_OK && files->count == 0)
+    enum kz_status status = take_all(files, root, size, error);
+    if ((status == KZ_OK || status == KZ_NOT_FOUND) && files->count == 0)
         return kz_error_set(error, KZ_NOT_FOUND,
                             "there are no pages in %s; a build makes them in its folder portal",
                             directory);

@@ -65,8 +65,10 @@ int kz_trials_run(const char *data)
     set_bounds();
     size_t size = fread(text, 1, sizeof text, stdin);
     enum kz_status status = kz_line_parse(text, size, KZ_LINE_COMMAND, &line, &error);
+    if (ferror(stdin) != 0) status = kz_error_set(&error, KZ_IO, "cannot read standard input");
     if (status == KZ_OK && line.entry.type != KZ_POLICY) status = KZ_MALFORMED;
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &log, &error);
+    if (status == KZ_NOT_FOUND) status = KZ_IO; /* a missing ledger is not a short history */
     if (status == KZ_OK) {
         status = kz_trial_run(data, log, &line.entry.policy, &trial, &error);
         kz_log_close(log);

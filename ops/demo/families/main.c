@@ -311,9 +311,15 @@ int main(int argc, char **argv)
     (void)uv_run(&families->loop, UV_RUN_DEFAULT);
 
     report(families);
-    int closed = fclose(families->answers);
+    bool is_written = ferror(families->answers) == 0;
+    is_written = fclose(families->answers) == 0 && is_written;
+    if (!is_written) (void)fprintf(stderr, "kezek-families: cannot write %s\n", argv[6]);
+    if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+        (void)fputs("kezek-families: cannot write to standard output\n", stderr);
+        is_written = false;
+    }
     (void)uv_loop_close(&families->loop);
-    bool complete = families->unknown == 0 && closed == 0;
+    bool complete = families->unknown == 0 && is_written;
     town_finish(&families->town);
     agenda_finish(&families->agenda);
     free(families);

@@ -279,5 +279,7 @@ int main(int argc, char **argv)
     for (village.date++; village.date < end; village.date++)
         live(&village);
     kz_machine_destroy(village.machine);
-    return fflush(stdout) == 0 ? 0 : 1;
+    if (fflush(stdout) == 0 && ferror(stdout) == 0) return 0;
+    (void)fputs("kezek-village: cannot write to standard output\n", stderr);
+    return 1;
 }
