@@ -11,7 +11,8 @@
 struct kz_store {
     MDB_env *environment;
     MDB_dbi tables[KZ_TABLE_END];
-    int file; /* LMDB's own descriptor of the data file */
+    int file;      /* LMDB's own descriptor of the data file */
+    int lock_file; /* lock_file.h; -1 if there is none */
     uint64_t page_size;
     uint64_t map_size;
     uint64_t room;        /* bytes to keep free beyond what the next write needs */

@@ -52,9 +52,18 @@ struct pages {
     uint8_t odd[META_SIZE];
 };
 
-static bool read_meta(int file, off_t offset, uint8_t out_meta[static META_SIZE])
+static enum kz_status read_meta(int file, const char *path, off_t offset,
+                                uint8_t out_meta[static META_SIZE], struct kz_error *error)
 {
-    return pread(file, out_meta, META_SIZE, offset) == META_SIZE;
+    for (size_t done = 0; done < META_SIZE;) {
+        ssize_t size = pread(file, out_meta + done, META_SIZE - done, offset + (off_t)done);
+        if (size < 0 && errno == EINTR) continue;
+        if (size < 0)
+            return kz_error_set(error, KZ_IO, "cannot read %s: %s", path, strerror(errno));
+        if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is cut", path);
+        done += (size_t)size;
+    }
+    return KZ_OK;
 }
 
 /* Returns: the size of a page, as the first page says; 0 when it says nothing possible. */
@@ -75,15 +84,15 @@ static enum kz_status check(int file, const char *path, struct kz_error *error)
     uint32_t page_size = 0;
     do {
         before = pages;
-        if (!read_meta(file, 0, pages.even))
-            return kz_error_set(error, KZ_CORRUPT, "%s is cut or can not be read", path);
+        enum kz_status status = read_meta(file, path, 0, pages.even, error);
+        if (status != KZ_OK) return status;
         page_size = page_size_of(pages.even);
         if (page_size == 0) {
             return kz_error_set(error, KZ_MALFORMED,
                                 "%s is no ledger, or its first page is damaged", path);
         }
-        if (!read_meta(file, (off_t)page_size, pages.odd))
-            return kz_error_set(error, KZ_CORRUPT, "%s is cut or can not be read", path);
+        status = read_meta(file, path, (off_t)page_size, pages.odd, error);
+        if (status != KZ_OK) return status;
     } while (memcmp(&before, &pages, sizeof before) != 0);
 
     const uint8_t *last = last_of(pages.even, pages.odd);

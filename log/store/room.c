@@ -168,23 +168,27 @@ static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint
     return kz_lmdb_status(code) == KZ_NO_SPACE ? extend(store, have, need) : code;
 }
 
-/* Returns: bytes of the free pages that the next write may use, counted until there are SIZE. A
- * damaged list counts as none: the write itself finds the damage. */
-static uint64_t free_bytes(const struct kz_store *store, uint64_t size)
+/* Counts the bytes of the free pages that the next write may use, until there are SIZE. Returns: an
+ * LMDB code. */
+static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_t *out_bytes)
 {
     MDB_txn *txn = NULL;
     uint64_t count = 0;
-    if (kz_lmdb_begin_read(store, &txn) != MDB_SUCCESS) return 0;
+    int code = kz_lmdb_begin_read(store, &txn);
+    if (code != MDB_SUCCESS) return code;
     uint64_t end = oldest_reader(store).transaction; /* TXN, unless there is an older one */
-    if (count_free(txn, 0, end, size / store->page_size + 1, &count) != 0) count = 0;
+    code = count_free(txn, 0, end, size / store->page_size + 1, &count);
     mdb_txn_abort(txn);
-    return count * store->page_size;
+    if (code == MDB_SUCCESS) *out_bytes = count * store->page_size;
+    return code;
 }
 
-/* Makes sure of NEED bytes where the room can not be had any more. Returns: 0 or an errno. */
+/* Makes sure of NEED bytes where the room can not be had any more. Returns: an LMDB code. */
 static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
-    uint64_t free = free_bytes(store, need + store->room);
+    uint64_t free = 0;
+    int code = count_free_bytes(store, need + store->room, &free);
+    if (code != MDB_SUCCESS) return code;
     uint64_t end = smaller(used + need, store->map_size);
     store->has_room = free >= need + store->room;
     if (free < need) return grow(store, have, end, 0);

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/store/store.h"
 
+#include "log/store/bus_error.h"
 #include "log/store/guard.h"
 #include "log/store/lmdb.h"
+#include "log/store/lock_file.h"
 #include "log/store/meta_pages.h"
 #include "log/store/room.h"
 #include "statemachine/base/memory.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,8 +25,7 @@ static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a ledger is little-end
 #define MAP_SIZE_LEAST   (UINT64_C(1) << 30)
 #define PATH_SIZE        4096
 #define FILE_MODE        0600
-#define LOCK_FILE_SIZE   8192 /* for more than a hundred readers */
-#define ROOM_SHARE       8    /* the room is at most this part of the map */
+#define ROOM_SHARE       8 /* the room is at most this part of the map */
 
 static const char *const table_names[KZ_TABLE_END] = {
     [KZ_TABLE_HEAD] = NULL, /* LMDB's unnamed table, which has keys of bytes */
@@ -99,9 +99,16 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction)
     int code = mdb_txn_commit(transaction->txn);
     transaction->txn = NULL;
     if (code == MDB_SUCCESS) return KZ_OK;
-    enum kz_status status = kz_lmdb_fail(transaction->store, code, transaction->error);
-    if (status != KZ_NO_SPACE || can_go_on(transaction->store)) return status;
-    return kz_lmdb_fail(transaction->store, EIO, transaction->error);
+
+    const struct kz_store *store = transaction->store;
+    enum kz_status status = kz_lmdb_fail(store, code, transaction->error);
+    if (status == KZ_NO_SPACE && can_go_on(store)) return status;
+    /* On a full copy-on-write file system, even the meta page cannot be overwritten. LMDB reports a
+     * short write as EIO. */
+    if (status != KZ_NO_SPACE && (code != EIO || !kz_disk_is_full(store->path))) return status;
+    return kz_error_set(transaction->error, KZ_IO,
+                        "ledger %s: a commit failed (%s), and the disk is full: free some space",
+                        store->path, mdb_strerror(code));
 }
 
 void kz_transaction_abort(struct kz_transaction *transaction)
@@ -218,34 +225,28 @@ enum kz_status kz_table_drop_from(struct kz_transaction *transaction, enum kz_ta
 
 /* ---- Opening ---- */
 
+static void close_environment(struct kz_store *store)
+{
+    mdb_env_close(store->environment); /* NULL is fine */
+    store->environment = NULL;
+    if (store->lock_file >= 0) (void)close(store->lock_file);
+    store->lock_file = -1;
+}
+
 void kz_store_close(struct kz_store *store)
 {
     if (store == NULL) return;
-    mdb_env_close(store->environment); /* NULL is fine */
+    close_environment(store);
     free(store);
-}
-
-/* Reserves blocks for the lock file. LMDB maps it into memory and writes there: without a block for
- * the page, a full disk would kill the process. Returns: ENOSPC, EDQUOT, EACCES or 0; LMDB itself
- * finds whatever else is wrong. */
-static int reserve_lock_file(const char *path)
-{
-    char name[PATH_SIZE];
-    (void)snprintf(name, sizeof name, "%s/lock.mdb", path);
-    int file = open(name, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
-    if (file < 0) return errno == EACCES ? EACCES : 0;
-    int code = fallocate(file, 0, 0, LOCK_FILE_SIZE) == 0 ? 0 : errno;
-    (void)close(file);
-    return code == ENOSPC || code == EDQUOT ? code : 0;
 }
 
 /* Opens STORE's environment with a map of MAP_SIZE bytes. Returns: an LMDB code; after a failure
  * the environment is closed. */
 static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_size)
 {
-    int code = reserve_lock_file(store->path);
+    int code = kz_lock_file_open(store->path, &store->lock_file);
     /* A copy that may only be read: nobody writes it while the directory's own lock is held. */
-    if (code == EACCES && (flags & MDB_RDONLY) != 0) {
+    if ((code == EACCES || code == EROFS) && (flags & MDB_RDONLY) != 0) {
         flags |= MDB_NOLOCK;
         code = 0;
     }
@@ -258,9 +259,7 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
         code = mdb_env_open(store->environment, store->path, flags | MDB_NOTLS, FILE_MODE);
     if (code == 0) code = mdb_env_get_fd(store->environment, &store->file);
     store->map_size = map_size;
-    if (code == 0) return 0;
-    mdb_env_close(store->environment);
-    store->environment = NULL;
+    if (code != 0) close_environment(store);
     return code;
 }
 
@@ -268,6 +267,7 @@ static struct kz_store *allocate(const char *path)
 {
     struct kz_store *store = kz_memory_zeroed(sizeof *store + strlen(path) + 1);
     memcpy(store->path, path, strlen(path) + 1);
+    store->lock_file = -1;
     store->has_room = true;
     return store;
 }
@@ -285,6 +285,13 @@ static enum kz_status open_environment(struct kz_store *store, unsigned flags, u
             "ledger %s: the system gives this process no address space of %llu "
             "MiB: raise `ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
             store->path, (unsigned long long)(store->map_size >> 20));
+    }
+    /* The data file is new or has passed check_file(), so these two are about the lock file. */
+    if (code == MDB_INVALID || code == MDB_VERSION_MISMATCH) {
+        return kz_error_set(error, KZ_LOCKED,
+                            "another process holds %s/lock.mdb, and has not initialized it for "
+                            "this version of LMDB: stop that process, and try again",
+                            store->path);
     }
     if (code != 0) return kz_lmdb_fail(store, code, error);
     MDB_stat stat;
@@ -322,13 +329,21 @@ static enum kz_status check_file(const char *path, struct kz_error *error)
     char name[PATH_SIZE];
     struct stat file;
     if (stat(path, &file) != 0) {
-        enum kz_status status = errno == ENOENT ? KZ_NOT_FOUND : KZ_IO;
-        return kz_error_set(error, status, "ledger %s: %s", path, strerror(errno));
+        int code = errno;
+        if (code == ENOENT && lstat(path, &file) == 0) {
+            return kz_error_set(error, KZ_IO,
+                                "ledger %s is a symbolic link whose target does not exist: mount "
+                                "the disk that holds it",
+                                path);
+        }
+        return kz_error_set(error, code == ENOENT ? KZ_NOT_FOUND : KZ_IO, "ledger %s: %s", path,
+                            strerror(code));
     }
     (void)snprintf(name, sizeof name, "%s/data.mdb", path);
     if (stat(name, &file) != 0) {
-        enum kz_status status = errno == ENOENT || errno == ENOTDIR ? KZ_MALFORMED : KZ_IO;
-        return kz_error_set(error, status, "%s is no ledger: %s", path, strerror(errno));
+        if (errno != ENOENT && errno != ENOTDIR)
+            return kz_error_set(error, KZ_IO, "cannot read %s: %s", name, strerror(errno));
+        return kz_error_set(error, KZ_MALFORMED, "%s is no ledger: %s", path, strerror(errno));
     }
     return kz_meta_pages_check(name, error);
 }
@@ -379,9 +394,9 @@ enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size
     if (status == KZ_OK && !read_only) status = prepare_to_write(store, error);
     if (status == KZ_OK) {
         int code = open_tables(store, MDB_RDONLY, 0);
-        if (code != MDB_SUCCESS)
-            status = kz_error_set(error, kz_lmdb_status(code), "%s is no ledger: %s", path,
-                                  mdb_strerror(code));
+        if (code != MDB_SUCCESS) status = kz_lmdb_fail(store, code, error);
+        if (status == KZ_MALFORMED || status == KZ_CORRUPT)
+            (void)kz_error_set(error, status, "%s is no ledger: %s", path, mdb_strerror(code));
     }
     if (status != KZ_OK) {
         kz_store_close(store);

@@ -29,7 +29,7 @@ struct MDB_cursor;
 
 /* Opens the environment in the directory PATH. To write, it also checks what only a writer reads,
  * LMDB's list of free pages. MAP_SIZE: kz_log_open(). Errors: KZ_NOT_FOUND (no PATH), KZ_MALFORMED
- * (PATH holds no ledger), KZ_CORRUPT, KZ_NEWER, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
+ * (PATH holds no ledger), KZ_CORRUPT, KZ_NEWER, KZ_LOCKED, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error);
 

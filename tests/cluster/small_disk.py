@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A small file system of a test's own, which can be filled to its last byte.
 
-ext4 in a loop-mounted file where the machine has loop devices, else a tmpfs with a limit. Both need root.
+Unless the test names a file system: ext4 in a loop-mounted file where the machine has loop devices, else a tmpfs with a
+limit. All need root.
 """
 from __future__ import annotations
 
+import errno
 import os
 import pathlib
 import shutil
@@ -14,12 +16,16 @@ import subprocess
 class SmallDisk:
     """A file system of SIZE bytes at DIRECTORY/name, until unmount(). Raises OSError where there are no mounts."""
 
-    def __init__(self, directory: pathlib.Path, name: str, size: int):
+    def __init__(self, directory: pathlib.Path, name: str, size: int, kind: str | None = None):
         self.path = directory / name
         self.filler = self.path / "filler"
         self.path.mkdir()
-        image = directory / f"{name}.image"
-        self.kind = "ext4" if self._mount_ext4(image, size) else "tmpfs"
+        self.image = directory / f"{name}.image"
+        self.kind = kind or "ext4"
+        if not self._mount_image(size):
+            if kind is not None:
+                raise OSError(f"cannot mount {kind}: that needs root, loop devices, mkfs.{kind} and kernel support")
+            self.kind = "tmpfs"
         if self.kind == "tmpfs" and not self._run("mount", "-t", "tmpfs", "-o", f"size={size}", "tmpfs", self.path):
             raise OSError("this place has no mounts")
 
@@ -27,14 +33,16 @@ class SmallDisk:
     def _run(*words: object) -> bool:
         return subprocess.run([str(word) for word in words], capture_output=True, check=False).returncode == 0
 
-    def _mount_ext4(self, image: pathlib.Path, size: int) -> bool:
-        if shutil.which("mkfs.ext4") is None:
+    def _mount_image(self, size: int) -> bool:
+        mkfs = shutil.which(f"mkfs.{self.kind}", path=os.environ["PATH"] + ":/usr/sbin")
+        if mkfs is None:
             return False
-        with image.open("wb") as file:
+        with self.image.open("wb") as file:
             file.truncate(size)
-        if self._run("mkfs.ext4", "-q", "-m", "0", image) and self._run("mount", "-o", "loop", image, self.path):
+        options = ["-m", "0"] if self.kind == "ext4" else []
+        if self._run(mkfs, "-q", *options, self.image) and self._run("mount", "-o", "loop", self.image, self.path):
             return True
-        image.unlink()
+        self.image.unlink()
         return False
 
     def fill(self) -> None:
@@ -48,7 +56,11 @@ class SmallDisk:
                         raise OSError("full")
                 except OSError:
                     size //= 2
-            os.fsync(file)
+            try:
+                os.fsync(file)
+            except OSError as error:
+                if error.errno != errno.ENOSPC:
+                    raise
         finally:
             os.close(file)
 

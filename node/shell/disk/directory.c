@@ -4,14 +4,11 @@
 #include "node/core/bounds.h"
 #include "node/core/peers/lost.h"
 #include "node/shell/base/journal.h"
+#include "node/shell/disk/probe.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 
-#include <errno.h>
-#include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define HEX_SIZE (2 * KZ_ID_SIZE + 1)
@@ -158,45 +155,11 @@ static enum kz_status refuse_damaged(const struct kz_options *options, struct kz
                         (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
 }
 
-/* LMDB trusts the pages that it writes to, so damaged ones can end the process. Therefore a child
- * process opens the ledger first, and writes to it, as the node will. This process must not have it
- * open, nor have other threads. Errors of opening it are not told: the node gets them next. */
-static enum kz_status probe_ledger(const char *directory, uint64_t map_size, struct kz_error *error)
-{
-    int result = 0;
-    /* If our parent had it ignored, we could not wait for the child's end. */
-    (void)signal(SIGCHLD, SIG_DFL);
-    pid_t child = fork();
-    if (child == 0) {
-        struct kz_log *log;
-        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-        if (kz_log_open(directory, KZ_LOG_EXISTING, map_size, &log, error) == KZ_OK)
-            kz_log_close(log);
-        _exit(0);
-    }
-    while (child > 0 && waitpid(child, &result, 0) < 0) {
-        if (errno != EINTR) child = -1;
-    }
-    if (child < 0)
-        return kz_error_set(error, KZ_IO, "cannot check %s/ledger: %s", directory, strerror(errno));
-    if (WIFEXITED(result)) return KZ_OK;
-
-    int number = WTERMSIG(result);
-    if (number == SIGSEGV || number == SIGBUS || number == SIGABRT) {
-        return kz_error_set(error, KZ_CORRUPT,
-                            "%s/ledger: the pages of its file are damaged (opening it ends the "
-                            "process with signal %d)",
-                            directory, number);
-    }
-    return kz_error_set(error, KZ_IO, "the check of %s/ledger was ended by signal %d", directory,
-                        number);
-}
-
 /* An existing ledger is opened first; a new one is made last, when everything else is right. */
 static enum kz_status open_parts(const struct kz_options *options, struct kz_directory *directory,
                                  struct kz_error *error)
 {
-    enum kz_status status = probe_ledger(options->data, options->map_size, error);
+    enum kz_status status = kz_probe_ledger(options->data, options->map_size, error);
     if (status == KZ_OK)
         status =
             kz_log_open(options->data, KZ_LOG_EXISTING, options->map_size, &directory->log, error);

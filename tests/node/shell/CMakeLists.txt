@@ -22,6 +22,8 @@ if(TARGET kezekd)
     add_test(NAME shell_accepting COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_accepting.py)
     add_test(NAME shell_nodes COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_nodes.py)
     add_test(NAME shell_memory COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_memory.py)
-    set_tests_properties(shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
+    add_test(NAME shell_probe COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_probe.py)
+    set_tests_properties(shell_probe PROPERTIES SKIP_RETURN_CODE 77)
+    set_tests_properties(shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endif()
