@@ -169,7 +169,7 @@ class Errors(Traced):
 
     def test_a_restore_does_not_replace_a_newer_ledger_that_it_cannot_read(self):
         command = [KEZEK, "snapshot", "restore", self.save("short", 3), "--data", self.save("data", 6)]
-        reads = r"open.*/data/ledger/data\.mdb", r"pread.*/data/identity"
+        reads = r"(open|pread).*/data/ledger/data\.mdb", r"pread.*/data/identity"
         for done, description in self.failures(command, *reads):
             self.assertEqual(list(self.place.glob("data/before-restore-*")), [], description)
             self.assert_reported(done, description)
