@@ -15,7 +15,7 @@
 static bool thin_out(const char *data)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(data, indexes);
+    unsigned count = kz_state_files_list(data, indexes, NULL);
     for (unsigned i = 1; i < count; i += 2)
         kz_state_files_remove(data, indexes[i]);
     return count > 1;
@@ -82,7 +82,7 @@ void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
     saver->is_written = false;
     if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
         kz_state_files_remove_new(saver->data);
-    } else if (kz_state_files_list(saver->data, indexes) > KZ_SAVED_MAX) {
+    } else if (kz_state_files_list(saver->data, indexes, NULL) > KZ_SAVED_MAX) {
         (void)thin_out(saver->data);
         saver->every *= 2;
     }

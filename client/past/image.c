@@ -135,7 +135,7 @@ bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struc
                         struct kz_past_image *out_image)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(data, indexes);
+    unsigned count = kz_state_files_list(data, indexes, NULL);
     for (unsigned i = 0; i < count; i++) {
         struct kz_past_image image = {.index = 0};
         if (indexes[i] > at) continue;

@@ -50,16 +50,21 @@ static int compare_newest_first(const void *a, const void *b)
     return x < y ? 1 : x > y ? -1 : 0;
 }
 
-unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX],
+                             struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
     unsigned count = 0;
 
     path_of(directory, "", path);
     DIR *state = opendir(path);
+    if (state == NULL && errno != ENOENT) (void)kz_file_fail("list", path, error);
     if (state == NULL) return 0;
-    const struct dirent *entry;
-    while (count < KZ_STATE_FILES_MAX && (entry = readdir(state)) != NULL) {
+    while (count < KZ_STATE_FILES_MAX) {
+        errno = 0;
+        const struct dirent *entry = readdir(state);
+        if (entry == NULL && errno != 0) (void)kz_file_fail("list", path, error);
+        if (entry == NULL) break;
         uint64_t index = index_of(entry->d_name);
         if (index != 0) out_indexes[count++] = index;
     }

@@ -18,9 +18,9 @@
 
 /* Lists the images there are, the newest first. Returns: how many. An image only shortens a
  * replay of the ledger, so one that cannot be listed is left out, and no caller may conclude
- * anything from its absence. */
-unsigned kz_state_files_list(const char *directory,
-                             uint64_t out_indexes[static KZ_STATE_FILES_MAX]);
+ * anything from its absence. A failed listing sets ERROR, which may be NULL. */
+unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX],
+                             struct kz_error *error);
 
 struct kz_state_file {
     uint8_t *area;

@@ -6,7 +6,7 @@ kz_library(kz_shell
     checker.c loop.c
     admin/admin.c admin/admin_request.c admin/metrics.c admin/systemd.c
     base/addresses.c base/inbox.c base/journal.c base/system.c base/worker.c
-    disk/directory.c disk/figures.c disk/loader.c disk/probe.c disk/writer.c
+    disk/directory.c disk/failure_marker.c disk/figures.c disk/loader.c disk/probe.c disk/writer.c
     images/images.c
     options/checks.c options/demo_clock.c options/options.c
     sockets/dialing.c sockets/greeting.c sockets/link.c sockets/listening.c sockets/origins.c sockets/reading.c

@@ -7,6 +7,7 @@
 #include "node/shell/base/journal.h"
 #include "node/shell/base/system.h"
 #include "node/shell/checker.h"
+#include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/loader.h"
 #include "node/shell/disk/writer.h"
 #include "node/shell/images/images.h"
@@ -101,8 +102,10 @@ static bool keep_promises(struct node *node, const struct kz_update *update)
     uint64_t took_ns = uv_hrtime() - begin_ns;
     kz_histogram_add(&node->figures.disk.votes, took_ns);
     kz_figures_note_sync(&node->figures.disk, "vote", took_ns);
-    if (status != KZ_OK) end(node, status);
-    return status == KZ_OK;
+    if (status == KZ_OK) return true;
+    kz_failure_marker_create(node->options->data);
+    end(node, status);
+    return false;
 }
 
 static void tell(struct node *node, const struct kz_update *update)
@@ -125,6 +128,8 @@ static void carry_out(struct node *node, const struct kz_update *update)
     if (!keep_promises(node, update)) return;
     if (update->halted) {
         node->error = update->halt;
+        if (node->error.status == KZ_IO || node->error.status == KZ_POISONED)
+            kz_failure_marker_create(node->options->data);
         end(node, update->halt.status == KZ_OK ? KZ_CORRUPT : update->halt.status);
         return;
     }
@@ -364,6 +369,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
         status = kz_sockets_listen(node->sockets, KZ_SOCKET_CLIENT, &options->client, error);
     if (status != KZ_OK) return status;
 
+    node->figures.has_disk_failed = kz_failure_marker_take(options->data);
     uv_prepare_init(&node->loop, &node->prepare);
     uv_prepare_start(&node->prepare, on_prepare);
     uv_check_init(&node->loop, &node->check);

@@ -86,8 +86,9 @@ int main(int argc, char **argv)
     kz_streams_hold();
     kz_crypto_heap_install();
     ignore_signals();
-    if (kz_options_read(argc, argv, &options, &error) != KZ_OK) {
-        code = refuse(&error, EXIT_USAGE);
+    enum kz_status status = kz_options_read(argc, argv, &options, &error);
+    if (status != KZ_OK) {
+        code = refuse(&error, status == KZ_IO ? EXIT_FAILED : EXIT_USAGE);
     } else if (options.help) {
         kz_options_print_help(stdout);
     } else if (options.version) {

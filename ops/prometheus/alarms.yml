@@ -71,6 +71,10 @@ groups:
         expr: increase(kezek_append_failures_total[30m]) > 0 or increase(kezek_load_failures_total[30m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Reads, writes or syncs of the ledger have failed"}
+      - alert: KezekDiskFailedEarlier
+        expr: kezek_disk_failed_before_start == 1
+        labels: {severity: warning}
+        annotations: {summary: "A disk failure stopped the node, or affected its state image"}
       - alert: KezekSlowDisk
         expr: increase(kezek_slow_syncs_total[10m]) > 10
         labels: {severity: warning}

@@ -198,6 +198,9 @@ static void write_disk(const struct kz_node_figures *figures, FILE *out)
     gauge(out, "kezek_writes_waiting", "Writes that the disk's thread has not done yet.",
           disk->waiting);
     counter(out, "kezek_load_failures_total", "Reads that failed.", figures->load_failures);
+    gauge(out, "kezek_disk_failed_before_start",
+          "1 if a disk failure stopped the previous run, or affected the state image.",
+          figures->has_disk_failed);
 }
 
 static void write_damage_figures(const struct kz_core_figures *core, FILE *out)

@@ -23,6 +23,7 @@ struct kz_node_figures {
     double hasher_cpu_seconds;
     double start_time_seconds; /* since 1970 UTC */
     uint64_t id;
+    bool has_disk_failed; /* before this start (disk/failure_marker.h) */
 };
 
 /* Writes the page at PATH; /metrics in Prometheus text format 0.0.4. Called on the loop's thread.

@@ -14,7 +14,8 @@
 
 #define WAIT_MAX_S 10
 
-/* Returns: false when systemd's queue is full. */
+/* Returns false if STATE should be sent again: systemd's queue is full, or the process lacks a
+ * descriptor or memory. */
 static bool notify(const char *state)
 {
     const char *path = getenv("NOTIFY_SOCKET");
@@ -26,11 +27,11 @@ static bool notify(const char *state)
     if (path[0] == '@') address.sun_path[0] = '\0';
 
     int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (fd < 0) return true;
+    if (fd < 0) return false;
     socklen_t address_size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + size);
     bool is_sent = sendto(fd, state, strlen(state), MSG_NOSIGNAL, (const struct sockaddr *)&address,
                           address_size) >= 0;
-    bool is_full = !is_sent && errno == EAGAIN;
+    bool is_full = !is_sent && (errno == EAGAIN || errno == ENOBUFS || errno == ENOMEM);
     if (!is_sent && !is_full) kz_journal(KZ_NOTICE_WARNING, "notify_failed socket=%s", path);
     close(fd);
     return !is_full;

@@ -12,7 +12,7 @@ struct kz_systemd {
 };
 
 /* Called once a second. Sends the sentence of HEALTH as the status line when it changed, and again
- * a second later while systemd's queue is full.
+ * a second later if it could not be sent.
  *
  * Says READY=1 too when the node takes writes. So `systemctl restart` returns when the next node
  * may be restarted. A new node, and one that is not healthy some seconds after it HAS_APPLIED its

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/system.h"
 
+#include "node/shell/base/journal.h"
+
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -29,6 +32,17 @@ bool kz_system_is_synchronized(void)
     return adjtimex(&clock) >= 0 && (clock.status & STA_UNSYNC) == 0;
 }
 
+/* Logs that PATH could not be read, unless it does not exist, which means that there is no limit.
+ */
+static void warn_unreadable(const char *path)
+{
+    if (errno == ENOENT) return;
+    kz_journal(KZ_NOTICE_WARNING,
+               "memory_limit_unknown reason=\"cannot read %s: %s\" hint=\"the node may use more "
+               "memory than its control group allows: correct the cause, and restart it\"",
+               path, strerror(errno));
+}
+
 static uint64_t read_limit(const char *root, const char *group)
 {
     char path[2 * GROUP_SIZE_MAX];
@@ -36,8 +50,12 @@ static uint64_t read_limit(const char *root, const char *group)
 
     (void)snprintf(path, sizeof path, "%s%s/memory.max", root, group);
     FILE *file = fopen(path, "re");
-    if (file == NULL) return UINT64_MAX;
+    if (file == NULL) {
+        warn_unreadable(path);
+        return UINT64_MAX;
+    }
     if (fscanf(file, "%" SCNu64, &limit) != 1) limit = UINT64_MAX; /* "max" */
+    if (ferror(file) != 0) warn_unreadable(path);
     (void)fclose(file);
     return limit;
 }
@@ -48,7 +66,10 @@ uint64_t kz_system_memory_limit(const char *membership, const char *root)
     uint64_t least = UINT64_MAX;
     FILE *file = fopen(membership, "re");
 
-    if (file == NULL) return UINT64_MAX;
+    if (file == NULL) {
+        warn_unreadable(membership);
+        return UINT64_MAX;
+    }
     while (fgets(line, sizeof line, file) != NULL) {
         if (strncmp(line, "0::/", 4) != 0) continue;
         char *group = line + 3;
@@ -58,6 +79,7 @@ uint64_t kz_system_memory_limit(const char *membership, const char *root)
             if (limit < least) least = limit;
         }
     }
+    if (ferror(file) != 0) warn_unreadable(membership);
     (void)fclose(file);
     return least;
 }

@@ -21,7 +21,8 @@ uint64_t kz_system_memory(void);
 
 /* Finds the smallest limit of a control group (version 2) and of all groups that it is in.
  * MEMBERSHIP: the file that names the group, /proc/self/cgroup. ROOT: where groups are mounted,
- * /sys/fs/cgroup. Returns: bytes; UINT64_MAX: no limit, or none that can be read. */
+ * /sys/fs/cgroup. Returns: bytes; UINT64_MAX: no limit. A file that cannot be read is logged and
+ * skipped. */
 uint64_t kz_system_memory_limit(const char *membership, const char *root);
 
 #endif

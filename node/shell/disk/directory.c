@@ -4,6 +4,7 @@
 #include "node/core/bounds.h"
 #include "node/core/peers/lost.h"
 #include "node/shell/base/journal.h"
+#include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/probe.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
@@ -174,6 +175,7 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     /* Written at each start: it has its room before the disk is full, and both copies are whole. */
     if (status == KZ_OK) {
         status = kz_identity_write(options->data, &directory->identity, &directory->vote, error);
+        if (status != KZ_OK) kz_failure_marker_create(options->data);
     }
     if (status == KZ_OK && is_new) {
         status =

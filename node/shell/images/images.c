@@ -5,11 +5,28 @@
 #include "log/files/state_files.h"
 #include "node/core/bounds.h"
 #include "node/shell/base/journal.h"
+#include "node/shell/disk/failure_marker.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 #include <uv.h>
+
+/* Lists the images, and reports a failure. Returns how many were found. */
+static unsigned list_images(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+{
+    struct kz_error error = {.status = KZ_OK};
+    unsigned count = kz_state_files_list(directory, out_indexes, &error);
+
+    if (error.status != KZ_OK) {
+        kz_journal(KZ_NOTICE_WARNING,
+                   "image_failed reason=\"%s\" hint=\"no entry is lost, but the node may replay "
+                   "more of the ledger: check the disk\"",
+                   error.text);
+        kz_failure_marker_create(directory);
+    }
+    return count;
+}
 
 /* ---- Opening ---- */
 
@@ -42,7 +59,7 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 {
     uint64_t begin_ns = uv_hrtime();
     uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(directory, indexes);
+    unsigned count = list_images(directory, indexes);
 
     *out_opened = (struct kz_images_opened){.index = 0};
     kz_state_files_remove_new(directory);
@@ -51,6 +68,7 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
         enum kz_status status =
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
         if (status == KZ_OK) continue;
+        if (status == KZ_IO) kz_failure_marker_create(directory);
         kz_journal(KZ_NOTICE_WARNING,
                    "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
                    "ledger is replayed\"",
@@ -112,12 +130,14 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
     if (status != KZ_OK) return status;
     struct output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
     if (output.file == NULL) {
+        status = kz_file_fail("write", "state/new", error);
         (void)close(file);
-        return kz_file_fail("write", "state/new", error);
+        return status;
     }
     status = kz_core_save(core, entry, &output, put);
     if (status == KZ_OK) status = sync_output(&output);
-    (void)fclose(output.file);
+    if (fclose(output.file) != 0 && status == KZ_OK)
+        return kz_file_fail("close", "state/new", error);
     return status;
 }
 
@@ -158,9 +178,10 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
                    "image_failed index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the next "
                    "start replays more of the ledger\"",
                    index, error.text);
+        kz_failure_marker_create(directory);
         return;
     }
-    unsigned count = kz_state_files_list(directory, indexes);
+    unsigned count = list_images(directory, indexes);
     for (unsigned i = 0; i < count; i++)
         if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
     kz_journal(KZ_NOTICE_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index,

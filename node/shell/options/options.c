@@ -243,12 +243,24 @@ static int on_key(void *context, const char *section, const char *name, const ch
     return config->wrong_line == 0;
 }
 
+/* Reports errno. A wrong path is the operator's mistake; any other failure may pass. */
+static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
+{
+    int code = errno;
+    bool is_mistake = code == ENOENT || code == ENOTDIR || code == EISDIR || code == EACCES ||
+                      code == ELOOP || code == ENAMETOOLONG;
+    return kz_error_set(error, is_mistake ? KZ_USAGE : KZ_IO, "config: can not %s %s: %s", verb,
+                        path, strerror(code));
+}
+
 enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
                                      struct kz_error *error)
 {
     struct config config = {.options = options, .lines = {.file = file}, .error = error};
     int line = ini_parse_stream(kz_ini_lines_next, &config.lines, on_key, &config);
 
+    /* This comes first: a line that a failed read has cut short would look like a mistake. */
+    if (ferror(file) != 0 || line < 0) return fail_to_read("read", path, error);
     if (line != 0 && (config.wrong_line == 0 || (unsigned)line < config.wrong_line)) {
         return kz_error_set(error, KZ_USAGE,
                             "%s:%d: is neither key = value, [section] nor a comment", path, line);
@@ -260,8 +272,6 @@ enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_opt
                             "one a line in [cluster])",
                             path, config.lines.line);
     }
-    if (ferror(file) != 0)
-        return kz_error_set(error, KZ_USAGE, "config: can not read %s: %s", path, strerror(errno));
     if (config.cluster.count == 0) return KZ_OK;
 
     unsigned *given = &options->lines[find_option("cluster", strlen("cluster")) - table];
@@ -282,8 +292,7 @@ static enum kz_status read_file(struct kz_options *options, struct kz_error *err
     memcpy(path, options->config, sizeof path);
     *options = defaults;
     FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return kz_error_set(error, KZ_USAGE, "config: can not open %s: %s", path, strerror(errno));
+    if (file == NULL) return fail_to_read("open", path, error);
     enum kz_status status = kz_options_parse_file(file, path, options, error);
     fclose(file);
     return status;

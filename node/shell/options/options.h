@@ -59,12 +59,12 @@ struct kz_options {
 /* Reads the flags and the file of --config (a flag wins over the file's key), and checks that all
  * of it fits together. The cluster's nodes are checked with --check-config alone, since only a
  * first start needs them. With --help or --version nothing is checked. Errors: KZ_USAGE with file
- * and line or flag, what was wrong and what is allowed. */
+ * and line or flag, what was wrong and what is allowed; KZ_IO if the file cannot be read. */
 enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
                                struct kz_error *error);
 
 /* Adds what FILE says to OPTIONS. Errors: KZ_USAGE with "PATH:LINE: key: what, allowed"
- * (unreadable, no INI, unknown section or key, wrong value, line too long). */
+ * (no INI, unknown section or key, wrong value, line too long); KZ_IO if a read fails. */
 enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
                                      struct kz_error *error);
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(noun addresses bounds checker clocks machine_memory metrics options)
+foreach(noun addresses bounds checker clocks machine_memory metrics options systemd)
     kz_test(test_shell_${noun} test_${noun}.c LINKS kz_shell)
 endforeach()
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)
@@ -23,7 +23,8 @@ if(TARGET kezekd)
     add_test(NAME shell_nodes COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_nodes.py)
     add_test(NAME shell_memory COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_memory.py)
     add_test(NAME shell_probe COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_probe.py)
-    set_tests_properties(shell_probe PROPERTIES SKIP_RETURN_CODE 77)
-    set_tests_properties(shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
+    add_test(NAME shell_disk_failures COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_disk_failures.py)
+    set_tests_properties(shell_disk_failures shell_probe PROPERTIES SKIP_RETURN_CODE 77)
+    set_tests_properties(shell_disk_failures shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
 endif()

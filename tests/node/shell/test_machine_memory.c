@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/system.h"
 
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -60,6 +63,24 @@ static void the_least_limit_of_all_groups_around_the_process_counts(void **state
         assert_int_equal(remove(at(names[i])), 0);
 }
 
+static void a_limit_that_cannot_be_read_is_logged(void **state)
+{
+    char logged[1024] = "";
+    int ends[2];
+    int saved = dup(STDERR_FILENO);
+    (void)state;
+
+    assert_int_equal(pipe2(ends, O_NONBLOCK), 0);
+    assert_int_equal(dup2(ends[1], STDERR_FILENO), STDERR_FILENO);
+    (void)kz_system_memory_limit("/nowhere/at/all", "/");
+    (void)kz_system_memory_limit("/", "/");
+    assert_int_equal(dup2(saved, STDERR_FILENO), STDERR_FILENO);
+    assert_true(read(ends[0], logged, sizeof logged - 1) > 0);
+    assert_non_null(strstr(logged, "warning memory_limit_unknown reason=\"cannot read /: Is a"));
+    assert_null(strstr(logged, "nowhere"));
+    assert_int_equal(close(ends[0]) | close(ends[1]) | close(saved), 0);
+}
+
 static void the_machine_has_memory(void **state)
 {
     (void)state;
@@ -70,6 +91,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_least_limit_of_all_groups_around_the_process_counts),
+        cmocka_unit_test(a_limit_that_cannot_be_read_is_logged),
         cmocka_unit_test(the_machine_has_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/options/options.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -185,6 +186,34 @@ static void the_section_gives_the_nodes_unless_a_flag_does(void **state)
     assert_int_equal(options.cluster.count, 1);
 }
 
+/* Returns the text at COOKIE once, and fails afterwards. */
+static ssize_t read_then_fail(void *cookie, char *out, size_t size)
+{
+    const char **text = cookie;
+    size_t length = strnlen(*text, size);
+    memcpy(out, *text, length);
+    *text += length;
+    errno = EIO;
+    return length > 0 ? (ssize_t)length : -1;
+}
+
+static void a_failed_read_is_neither_the_end_of_the_file_nor_a_mistake(void **state)
+{
+    static const char whole[] = "id = 2\nheartbeat = 20\n";
+    (void)state;
+
+    for (size_t length = 0; length < sizeof whole; length++) {
+        char part[sizeof whole] = "";
+        const char *text = memcpy(part, whole, length);
+        struct kz_options options = {0};
+        struct kz_error error;
+        FILE *file = fopencookie(&text, "r", (cookie_io_functions_t){.read = read_then_fail});
+        assert_int_equal(kz_options_parse_file(file, "FILE", &options, &error), KZ_IO);
+        assert_string_equal(error.text, "config: can not read FILE: Input/output error");
+        assert_int_equal(fclose(file), 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -195,6 +224,7 @@ int main(void)
         cmocka_unit_test(a_flag_wins_over_the_file_and_the_file_over_the_default),
         cmocka_unit_test(a_wrong_value_in_the_file_is_told_even_when_a_flag_wins),
         cmocka_unit_test(the_section_gives_the_nodes_unless_a_flag_does),
+        cmocka_unit_test(a_failed_read_is_neither_the_end_of_the_file_nor_a_mistake),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

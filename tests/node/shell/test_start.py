@@ -121,6 +121,10 @@ class Config(unittest.TestCase):
         self.assertEqual(self.check(self.RIGHT + self.SECTION), (0, ""))
         self.assertEqual(self.check(["# words", ""] + self.RIGHT + ["cluster = 1=127.0.0.1:2"]), (0, ""))
 
+    def test_a_failed_read_exits_with_a_code_that_systemd_restarts(self):
+        self.assertEqual(run("--config", "/proc/self/mem"),  # its first page gives EIO
+                         (1, "", "kezekd: config: can not read /proc/self/mem: Input/output error\n"))
+
     def test_a_flag_wins_over_the_file(self):
         self.assertEqual(self.check(["heartbeat = 300"] + self.RIGHT, "--heartbeat", "20"), (0, ""))
         self.assertEqual(self.check(self.RIGHT + self.SECTION, "--cluster", "1=127.0.0.1:2"), (0, ""))

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The empty file DIR/disk-failed, which carries a disk failure over to the node's next start.
+ *
+ * A node exits when it cannot write its vote or its ledger, and it saves its state image only while
+ * it exits. No metric of that process can report these failures, so the next process does. */
+#ifndef KZ_FAILURE_MARKER_H
+#define KZ_FAILURE_MARKER_H
+
+#include <stdbool.h>
+
+/* Creates the marker. An empty file needs no data block, so this usually works on a full disk. A
+ * failure is logged. */
+void kz_failure_marker_create(const char *directory);
+
+/* Returns whether the marker exists. If so, logs a warning and removes it. */
+bool kz_failure_marker_take(const char *directory);
+
+#endif
