@@ -1,4 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
+set_directory_properties(PROPERTIES LABELS processes)
+
 add_test(NAME test_audit
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_audit.py $<TARGET_FILE:kezek-audit>)
 

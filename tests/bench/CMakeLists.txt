@@ -4,3 +4,4 @@ add_test(NAME bench_usage
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_usage.py $<TARGET_FILE:kezek-bench>)
 
 add_test(NAME bench_loads COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_loads.py ${PROJECT_BINARY_DIR})
+set_tests_properties(bench_loads PROPERTIES LABELS processes)

@@ -28,6 +28,7 @@ kz_test(test_uv test_uv.c LINKS kezek_client_uv kz_far_end)
 if(NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
     add_test(NAME library COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_library.py
         ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR}/client/include)
+    set_tests_properties(library PROPERTIES LABELS processes)
 endif()
 
 # The ABI is read from gcc's debugging information.

@@ -14,4 +14,5 @@ if(TARGET kezek-gateway AND NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
     set_target_properties(kezek-loop-without-memory PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
     add_test(NAME follower_event_loop COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_event_loop.py
         $<TARGET_FILE:kezek-gateway> $<TARGET_FILE:kezek-audit> $<TARGET_FILE:kezek-loop-without-memory>)
+    set_tests_properties(follower_event_loop PROPERTIES LABELS processes)
 endif()
