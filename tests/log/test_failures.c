@@ -76,6 +76,7 @@ static bool fail_a_call(int n, int code, enum kz_status expected)
         assert_int_equal(kz_log_last_term(log), 2);
     } else {
         assert_int_equal(status, KZ_IO);
+        assert_non_null(strstr(error.text, strerror(code))); /* a full disk is named as such */
         assert_int_equal(kz_log_last_term(log), 2);
         assert_int_equal(try_append(log, 0, 1, 3, &error), KZ_POISONED);
     }
