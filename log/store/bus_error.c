@@ -14,8 +14,8 @@
 
 #define UNKNOWN_PATH "a memory-mapped file"
 #define CHUNK_SIZE   1024
-#define FULL_BYTES   (UINT64_C(4) << 20) /* btrfs refuses writes while it still reports free space \
-                                          */
+/* btrfs refuses writes while it still reports free space. */
+#define FULL_BYTES (UINT64_C(4) << 20)
 
 struct mapping {
     uint64_t offset; /* of the address in the file */
