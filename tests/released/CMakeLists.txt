@@ -1,24 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-# Programs and data of the first released version beside today's.
+# Programs and data of the released commits beside today's.
 if(NOT TARGET kezekd)
     return()
 endif()
-add_test(NAME released_build COMMAND ${PROJECT_SOURCE_DIR}/ops/released)
-set_tests_properties(released_build PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_SETUP released)
 
-# kz_released_test(NAME): NAME.py, in which released.py names the programs of both versions
-function(kz_released_test name)
-    add_test(NAME released_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
-    set_tests_properties(released_${name} PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED released
-        ENVIRONMENT KEZEKD=$<TARGET_FILE:kezekd>)
+# kz_released_tests(PREFIX COMMIT LABEL names...): PREFIX_build builds the commit, and PREFIX_NAME runs NAME.py against it.
+function(kz_released_tests prefix commit label)
+    add_test(NAME ${prefix}_build COMMAND ${PROJECT_SOURCE_DIR}/ops/released ${commit})
+    set_tests_properties(${prefix}_build PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_SETUP ${prefix} LABELS "${label}" COST 200)
+    foreach(name ${ARGN})
+        add_test(NAME ${prefix}_${name} COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+        set_tests_properties(${prefix}_${name} PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED ${prefix} LABELS "${label}"
+            ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KZ_RELEASED=${commit}")
+    endforeach()
 endfunction()
-kz_released_test(addresses)
-kz_released_test(directory)
-kz_released_test(health)
-kz_released_test(leaders)
-kz_released_test(mixed)
+
+set(both directory health mixed restore stored_data watching)
 if(NOT KZ_SANITIZE) # A program without a sanitizer can not load a library with one.
-    kz_released_test(library)
+    list(APPEND both library)
 endif()
-kz_released_test(restore)
-kz_released_test(watching)
+kz_released_tests(released 623385f "" ${both} members)
+# The first release runs in the attacks, so that ops/test builds only one old commit.
+kz_released_tests(released_9111fb5 9111fb5 release ${both} addresses leaders)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Members move while some nodes are of the released version, which can neither change an address nor dial a host name."""
+"""Members move while some nodes are of 9111fb5, which can neither change an address nor dial a host name."""
 from __future__ import annotations
 
 import json

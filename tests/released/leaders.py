@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A node of that version knows nothing of `lead`: it leads like any other, and hands over to nobody for it."""
+"""A node of 9111fb5 knows nothing of `lead`: it leads like any other, and hands over to nobody for it."""
 from __future__ import annotations
 
 import unittest

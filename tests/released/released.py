@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where the programs of the first released version are, and today's. Ends the test with 77 where there is no history."""
+"""Where the programs of a released commit are, and today's. Ends the test with 77 where there is no history.
+
+The commit is KZ_RELEASED of the environment, or the latest release.
+"""
 from __future__ import annotations
 
+import os
 import pathlib
 import subprocess
 import sys
@@ -11,12 +15,16 @@ sys.path.append(str(ROOT / "tests/cluster"))
 
 import cluster  # noqa: E402
 
-_built = subprocess.run([ROOT / "ops/released"], capture_output=True, text=True)
+COMMIT = os.environ.get("KZ_RELEASED", "623385f")
+IS_FIRST_RELEASE = COMMIT == "9111fb5"
+"""That release has older rules, no write-ahead log and no notifications."""
+
+_built = subprocess.run([ROOT / "ops/released", COMMIT], capture_output=True, text=True)
 if _built.returncode != 0:
     print(_built.stderr, end="", file=sys.stderr)
     sys.exit(_built.returncode)
 
 THEN = pathlib.Path(_built.stdout.strip())
-"""The build of commit 9111fb5: its programs are in bin/."""
+"""The build of the released commit: its programs are in bin/."""
 NOW = pathlib.Path(cluster.PROGRAM).parent.parent
 BUILDS = {"then": THEN, "now": NOW}

@@ -3,7 +3,7 @@
 """Who watches nodes of the other version gets every entry once, also when the connection is lost. One node has the released
 version, or the cluster would change to rules that its followers do not know.
 
-Nodes of the released version can not say that they were put back from a backup. A portal of today still gives nobody the record
+Nodes of 9111fb5 can not say that they were put back from a backup. A portal of today still gives nobody the record
 of another child, and offers wishes only when all nodes know them.
 """
 from __future__ import annotations
@@ -16,7 +16,7 @@ import subprocess
 import sys
 import unittest
 
-from released import BUILDS, ROOT, cluster
+from released import BUILDS, IS_FIRST_RELEASE, ROOT, cluster
 
 for name in "kezek", "kezek-audit", "kezek-gateway":
     os.environ[name.upper().replace("-", "_")] = str(BUILDS["now"] / "bin" / name)
@@ -63,6 +63,7 @@ class Watching(unittest.TestCase):
         cluster.PROGRAM = str(BUILDS["then"] / "bin/kezekd")
         return self.enterContext(portal.Town("2026-11-24T10:00:00+05:00"))
 
+    @unittest.skipUnless(IS_FIRST_RELEASE, "later releases know wishes")
     def test_wishes_are_not_offered_before_all_nodes_know_them(self):
         town, code = self.open_old_town(), portal.Code()
         body = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(1), "secret_hash": code.hash}
@@ -70,6 +71,7 @@ class Watching(unittest.TestCase):
         self.assertNotIn("wishes", town.get(path, Authorization=f"Receipt {code.digits}")[1]["family"])
         self.assertEqual(town.post(f"{path}/wish", {"kindergartens": [1]}, code)[0], 503)
 
+    @unittest.skipUnless(IS_FIRST_RELEASE, "later releases report a rollback")
     def test_nobody_gets_the_record_that_another_child_had(self):
         town = self.open_old_town()
         node = town.nodes[1]
