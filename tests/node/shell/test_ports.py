@@ -421,8 +421,17 @@ class Turns(OneNode):
 
     def test_refusals_do_not_fill_the_journal(self):
         held = self.peers()
-        side_by_side(2000, lambda: cluster.Connection(self.node.peer).close())
-        cluster.wait_for(lambda: self.node.metrics()["kezek_connections_refused_total"] == 2000, what="refusals")
+        refused = 0
+
+        def has_omitted_lines() -> bool:
+            """The node reports omitted lines with its first line of a later second."""
+            nonlocal refused
+            side_by_side(100, lambda: cluster.Connection(self.node.peer).close())
+            refused += 100
+            return "lines_omitted" in self.node.log()
+
+        cluster.wait_for(has_omitted_lines, what="a report of omitted lines")
+        cluster.wait_for(lambda: self.node.metrics()["kezek_connections_refused_total"] == refused, what="refusals")
         self.echoes(held[0])
         self.node.stop()
         seconds = {line.split(".")[0] for line in self.node.log().splitlines() if "connection_refused" in line}
