@@ -39,7 +39,7 @@ class Bench:
     def __enter__(self) -> "Bench":
         self.nodes.__enter__()
         self.nodes.start()
-        self.nodes.wait_ready(30)
+        self.nodes.wait_ready()
         return self
 
     def __exit__(self, *failure):

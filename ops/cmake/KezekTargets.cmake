@@ -76,6 +76,25 @@ function(kz_test name)
     add_test(NAME ${name} COMMAND ${name})
 endfunction()
 
+# kz_shorten(tests...): these tests find KZ_SHORT=1 in their environment, and then run fewer seeds or
+# a smaller load. In a build with a sanitizer, which the attacks use, they run at full size.
+function(kz_shorten)
+    if(NOT KZ_SANITIZE)
+        set_property(TEST ${ARGN} APPEND PROPERTY ENVIRONMENT KZ_SHORT=1)
+    endif()
+endfunction()
+
+# kz_long_test(NAME sources... [LINKS libraries...]): a cmocka program with the label `release`,
+# which the attacks run. It exists only in a build that is optimized when it is linked (release).
+function(kz_long_test name)
+    if(NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION)
+        return()
+    endif()
+    kz_test(${name} ${ARGN})
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL OFF)
+    set_tests_properties(${name} PROPERTIES LABELS release)
+endfunction()
+
 # kz_fuzz(NAME DECODER file source [LINKS libraries...]): a libFuzzer program over the corpus
 # tests/fuzz/corpus/NAME; DECODER names the source files whose line coverage is reported
 # (tests/fuzz/run). Built only with KZ_FUZZ.

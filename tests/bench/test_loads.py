@@ -13,10 +13,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "ops" / "be
 
 import nodes  # noqa: E402
 
+BRIEFLY = ("--seconds", "1", "--warmup-ms", "100")
 LOADS = {
-    "append": ("--seconds", "1"),
-    "mix": ("--seconds", "1"),
-    "position": ("--seconds", "1", "--fill", "1000"),
+    "append": BRIEFLY,
+    "mix": BRIEFLY,
+    "position": (*BRIEFLY, "--fill", "1000"),
     "rush": ("--families", "2000", "--places", "130", "--kindergartens", "7"),
 }
 

@@ -18,6 +18,7 @@ kz_test(test_watch test_watch.c LINKS kz_scripted)
 kz_test(test_code test_code.c LINKS kz_scripted)
 kz_test(test_command test_command.c LINKS kz_scripted)
 kz_test(test_client_faults test_faults.c LINKS kz_scripted)
+kz_shorten(test_client_faults)
 kz_test(test_client_memory test_memory.c LINKS kz_scripted)
 target_link_options(test_client_memory PRIVATE -Wl,--wrap=malloc -Wl,--wrap=calloc)
 kz_test(test_dial test_dial.c LINKS kezek_client PkgConfig::cmocka)
@@ -44,6 +45,7 @@ add_test(NAME cli_members COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli_m
 add_test(NAME cli_completion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_completion.py)
 set_tests_properties(cli cli_questions cli_members cli_load cli_completion PROPERTIES ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEK_MANUAL=${PROJECT_BINARY_DIR}/client/cli/kezek.1")
+set_tests_properties(cli cli_members PROPERTIES COST 40)
 
 if(TARGET kezek-audit)
     add_test(NAME snapshot COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_snapshot.py)
@@ -66,4 +68,5 @@ if(TARGET kezekd)
         ${PROJECT_BINARY_DIR}/client/examples)
     set_tests_properties(cli_live older_register_live keys_live examples PROPERTIES
         ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+    kz_shorten(keys_live)
 endif()

@@ -129,7 +129,7 @@ class FakeNode:
         try:
             accepted.sendall(self.greeting)
             connection.session = tls.Session(accepted, server=True, name="node")
-            connection.buffer, connection.is_new = b"", True
+            connection.buffer, connection.is_new = bytearray(), True
             while self._handle(connection, *connection.receive()):
                 pass
             accepted.shutdown(socket.SHUT_RDWR)

@@ -8,7 +8,10 @@
  * and what was answered `ok` stands in the ledger in the order of asking. */
 #include "tests/client/scripted.h"
 
+#include <stdlib.h>
+
 #define SEEDS        300
+#define SEEDS_SHORT  75
 #define STEPS        600
 #define COMMANDS_MAX 400
 #define NODES        3
@@ -326,10 +329,11 @@ static void check_promises(uint64_t seed, unsigned counts[static KEZEK_UNTRUSTED
 
 static void promises_hold_on_every_seed(void **state)
 {
+    const unsigned seeds = getenv("KZ_SHORT") != NULL ? SEEDS_SHORT : SEEDS;
     unsigned counts[KEZEK_UNTRUSTED + 1] = {0};
     (void)state;
 
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+    for (uint64_t seed = 1; seed <= seeds; seed++) {
         const struct kezek_options options = {sizeof options, .endpoints = "n:1,n:2,n:3",
                                               .key_file = "", .timeout_ms = 3000};
         memset(&world, 0, sizeof world);
@@ -344,9 +348,9 @@ static void promises_hold_on_every_seed(void **state)
         kezek_client_destroy(world.client);
         far_end_finish(&world.end);
     }
-    assert_true(counts[KEZEK_OK] > 10000);
-    assert_true(counts[KEZEK_UNKNOWN] > 100);
-    assert_true(counts[KEZEK_UNAVAILABLE] > 100);
+    assert_true(counts[KEZEK_OK] > 10000 * seeds / SEEDS);
+    assert_true(counts[KEZEK_UNKNOWN] > 100 * seeds / SEEDS);
+    assert_true(counts[KEZEK_UNAVAILABLE] > 100 * seeds / SEEDS);
 }
 
 int main(void)

@@ -19,7 +19,7 @@ import cluster  # noqa: E402
 KEZEK = os.environ.get("KEZEK", "kezek")
 AUDIT = os.environ.get("KEZEK_AUDIT", "kezek-audit")
 WRONG = "ab" * 32
-COUNT = 6000
+COUNT = 1500 if "KZ_SHORT" in os.environ else 6000
 KILLS = 2
 
 

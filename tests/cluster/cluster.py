@@ -114,7 +114,7 @@ class Connection:
         self.socket = socket.create_connection((host, port), timeout, source_address=address)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.session = tls.Session(self.socket, name=name)
-        self.buffer = self.session.refused
+        self.buffer = bytearray(self.session.refused)
 
     def __enter__(self):
         return self
@@ -143,7 +143,8 @@ class Connection:
         self._fill(HEADER_SIZE)
         size, _, kind, _, tag = struct.unpack_from("<IBBHQ", self.buffer)
         self._fill(size)
-        frame, self.buffer = self.buffer[:size], self.buffer[size:]
+        frame = bytes(self.buffer[:size])
+        del self.buffer[:size]
         if seal(kind, tag, frame[HEADER_SIZE:]) != frame:
             raise ValueError("a frame of the node has a wrong checksum")
         return kind, tag, frame[HEADER_SIZE:]

@@ -23,6 +23,7 @@ import tempfile
 import threading
 
 READ_SIZE = 1 << 20
+RECORD_SIZE_MAX = 1 << 14
 KEY_BEGIN = bytes.fromhex("302a300506032b6570032100")
 """What stands before an Ed25519 key in a certificate."""
 RECORDS = 21, 22
@@ -150,7 +151,7 @@ class Session:
         with self._using:
             self._came.write(data)
             try:
-                while part := self._tls.read(READ_SIZE):
+                while part := self._tls.read(RECORD_SIZE_MAX):
                     plain.append(part)
             except ssl.SSLWantReadError:
                 return b"".join(plain)

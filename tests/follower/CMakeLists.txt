@@ -5,6 +5,7 @@ if(TARGET kezekd)
         set_tests_properties(follower_${name} PROPERTIES
             ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
     endforeach()
+    set_tests_properties(follower_follow PROPERTIES COST 20)
 endif()
 
 # A sanitizer's runtime has an allocator of its own, and must be loaded first.

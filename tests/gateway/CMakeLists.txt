@@ -14,3 +14,4 @@ foreach(name demo events examples families faults http messages nginx partners p
         "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;GOCACHE=${PROJECT_BINARY_DIR}/go;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_VILLAGE=$<TARGET_FILE:kezek-village>;KEZEK_PAGES=$<$<TARGET_EXISTS:kezek-portal>:${PROJECT_BINARY_DIR}/portal>")
 endforeach()
 set_tests_properties(gateway_examples PROPERTIES LABELS release) # four languages take their time
+set_tests_properties(gateway_put_back PROPERTIES COST 20)

@@ -8,6 +8,6 @@ endforeach()
 foreach(name failures journal small_file)
     kz_test(test_log_${name} test_${name}.c fixture.c failing.c LINKS kz_log)
 endforeach()
-if(KZ_SANITIZE) # Every third byte still meets each number of four bytes, and each bit of a byte.
-    target_compile_definitions(test_log_damage PRIVATE FLIP_STEP=3)
-endif()
+# An odd step still meets each bit of a byte, and every third byte each number of four bytes. The attacks damage every byte.
+target_compile_definitions(test_log_damage PRIVATE FLIP_STEP=$<IF:$<BOOL:${KZ_SANITIZE}>,3,7>)
+kz_long_test(test_log_damage_every_byte test_damage.c fixture.c written.c LINKS kz_log)

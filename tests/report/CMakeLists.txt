@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 add_test(NAME test_report
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_report.py $<TARGET_FILE:kezek-audit>)
+kz_shorten(test_report)

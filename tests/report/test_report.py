@@ -8,6 +8,7 @@ import csv
 import dataclasses
 import datetime
 import html
+import os
 import pathlib
 import re
 import sys
@@ -24,7 +25,7 @@ from model.story import Told  # noqa: E402
 
 CATEGORIES = {"out_of_turn": "out of turn", "first_priority": "first priority", "general": "no priority"}
 ENOUGH = 10
-SEEDS = range(1, 5)
+SEEDS = range(1, 2 if "KZ_SHORT" in os.environ else 5)
 ENTRIES = 1500
 
 

@@ -9,12 +9,12 @@ kz_test(test_rules_waiting test_waiting.c LINKS kz_waiting kz_rules_check)
 file(GLOB stories CONFIGURE_DEPENDS scripts/*.script)
 add_test(NAME rules_stories
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/story.py $<TARGET_FILE:kz_replay> ${stories})
-set(histories 30)
-if(KZ_SANITIZE) # As in the simulation: what they look for lies in the code, and not in the order of events.
-    set(histories 8)
-endif()
 add_test(NAME rules_property
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds ${histories})
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 8)
+set_tests_properties(rules_property PROPERTIES COST 10)
+add_test(NAME rules_property_long
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 30)
+set_tests_properties(rules_property_long PROPERTIES LABELS release)
 add_test(NAME rules_model
     COMMAND python3 -m unittest test_model test_model_refusals
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

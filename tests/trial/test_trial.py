@@ -6,6 +6,7 @@ from __future__ import annotations
 import collections
 import datetime
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -25,6 +26,10 @@ SHORT, REFUSED = 3, 4
 USUAL = {"evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3, "access_days": 3, "access_unit": "working",
          "referral_days": 5, "stop_list_days": 0, "unused_limit": 3, "register_closed": False, "by_wishes": False,
          "halted": False}
+
+
+def seeds(count: int) -> range:
+    return range(1, 2 if "KZ_SHORT" in os.environ else count + 1)
 
 
 class Count:
@@ -109,14 +114,14 @@ class Trials(audit.Case):
         return [json.loads(line) for line in lines.splitlines()]
 
     def test_what_was_is_what_the_ledger_says_and_the_same_settings_change_nothing(self):
-        for seed in range(1, 5):
+        for seed in seeds(4):
             with self.subTest(seed=seed):
                 count = Count(self.village(seed), 2)
                 tried = self.tried(2)
                 self.assertEqual(tried["was"], count.figures())
                 self.assertEqual(tried["with"], tried["was"])
                 self.assertEqual(tried["to"], "2021-06-08")
-        for seed in range(1, 4):
+        for seed in seeds(3):
             with self.subTest(seed=seed, by_wishes=True):
                 count = Count(self.village(seed, "by-wishes"), 2)
                 tried = self.tried(2, by_wishes=True)
@@ -145,16 +150,17 @@ class Trials(audit.Case):
         self.tried(2, SHORT)
 
     def test_any_history_can_be_tried(self):
-        for seed in range(1, 6):
+        for seed in seeds(5):
             with self.subTest(seed=seed):
                 entries = list(generate(seed, 2000, actors=seed % 2 == 1))
                 mornings = (entry["territory"] for entry in entries if entry["type"] == "morning" and entry["result"] == "ok")
                 town = collections.Counter(mornings).most_common(1)[0][0]
                 self.data = self.place / f"history-{seed}"
                 self.import_text(0, audit.lines_of(*entries), self.data)
+                expected = Count(entries, town).figures()
                 for by_wishes in False, True:
                     tried = self.tried(town, by_wishes=by_wishes, access_days=1, register_closed=True)
-                    self.assertEqual(tried["was"], Count(entries, town).figures())
+                    self.assertEqual(tried["was"], expected)
 
 
 if __name__ == "__main__":

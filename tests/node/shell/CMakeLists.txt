@@ -13,6 +13,8 @@ add_test(NAME shell_admin COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/t
 add_test(NAME shell_start COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_start.py)
 set_tests_properties(shell_ports shell_strangers shell_admin shell_start PROPERTIES
     ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd_fake>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
+set_tests_properties(shell_ports PROPERTIES COST 40)
+set_tests_properties(shell_strangers shell_admin PROPERTIES COST 20)
 
 # The same on the real program: a node that nobody else answers.
 if(TARGET kezekd)
@@ -27,4 +29,6 @@ if(TARGET kezekd)
     set_tests_properties(shell_disk_failures shell_probe PROPERTIES SKIP_RETURN_CODE 77)
     set_tests_properties(shell_disk_failures shell_probe shell_start_real shell_admin_real shell_accepting shell_images shell_nodes shell_memory PROPERTIES
         ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
+    set_tests_properties(shell_nodes PROPERTIES COST 20)
+    set_tests_properties(shell_memory PROPERTIES LABELS release) # 2,000 TLS handshakes and 200,000 queries
 endif()
