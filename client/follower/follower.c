@@ -16,6 +16,8 @@
 #define TRAIL_ROOM   65536              /* steps: there is always room on the disk for so many */
 #define AGAIN_MS     5000               /* after a full disk */
 
+#define WARNING_PERIOD_MS 1000 /* between two warnings about the disk */
+
 /* ---- Telling ---- */
 
 static void tell(void *data, enum kz_follower_level level, const char *text)
@@ -30,6 +32,23 @@ static void tell_entry(void *data, const struct kz_follower_entry *entry)
     const struct kz_follower *follower = data;
     if (follower->options.on_entry != NULL)
         follower->options.on_entry(follower->options.context, entry);
+}
+
+void kz_follower_note_disk_error(struct kz_follower *follower, const struct kz_error *error)
+{
+    struct kz_error warning;
+    uint64_t now_ms = uv_now(follower->timer.loop);
+    follower->disk_error_count++;
+    if (now_ms < follower->disk_error_quiet_until_ms) return;
+    follower->disk_error_quiet_until_ms = now_ms + WARNING_PERIOD_MS;
+    (void)kz_error_set(&warning, error->status,
+                       "%s. The nodes have all entries, but check this disk", error->text);
+    tell(follower, KZ_FOLLOWER_WARNING, warning.text);
+}
+
+static void on_saver_error(void *data, const struct kz_error *error)
+{
+    kz_follower_note_disk_error(data, error);
 }
 
 /* Tells once why there is no room. */
@@ -165,9 +184,13 @@ static void pause_receiving(struct kz_follower *follower)
 static void save(struct kz_follower *follower, const struct kz_batch *batch)
 {
     struct kz_error error;
-    if (batch->count == 0 || !kz_state_saver_is_due(&follower->saver, kz_batch_end(batch) - 1) ||
-        kz_trail_seal(&follower->home.trail, batch, &error) != KZ_OK)
+    if (batch->count == 0 || !kz_state_saver_is_due(&follower->saver, kz_batch_end(batch) - 1))
         return;
+    if (kz_trail_seal(&follower->home.trail, batch, &error) != KZ_OK) {
+        follower->saver.last = kz_batch_end(batch) - 1; /* try again when the next one is due */
+        kz_follower_note_disk_error(follower, &error);
+        return;
+    }
     struct kz_past_image image = kz_replica_image(&follower->replica, batch);
     kz_state_saver_save(&follower->saver, &image);
 }
@@ -287,6 +310,8 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
 static void on_stored(void *data, const struct kz_error *error)
 {
     struct kz_follower *follower = data;
+    if (follower->keeper.warnings.count > 0)
+        kz_follower_note_disk_error(follower, &follower->keeper.warnings.last);
     if (follower->is_closing) {
         proceed_closing(follower);
         return;
@@ -499,7 +524,8 @@ static void begin(struct kz_follower *follower, uv_loop_t *loop)
     follower->reader =
         (struct kz_reader){.on_piece = on_piece, .on_idle = on_ended, .data = follower};
     uint64_t applied = kz_follower_applied(follower);
-    follower->saver = (struct kz_state_saver){.on_free = on_saver_free, .context = follower};
+    follower->saver = (struct kz_state_saver){
+        .on_free = on_saver_free, .on_error = on_saver_error, .context = follower};
     kz_state_saver_start(&follower->saver, loop, follower->options.data,
                          follower->options.image_every, applied);
     kz_reader_start(&follower->reader, loop, follower->home.log, applied + 1,

@@ -80,6 +80,12 @@ uint64_t kz_follower_applied(const struct kz_follower *follower);
 /* Returns: whether the follower had all that its node had, a moment ago. */
 bool kz_follower_is_current(const struct kz_follower *follower);
 
+/* Counts a failed read, write or sync in the follower's directory that does not stop it, and logs a
+ * warning, at most once a second. The follower does this for state images, the trail and the
+ * high-water mark; a caller does it for its own reads of kz_follower_log(). */
+void kz_follower_note_disk_error(struct kz_follower *follower, const struct kz_error *error);
+uint64_t kz_follower_disk_error_count(const struct kz_follower *follower);
+
 /* Returns: KZ_OK while it follows. Else why it does not go on, with a sentence in OUT_TEXT (may be
  * NULL): KZ_MISMATCH (a difference), KZ_NEWER (rules or records that this program does not know),
  * KZ_CORRUPT (its own ledger is damaged), KZ_IO (its disk). */

@@ -30,6 +30,8 @@ struct kz_follower {
     bool is_full;                     /* there was no room, and that was told */
     struct kz_error stopped;          /* KZ_OK: it follows */
     struct kz_error apart;            /* KZ_OK: as far as it knows, the nodes have what it has */
+    uint64_t disk_error_count;
+    uint64_t disk_error_quiet_until_ms;
     struct kz_waits waits;
     bool is_closing;
     struct kz_steps steps; /* of the queue that was asked about last */

@@ -96,6 +96,7 @@ static void on_written(uv_work_t *work, int status)
     (void)status;
     keeper->is_busy = false;
     keeper->error = keeper->written;
+    kz_log_take_warnings(keeper->log, &keeper->warnings);
     if (keeper->error.status == KZ_OK) {
         keeper->stored = kz_log_last_index(keeper->log);
         empty(&keeper->writing);

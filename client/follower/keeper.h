@@ -29,11 +29,12 @@ struct kz_keeper {
     struct kz_pile waiting;
     struct kz_pile writing; /* the thread's, while is_busy */
     bool is_busy;
-    bool is_hurried;         /* all is written at once, and nothing is tried again */
-    uint64_t stored;         /* the last entry on the disk */
-    struct kz_error error;   /* of the last write that ended */
-    struct kz_error written; /* of the one under way: the thread's */
-    uint64_t looked_ns;      /* when it looked at other readers: the thread's */
+    bool is_hurried;                 /* all is written at once, and nothing is tried again */
+    uint64_t stored;                 /* the last entry on the disk */
+    struct kz_error error;           /* of the last write that ended */
+    struct kz_error written;         /* of the one under way: the thread's */
+    struct kz_log_warnings warnings; /* of the last write that ended */
+    uint64_t looked_ns;              /* when it looked at other readers: the thread's */
     /* Called in the loop after each write, with KZ_OK, or with what failed. After KZ_NO_SPACE and
      * KZ_NO_MEMORY the keeper tries again by itself. */
     void (*on_stored)(void *data, const struct kz_error *error);

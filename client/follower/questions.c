@@ -15,6 +15,11 @@ uint64_t kz_follower_applied(const struct kz_follower *follower)
     return kz_machine_applied(follower->replica.state.machine);
 }
 
+uint64_t kz_follower_disk_error_count(const struct kz_follower *follower)
+{
+    return follower->disk_error_count;
+}
+
 bool kz_follower_is_current(const struct kz_follower *follower)
 {
     return follower->receiver.is_current;

@@ -4,7 +4,9 @@
 #include "client/follower/forked.h"
 #include "log/files/state_files.h"
 
+#include <errno.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,6 +23,13 @@ static bool thin_out(const char *data)
     return count > 1;
 }
 
+/* Reports that the new image is lost, and removes its file. */
+static void give_up(struct kz_state_saver *saver, const struct kz_error *error)
+{
+    kz_state_files_remove_new(saver->data);
+    saver->on_error(saver->context, error);
+}
+
 static void on_ended(uv_signal_t *signal, int number)
 {
     struct kz_state_saver *saver = signal->data;
@@ -29,7 +38,14 @@ static void on_ended(uv_signal_t *signal, int number)
     if (saver->child == 0 || waitpid(saver->child, &code, WNOHANG) != saver->child) return;
     saver->child = 0;
     saver->is_written = WIFEXITED(code) && WEXITSTATUS(code) == KZ_OK;
-    if (!saver->is_written) kz_state_files_remove_new(saver->data);
+    if (!saver->is_written) {
+        struct kz_error error;
+        const char *reason = WIFEXITED(code) ? kz_status_text((enum kz_status)WEXITSTATUS(code))
+                                             : strsignal(WTERMSIG(code));
+        (void)kz_error_set(&error, KZ_IO, "cannot save a state image in %s: %s", saver->data,
+                           reason);
+        give_up(saver, &error);
+    }
     kz_state_saver_settle(saver, saver->stored);
     saver->on_free(saver->context);
 }
@@ -56,20 +72,24 @@ bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index)
 void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_image *image)
 {
     int file = -1;
-    struct kz_error error; /* the ledger's own writes say when a disk is full */
+    struct kz_error error;
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
     while (!kz_state_files_have_room(saver->data, size, ROOM)) {
-        if (!thin_out(saver->data)) return;
+        if (!thin_out(saver->data)) return; /* the ledger's own writes report a full disk */
     }
-    if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) return;
+    if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) {
+        give_up(saver, &error);
+        return;
+    }
     pid_t child = kz_forked_begin(file, kz_past_image_save, image);
-    (void)close(file);
     if (child > 0) {
         saver->child = child;
     } else {
-        kz_state_files_remove_new(saver->data);
+        (void)kz_error_set(&error, KZ_IO, "cannot fork to save a state image: %s", strerror(errno));
+        give_up(saver, &error);
     }
+    (void)close(file);
 }
 
 void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
@@ -81,7 +101,7 @@ void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
     if (!saver->is_written || stored < saver->last) return;
     saver->is_written = false;
     if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
-        kz_state_files_remove_new(saver->data);
+        give_up(saver, &error);
     } else if (kz_state_files_list(saver->data, indexes, NULL) > KZ_SAVED_MAX) {
         (void)thin_out(saver->data);
         saver->every *= 2;

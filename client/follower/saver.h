@@ -25,12 +25,14 @@ struct kz_state_saver {
     pid_t child;     /* 0: none */
     bool is_written;
     void (*on_free)(void *context); /* called when an image is done: the next one may be due */
+    /* Called when an image could not be saved. */
+    void (*on_error)(void *context, const struct kz_error *error);
     void *context;
 };
 
 /* DATA outlives the saver. EVERY: entries from one image to the next; 0: 500,000. LAST: the entry
  * of the image that was opened, 0 for none. Later ones are of no use, and are written again. The
- * callback of SAVER is set. */
+ * callbacks of SAVER are set. */
 void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
 

@@ -69,6 +69,7 @@ groups:
         annotations: {summary: "Two nodes got different queues from the same entries"}
       - alert: KezekDiskErrors
         expr: increase(kezek_append_failures_total[30m]) > 0 or increase(kezek_load_failures_total[30m]) > 0
+          or increase(kezek_gateway_disk_errors_total[30m]) > 0
         labels: {severity: warning}
         annotations: {summary: "Reads, writes or syncs of the ledger have failed"}
       - alert: KezekDiskFailedEarlier

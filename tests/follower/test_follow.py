@@ -49,6 +49,13 @@ class Follow(City):
         self.assertEqual(self.run_program(KEZEK_AUDIT, *words, str(self.follower.data)), told)
         self.check_copy(last)
 
+    def test_an_image_that_cannot_be_saved_is_logged(self):
+        self.assertEqual(self.follower.start("--to", str(self.last_index())).wait(), 0)
+        (self.follower.data / "state/new").mkdir(parents=True)
+        self.apply()
+        self.follower.start("--image-every", "1000").wait_for(r"state/new: .*check this disk")
+        self.assertEqual(self.follower.end(), 0)
+
     def test_it_changes_to_another_node_when_its_own_is_killed(self):
         self.follower.start().wait_for("entries are here and right")
         for _ in range(2):

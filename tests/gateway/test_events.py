@@ -3,6 +3,8 @@
 """Live events: entries have no gap and no repeat, also when the gateway is killed in between."""
 import http.client
 import json
+import os
+import re
 import unittest
 
 import portal
@@ -48,6 +50,18 @@ class Events(unittest.TestCase):
     def join(self, town: portal.Town, number: int) -> int:
         body = QUEUE | {"iin": portal.iin(number), "secret_hash": portal.Code().hash}
         return town.post("/api/v1/applications", body)[1]["application"]
+
+    def test_an_entry_that_cannot_be_read_for_a_listener_is_logged_and_counted(self):
+        with portal.Town("2026-11-24T10:00:00+05:00") as town:
+            town.catch_up()
+            town.stop("gateway")
+            town.start_gateway()  # now it has the first entries only on its disk
+            with (town.directory / "copy/ledger/data.mdb").open("r+b", buffering=0) as file:
+                for match in re.finditer("Екібастұз".encode(), file.read()):
+                    os.pwrite(file.fileno(), b"?", match.start())
+            self.addCleanup(Stream(town, "?from=1").connection.close)
+            town.wait_for(lambda: town.figure("disk_errors_total") > 0)
+            self.assertRegex((town.directory / "gateway.log").read_text(), r"entry \d+ is damaged.*check this disk")
 
     def test_entries_have_no_gap_when_the_gateway_is_killed(self):
         with portal.Town("2026-11-24T10:00:00+05:00") as town:

@@ -120,7 +120,7 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
 /* Sends the entries that came since the last turn. Returns: false when the listener has gone. */
 static bool send_entries(struct listener *listener)
 {
-    const struct kz_follower *follower = listener->events->gateway->follower;
+    struct kz_follower *follower = listener->events->gateway->follower;
     const struct kz_machine *machine = kz_follower_machine(follower);
     struct kz_told told[PIECE_MAX];
     char text[PIECE_MAX * 400];

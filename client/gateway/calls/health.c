@@ -82,6 +82,9 @@ void kz_get_metrics(struct kz_call *call)
     write_figure(out, "kezek_gateway_current", "gauge",
                  "Whether it has all entries that there are.",
                  kz_follower_is_current(gateway->follower));
+    write_figure(out, "kezek_gateway_disk_errors_total", "counter",
+                 "Reads, writes and syncs in its data directory that failed without stopping it.",
+                 kz_follower_disk_error_count(gateway->follower));
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

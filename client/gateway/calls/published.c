@@ -22,11 +22,17 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 {
     struct kz_log *log = kz_follower_log(gateway->follower);
     struct kz_batch *batch = NULL;
+    struct kz_error error;
     uint32_t size = 0;
 
     if (index == 0) return 0; /* nothing was signed yet */
     if (gateway->proven == index) return gateway->proven_time;
-    if (kz_log_read(log, index, 1, READ_SIZE, &batch, NULL) != KZ_OK) return 0;
+    enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
+    if (status != KZ_OK) {
+        /* An entry that is not stored yet is not an error. */
+        if (status != KZ_NOT_FOUND) kz_follower_note_disk_error(gateway->follower, &error);
+        return 0;
+    }
     gateway->proven_time = kz_record_time(kz_batch_record(batch, 0, &size));
     gateway->proven = index;
     kz_batch_release(batch);

@@ -74,20 +74,26 @@ void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
 }
 
 /* Reads entries that are not in memory. A listener that was away asks for them, so they are few. */
-static uint32_t read_stored(const struct kz_follower *follower, uint64_t first, struct kz_told *out,
+static uint32_t read_stored(struct kz_follower *follower, uint64_t first, struct kz_told *out,
                             uint32_t capacity)
 {
     struct kz_log *log = kz_follower_log(follower);
     const struct kz_machine *machine = kz_follower_machine(follower);
     struct kz_batch *batch = NULL;
+    struct kz_error error;
     uint64_t stored = kz_follower_stored(follower);
 
     if (first > stored) return 0;
     if (capacity > stored - first + 1) capacity = (uint32_t)(stored - first + 1);
-    if (kz_log_read(log, first, capacity, READ_SIZE, &batch, NULL) != KZ_OK) return 0;
+    if (kz_log_read(log, first, capacity, READ_SIZE, &batch, &error) != KZ_OK) {
+        kz_follower_note_disk_error(follower, &error);
+        return 0;
+    }
     uint8_t *results = kz_allocator_system.allocate(NULL, batch->count);
     uint32_t count = 0;
-    if (kz_log_read_results(log, first, batch->count, results, NULL) == KZ_OK) {
+    if (kz_log_read_results(log, first, batch->count, results, &error) != KZ_OK) {
+        kz_follower_note_disk_error(follower, &error);
+    } else {
         for (; count < batch->count; count++) {
             struct kz_entry entry;
             uint32_t size = 0;
@@ -101,7 +107,7 @@ static uint32_t read_stored(const struct kz_follower *follower, uint64_t first, 
     return count;
 }
 
-uint32_t kz_recent_read(const struct kz_recent *recent, const struct kz_follower *follower,
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_follower *follower,
                         uint64_t first, struct kz_told *out, uint32_t capacity)
 {
     uint32_t count = 0;

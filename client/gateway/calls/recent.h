@@ -24,8 +24,9 @@ void kz_recent_destroy(struct kz_recent *recent);
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_follower_entry *entry);
 
-/* Writes up to CAPACITY entries from FIRST on. Returns: how many; 0 when they are not there yet. */
-uint32_t kz_recent_read(const struct kz_recent *recent, const struct kz_follower *follower,
+/* Writes up to CAPACITY entries from FIRST on. Returns: how many; 0 when they are not there yet, or
+ * cannot be read, which is logged. */
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_follower *follower,
                         uint64_t first, struct kz_told *out, uint32_t capacity);
 
 #endif
