@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { button, network } from "words";
 import { apply } from "words/families";
 
@@ -39,7 +39,7 @@ export function Summary({ rows, onChange }: { rows: Row[]; onChange: (step: numb
 /** Why there is no application, and where help is. It takes the focus. */
 export function Refused({ problem }: { problem: Problem }) {
   const box = useRef<HTMLElement>(null);
-  useEffect(() => box.current?.focus(), [problem]);
+  useLayoutEffect(() => box.current?.focus(), [problem]);
   return (
     <section class="card summary" role="alert" tabIndex={-1} ref={box}>
       <h2>{problem.title}</h2>
@@ -80,7 +80,7 @@ export function OnItsWay({ isUnsent }: { isUnsent: boolean }) {
 /** For a browser that keeps nothing: the code comes before the application is sent, or nobody would ever see it. */
 export function Unkept({ code, onSend }: { code: string; onSend: () => void }) {
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
   return (
     <section class="card">
       <h1 tabIndex={-1} ref={heading}>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, category as categories } from "words";
 import { desk, then } from "words/staff";
 
@@ -75,7 +75,7 @@ export function Acting({ act, application, town, writing, onDone, onClose }: For
     ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
   ]);
 
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
 
   function submit(event: Event) {
     event.preventDefault();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { language } from "calendar";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { category, kind, listed, network } from "words";
 import { desk } from "words/staff";
 
@@ -173,7 +173,7 @@ function Known({ application, town, onOpen }: KnownProps) {
     [desk.twins, family?.twins?.length && family.twins.map((twin) => <Twin key={twin} number={twin} onOpen={onOpen} />)],
   ];
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus({ preventScroll: true }), []);
+  useLayoutEffect(() => heading.current?.focus({ preventScroll: true }), []);
   return (
     <>
       <h2 class="found" tabIndex={-1} ref={heading}>

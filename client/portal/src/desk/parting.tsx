@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { desk, then } from "words/staff";
 
@@ -28,8 +28,8 @@ export function Parting({ application: first, session, town, writing, onDone, on
     ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
   ]);
 
+  useLayoutEffect(() => heading.current?.focus(), []);
   useEffect(() => {
-    heading.current?.focus();
     const { authorize } = session;
     Promise.all(numbers.map((number) => ask<Application>(`applications/${number}`, { authorize }))).then(setOthers, setProblem);
   }, []);

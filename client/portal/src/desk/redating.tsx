@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button } from "words";
 import { desk, then } from "words/staff";
 
@@ -50,7 +50,7 @@ export function Redating({ application, born, town, writing, onDone, onClose }: 
   ]);
   const asRead = day ? [fullDate(day), at].filter(Boolean).join(", ") : "";
 
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
 
   const submit = (event: Event) => {
     event.preventDefault();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, kind, listed } from "words";
 import { desk, then } from "words/staff";
 
@@ -58,7 +58,7 @@ export function Together({ application: first, session, town, writing, onDone, o
     ...(isSeen ? [] : [{ id: "seen", text: desk.seen_missing }]),
   ]);
 
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
 
   function type(place: number, text: string) {
     setTyped(typed.map((old, i) => (i === place ? text : old)));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Joining the queue: a question a screen, then all answers once more, then the receipt. */
 import { language } from "calendar";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, kind as kinds } from "words";
 import { apply } from "words/families";
 
@@ -147,7 +147,7 @@ function Apply() {
 /** Which screen this is, and its question, which takes the focus from the second one on. */
 function Heading({ step, all, title, onBack }: { step: number; all: number; title: string; onBack: () => void }) {
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (step > 0) heading.current?.focus();
   }, [step]);
   return (

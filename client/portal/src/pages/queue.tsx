@@ -2,7 +2,7 @@
 /** The order in which a queue's children are called, 50 a page: /queue/1/2022/ordinary?first=51, or with
  * ?application=97188 the page on which that one stands. */
 import { language } from "calendar";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { button, category, frame, kind as kinds, network, order as words, table } from "words";
 import { form } from "words/families";
 
@@ -125,7 +125,7 @@ function Find({ asked, error }: { asked: number; error?: string }) {
 
 function Rows({ order: { rows, first, next, count: all }, own }: { order: Order; own: number }) {
   const mine = useRef<HTMLTableRowElement>(null);
-  useEffect(() => mine.current?.scrollIntoView({ block: "center" }), [rows]);
+  useLayoutEffect(() => mine.current?.scrollIntoView({ block: "center" }), [rows]);
   return (
     <section>
       <table class="order">

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { button } from "words";
 
 import { Button } from "./button";
@@ -17,7 +17,7 @@ interface ConfirmProps {
 /** Asks once more, in place of what was pressed. */
 export function Confirm({ question, children, act, onYes, onNo }: ConfirmProps) {
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
   return (
     <div class="notice">
       <h2 tabIndex={-1} ref={heading}>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { form } from "words/families";
 
 interface FieldProps {
@@ -25,7 +25,7 @@ interface FieldProps {
 export function Field({ id, label, hint, error, value, onInput, digits, keyboard, maxLength, focused, long }: FieldProps) {
   const input = useRef<HTMLInputElement & HTMLTextAreaElement>(null);
   const Input = long ? "textarea" : "input";
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (focused) input.current?.focus();
   }, []);
   const notes = [hint && `${id}-hint`, error && `${id}-error`].filter(Boolean).join(" ");
@@ -125,7 +125,7 @@ export function Errors({ errors }: { errors: Wrong[] }) {
   const box = useRef<HTMLDivElement>(null);
   const before = useRef<string[]>([]);
   const texts = errors.map(({ text }) => text);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (texts.some((text) => !before.current.includes(text))) box.current?.focus(); // Not while one is corrected.
     before.current = texts;
   }, [texts.join()]);
