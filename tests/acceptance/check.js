@@ -69,6 +69,7 @@ test("a later checkpoint has to grow out of the one that the browser knows", asy
     const { at } = (await ask(`applications/${application}/proof`)).body;
     await town.write("vacancy", "--kindergarten", 3, "--birth-year", 2023, "--kind", "ordinary", "--places", 1);
     while ((await ask(`applications/${application}/proof`)).body.at === at) await pause();
+    await page.route("**/proof", (route) => route.continue()); // A route turns off the cache, which may still have the old proof.
     await page.reload();
     await page.getByText(check.grown_right).waitFor();
     await page.locator("h1", { hasText: check.right }).waitFor();

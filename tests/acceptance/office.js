@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
 
-import { fill, goTo, onPhone, openPhone, town, WORDS } from "./story.js";
+import { fill, goTo, onPhone, openPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 const { staff, allow, role, desk, category, order } = WORDS.kk;
 const IIN = "229999500411";
@@ -43,6 +43,7 @@ test("a clerk enters an application, and the printed slip proves the paper's mar
   await clerk.getByRole("button", { name: desk.new }).click();
   await clerk.locator("#category label", { hasText: new RegExp(category.first_priority, "i") }).click();
   await clerk.fill("#paper", PAPER);
+  await settle(clerk); // What the act would do appears above the box.
   await clerk.locator("#seen").check();
   await clerk.getByRole("button", { name: desk.write }).click();
   await clerk.getByText(desk.file_slip).waitFor();
@@ -60,6 +61,7 @@ test("a clerk enters an application, and the printed slip proves the paper's mar
 test("a clerk corrects the birth year, and everybody finds the child in its new place", async () => {
   await clerk.getByRole("button", { name: desk.correct }).click();
   await clerk.locator("#year label", { hasText: "2021" }).click();
+  await settle(clerk); // What the act would do appears above the box.
   await clerk.locator("#seen").check();
   await clerk.getByRole("button", { name: desk.write }).click();
   await clerk.locator(".facts", { hasText: "2021" }).waitFor();
@@ -67,7 +69,9 @@ test("a clerk corrects the birth year, and everybody finds the child in its new 
 
   await onPhone(async (page) => {
     await goTo(page, "/kk/town/1");
-    await page.locator(".line", { hasText: "2021" }).click();
+    const line = page.locator(".line", { hasText: "2021" });
+    await reloadUntil(line);
+    await line.click();
     await page.getByText(fill(order.count, { n: 1 })).waitFor();
     await page.fill("#number", String(application));
     await page.keyboard.press("Enter");

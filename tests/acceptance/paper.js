@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { fill, goTo, onPhone, town, WORDS } from "./story.js";
+import { fill, goTo, onPhone, settle, town, WORDS } from "./story.js";
 
 const { staff, desk } = WORDS.kk;
 const IIN = "229999504905";
@@ -40,6 +40,7 @@ test("an administrator gives the child the date that a paper proves, and reads w
     await page.getByRole("button", { name: desk.redate }).click();
     await page.fill("#date", "20.09.2023");
     await page.fill("#paper", "№ 77");
+    await settle(page); // What the act would do appears above the box.
     await page.locator("#seen").check();
     const told = (await page.locator("#then .bold").innerText()).replace(/\s/g, " ");
     await page.getByRole("button", { name: desk.write }).click();

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ask, fill, goTo, inTown, onPhone, town, WORDS } from "./story.js";
+import { languagesOf } from "../portal/matrix.js";
+import { ask, fill, goTo, inTown, onPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 /** After so long at the latest a page asks that is told nothing by itself. */
 const POLL_MS = 20_000;
@@ -18,12 +19,13 @@ const linesOf = async (page) => (await page.locator(".moves li").allInnerTexts()
 
 /** Opens the page of a number, with all moves. */
 async function openAll(page, language, application) {
-  await page.goto(`${town.url}/${language}/n/${application}`);
+  await goTo(page, `/${language}/n/${application}`);
   await page.locator(".moves li").first().waitFor();
-  for (const more = page.getByRole("button", { name: WORDS[language].button.more, exact: true }); await more.isVisible(); ) {
-    const before = await page.locator(".moves li").count();
+  // The last click asks for the older moves. The button stays until they are there, and there may be none.
+  const more = page.getByRole("button", { name: WORDS[language].button.more, exact: true });
+  while (await more.isVisible()) {
     await more.click();
-    await page.waitForFunction((count) => document.querySelectorAll(".moves li").length > count, before).catch(() => {});
+    await settle(page);
   }
 }
 
@@ -57,7 +59,7 @@ test("a page goes on when the gateway was killed", () =>
     });
   }));
 
-test("each cause has its sentence in each language, and the moves add up", () =>
+test("each cause has its sentence in each language, and the moves add up (matrix)", () =>
   inTown("every_cause", async () => {
     const told = new Map(); // The causes that an application's page tells.
     for (const application of await applications()) {
@@ -71,12 +73,13 @@ test("each cause has its sentence in each language, and the moves add up", () =>
     }
     const missing = new Set(Object.keys(WORDS.kk.cause));
     await onPhone(async (page) => {
-      while (missing.size > 0) {
+      for (let row = 0; missing.size > 0; row++) {
         const news = (application) => [...told.get(application)].filter((cause) => missing.has(cause));
         const best = [...told.keys()].reduce((a, b) => (news(b).length > news(a).length ? b : a));
         const causes = news(best);
         assert.ok(causes.length > 0, `nobody is told: ${[...missing]}`);
-        for (const [language, words] of Object.entries(WORDS)) {
+        for (const language of languagesOf(row)) {
+          const words = WORDS[language];
           await openAll(page, language, best);
           const text = (await linesOf(page)).join("\n");
           assert.doesNotMatch(text, /[{}]|undefined|NaN/);
@@ -91,11 +94,11 @@ test("the waiting time rests on the places of a year; two months are too early",
   inTown("year_of_places", async () => {
     const all = await applications();
     await onPhone(async (page) => {
-      await page.goto(`${town.url}/kk/n/${all.at(-2)}`);
+      await goTo(page, `/kk/n/${all.at(-2)}`);
       const { wait } = WORDS.kk;
-      await page.locator(".wait h2", { hasText: fill(wait.range, { a: 1, b: 4 }) }).waitFor();
+      await reloadUntil(page.locator(".wait h2", { hasText: fill(wait.range, { a: 1, b: 4 }) }));
       await page.locator(".wait", { hasText: "8–31" }).waitFor();
-      await page.goto(`${town.url}/kk/n/${all.at(-1)}`);
+      await goTo(page, `/kk/n/${all.at(-1)}`);
       await page.locator(".wait h2", { hasText: wait.too_early }).waitFor();
     });
   }));
@@ -109,7 +112,7 @@ test("numbers and names are written and sorted as in Kazakh, and late listeners 
     await town.fill_listeners();
     await onPhone(async (page) => {
       await goTo(page, "/kk/town/1");
-      await page.getByText("Бота").waitFor();
+      await reloadUntil(page.getByText("Бота"));
       const names = (await page.innerText("main")).match(/Бота|Әлем|Алтын/g);
       assert.deepEqual(names, ["Алтын", "Әлем", "Бота"]);
 

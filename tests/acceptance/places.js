@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ask, families, fill, goTo, onPhone, QUEUE, reloadUntil, town, waitForProof, WORDS } from "./story.js";
+import { ask, families, fill, goTo, onPhone, QUEUE, reloadUntil, settle, town, waitForProof, WORDS } from "./story.js";
 import { head } from "./staff.js";
 
 const { check, places, button, state, kindergarten, turn, wishes } = WORDS.kk;
@@ -52,12 +52,13 @@ test("the page of places says what can be done at each hour, and one tap takes t
     await town.set_clock("2026-11-23T18:01:00+05:00");
     await page.getByText(places.tomorrow.replace("{n}", 2)).waitFor();
     await page.locator(".next", { hasText: "07:00" }).waitFor();
+    await settle(page);
     for (const star of await page.locator(".star-button").all()) await star.click();
     await page.getByRole("button", { name: wishes.send }).click();
     await page.getByText(wishes.sent).waitFor();
 
     await town.set_clock("2026-11-24T06:50:00+05:00");
-    await reloadUntil(page, places.today.replace("{n}", 2));
+    await reloadUntil(page.getByText(places.today.replace("{n}", 2)));
     const before = await town.index();
     const path = `applications/${first.application}/claim`;
     const early = await ask(path, { code: first.code, body: { kindergartens: [1] } });
@@ -113,6 +114,7 @@ test("without the code nobody learns where a child goes", async () => {
 test("another child's number is not enrolled", async () => {
   const before = await town.index();
   await head.reload();
+  await settle(head);
   const { application } = families[1];
   await head.locator(".entry", { hasText: application }).getByRole("button", { name: kindergarten.enrol }).click();
   await head.fill("#iin", "229999500015");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ask, families, fill, goTo, onPhone, openPhone, QUEUE, WORDS } from "./story.js";
+import { ask, families, fill, goTo, onPhone, openPhone, QUEUE, settle, WORDS } from "./story.js";
 
 const TAPS_MAX = 4;
 const { staff, kindergarten, desk } = WORDS.kk;
@@ -15,7 +15,8 @@ export let head;
 async function enter(page, role, name) {
   await goTo(page, "/kk/staff");
   await page.getByRole("button", { name: staff[`as_${role}`] }).click();
-  await page.locator(".ways a", { hasText: name }).click();
+  await Promise.all([page.waitForURL("**/staff/*"), page.locator(".ways a", { hasText: name }).click()]);
+  await settle(page);
 }
 
 test("a head reports two places in four taps and takes one back", async () => {

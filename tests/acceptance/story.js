@@ -5,7 +5,10 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 
-import { openBrowser, openTown } from "./town.js";
+import * as chromium from "../portal/chromium.js";
+import { openTown } from "./town.js";
+
+export const { settle } = chromium;
 
 export const QUEUE = { territory: 1, birth_year: 2022, kind: "ordinary" };
 
@@ -20,17 +23,14 @@ export const WORDS = Object.fromEntries(
 /** Who has joined so far: {application, code}. */
 export const families = [];
 
-const PHONE = { viewport: { width: 360, height: 640 } };
 const TABS_MAX = 60;
 /** Between two questions. */
 export const pause = () => new Promise((resolve) => setTimeout(resolve, 200));
-/** Ends a test that hangs, and measures nothing. */
-const PATIENCE_MS = 120_000;
 
 export let town;
 let browser;
 before(async () => {
-  [town, browser] = await Promise.all([openTown("2026-11-23T10:00:00+05:00", "--demo", "--pages", process.env.KEZEK_PAGES), openBrowser()]);
+  [town, browser] = await Promise.all([openTown("2026-11-23T10:00:00+05:00", "--demo", "--pages", process.env.KEZEK_PAGES), chromium.launchBrowser()]);
 });
 after(async () => {
   await browser?.close();
@@ -50,17 +50,7 @@ export async function inTown(story, act) {
 }
 
 /** A phone that remembers nothing yet. What its browser complains about is in `faults`. */
-export async function openPhone(options = {}) {
-  const context = await browser.newContext({ ...PHONE, ...options });
-  context.setDefaultTimeout(PATIENCE_MS);
-  const page = await context.newPage();
-  page.faults = [];
-  page.requests = [];
-  page.on("request", (request) => page.requests.push(request));
-  page.on("pageerror", (error) => page.faults.push(error.message));
-  page.on("console", (message) => /Content Security|Uncaught/.test(message.text()) && page.faults.push(message.text()));
-  return page;
-}
+export const openPhone = (options) => chromium.openPhone(browser, options);
 
 /** Lends a phone, and closes it. */
 export async function onPhone(act, options) {
@@ -79,15 +69,20 @@ export async function onPhone(act, options) {
 /** Opens a page of the town, and waits for its first answers. */
 export async function goTo(page, path) {
   await page.goto(town.url + path);
-  await page.locator(".foot p a").first().waitFor();
+  await settle(page);
 }
 
-/** Opens the page again until it has that text: what everybody may read can be a second old. */
-export async function reloadUntil(page, text) {
-  do {
+/** Opens the page again until it shows TARGET, a locator. What everybody may read can be a second old, and a gateway that
+ * has just worked hard refuses it. */
+export async function reloadUntil(target) {
+  const page = target.page();
+  const deadline = performance.now() + chromium.TIMEOUT_MS;
+  while (!(await target.isVisible())) {
+    assert.ok(performance.now() < deadline, `${page.url()} does not show ${target}`);
+    await pause();
     await page.reload();
-    await page.locator(".foot p a").first().waitFor();
-  } while (!(await page.getByText(text).isVisible()));
+    await settle(page);
+  }
 }
 
 /** Moves the focus by the tabulator alone, as who has no mouse. */

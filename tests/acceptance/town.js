@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/* A real town (nodes, gateway, built pages) and phones that visit it. */
+/* A real town (nodes, gateway, built pages). */
 import { spawn } from "node:child_process";
-import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-
-const require = createRequire(new URL("../../client/portal/package.json", import.meta.url));
-const { chromium } = require("playwright-core");
 
 /** Starts a town at that local time. Its methods are those of tests/gateway/portal.py; each returns a promise. */
 export async function openTown(instant, ...options) {
@@ -31,10 +27,3 @@ export async function openTown(instant, ...options) {
           },
   });
 }
-
-/** Starts Chromium. */
-export const openBrowser = () =>
-  chromium.launch({
-    executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-    args: process.getuid() === 0 ? ["--no-sandbox"] : [],
-  });

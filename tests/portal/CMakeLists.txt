@@ -16,4 +16,11 @@ foreach(name families live pages public register settings staff telling)
     set_tests_properties(portal_${name} PROPERTIES COST 100
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
 endforeach()
+# The attacks run the part of each matrix that the tests above leave out (matrix.js).
+foreach(name pages public settings staff)
+    add_test(NAME portal_${name}_matrix
+        COMMAND ${NODE} --test "--test-name-pattern=[(]matrix[)]$" ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)
+    set_tests_properties(portal_${name}_matrix PROPERTIES LABELS release
+        ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal;KEZEK_MATRIX=rest")
+endforeach()
 set_tests_properties(portal_telling PROPERTIES ENVIRONMENT "CHROMIUM=${CHROMIUM};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")

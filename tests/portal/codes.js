@@ -5,7 +5,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
+import { BLANK, FAMILY, findBarriers, follow, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { called, CODE, NUMBER, town, waiting } from "./town.js";
 
 const [FIRST, SECOND] = ["229999500015", "229999500602"];
@@ -40,6 +41,7 @@ function enteringTown() {
 
 /** Answers all questions, up to "Send". */
 async function fillIn(page, iin) {
+  await settle(page);
   await page.fill("#iin", iin);
   await page.click("form .filled");
   await page.locator("#kind").waitFor();
@@ -65,7 +67,7 @@ test("two tabs that send the same application show the same receipt", async () =
   };
   await visit("/kk/apply", answers, async (page, context) => {
     await fillIn(page, FIRST);
-    await page.click(".sending button");
+    await Promise.all([page.waitForRequest("**/api/v1/applications"), page.click(".sending button")]);
     const second = await context.newPage();
     await second.goto(page.url());
     for (const tab of [page, second]) {
@@ -116,7 +118,7 @@ test("what waited and is refused is told by every page, until it was read", asyn
   const refuse = (type, title) => ({ status: 409, body: { type, title, status: 409 } });
   const claim = `applications/${NUMBER}/claim`;
   const answers = town({ applications: refuse("duplicate", "Бұл бала кезекте тұр."), [claim]: refuse("no_place", "Орын жоқ.") });
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     const sendLater = async (name, written, path) => {
       await page.evaluate(([kept, text]) => localStorage.setItem(kept, text), [`kezek.sending.${name}`, JSON.stringify({ body: {}, key: "1", ...written })]);
       await page.show(path);
@@ -166,7 +168,7 @@ test("an application that is given up without a network is not sent later, and i
 
 test("where the browser keeps nothing, the code is seen before the application is sent", async () => {
   const { answers, entered } = enteringTown();
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     await page.addInitScript(() =>
       Object.defineProperty(window, "localStorage", {
         get() {
@@ -190,7 +192,7 @@ test("where the browser keeps nothing, the code is seen before the application i
 
 test("a page over http, whose browser has no cryptography for it, sends all the same", async () => {
   const { answers, entered } = enteringTown();
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     await page.addInitScript(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
     await page.show("/kk/apply");
     await fillIn(page, FIRST);
@@ -205,7 +207,7 @@ test("what the first release kept on a phone is there: children, stars, and what
   const { answers, entered } = enteringTown();
   const claims = [];
   answers[`applications/${NUMBER}/claim`] = ({ headers, body }) => claims.push([headers.authorization, JSON.parse(body)]) && {};
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     await page.evaluate((kept) => {
       for (const [name, value] of Object.entries(kept)) localStorage.setItem(name, JSON.stringify(value));
     }, released);
@@ -232,7 +234,7 @@ test("a called family whose code was lost is asked for it, and the code alone is
   entered.set("", { application: NUMBER, hash: hashOf(CODE) });
   const act = async (page) => {
     assert.equal(await page.locator(".next").getByRole("link", { name: "Код жоқ па?" }).getAttribute("href"), "/kk/help");
-    await page.locator(".next").getByRole("link", { name: "Кодты енгізу" }).click();
+    await follow(page.locator(".next").getByRole("link", { name: "Кодты енгізу" }));
     await page.fill("#code", CODE);
     const isWhole = ({ scrollWidth, clientWidth, scrollHeight, clientHeight }) => scrollWidth <= clientWidth && scrollHeight <= clientHeight;
     assert.ok(await page.locator("#code").evaluate(isWhole)); // Or a wrong digit would not be found.
@@ -257,7 +259,7 @@ test("a called family whose code was replaced by a new one is asked for that", a
 
 test("a receipt's link is taken by a tab that shows the page already", async () => {
   await visit(`/kk/n/${NUMBER}`, town(), async (page) => {
-    await page.evaluate((code) => (location.hash = `c=${code}`), CODE);
+    await Promise.all([page.waitForEvent("load"), page.evaluate((code) => void (location.hash = `c=${code}`), CODE)]);
     await page.getByText("Талон мен құпия код").waitFor();
     assert.equal(new URL(page.url()).hash, "");
     assert.deepEqual((await childrenOf(page)).map(({ code }) => code), [CODE]);
@@ -274,5 +276,5 @@ test("a code that is not valid does not take the place of one that is", async ()
     await refused;
     assert.deepEqual((await childrenOf(page)).map(({ code }) => code), [CODE]);
   };
-  await visit("/kk/how", town({ [`applications/${NUMBER}`]: seen }), act, { remembers: FAMILY });
+  await visit(BLANK, town({ [`applications/${NUMBER}`]: seen }), act, { remembers: FAMILY });
 });

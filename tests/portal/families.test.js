@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { FAMILY, visit } from "./browser.js";
+import { FAMILY, follow, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import "./codes.js";
 import "./wishes.js";
 import { called, CODE, family, NUMBER, town, waiting } from "./town.js";
@@ -27,7 +28,7 @@ test("a child that is in the queue already is told on top, with the way to help"
 test("the back button leads through the questions, and a number is forgotten once it is sent", async () => {
   const answers = town({ applications: { status: 201, body: { application: NUMBER, position: 42 } } });
   await visit("/kk/", answers, async (page) => {
-    await page.click(".band .filled");
+    await follow(page.locator(".band .filled"));
     await page.fill("#iin", "229999500015");
     await page.click("form .filled");
     await page.locator("#kind").waitFor();
@@ -57,6 +58,7 @@ test("a form that nobody goes on with is emptied after ten minutes", async () =>
     await page.show("/kk/help");
     await page.goBack();
     await page.locator("#kind").waitFor();
+    await settle(page); // An effect sets the timer.
     await page.clock.fastForward("10:00");
     assert.equal(await page.inputValue("#iin"), "");
     assert.doesNotMatch(await page.evaluate(remembered), /229999500015/);
@@ -78,6 +80,23 @@ test("an error goes as soon as it is corrected", async () => {
     await page.fill("#iin", "229999500015");
     await page.locator("#year").waitFor();
     assert.equal(await page.locator(".error, .summary").count(), 0);
+  });
+});
+
+/** Runs in the page: presses the form's button, and returns the element that has the focus as soon as the page has changed. */
+function findFocusAfterPress() {
+  return new Promise((resolve) => {
+    const look = () => resolve(document.activeElement.className || document.activeElement.localName);
+    new MutationObserver(look).observe(document.body, { childList: true, subtree: true });
+    document.querySelector("form .filled").click();
+  });
+}
+
+test("the focus moves together with the page, so that it interrupts nothing that is typed or pressed next", async () => {
+  await visit("/kk/apply", town(), async (page) => {
+    assert.equal(await page.evaluate(findFocusAfterPress), "summary");
+    await page.fill("#iin", "229999500015");
+    assert.equal(await page.evaluate(findFocusAfterPress), "h1");
   });
 });
 
@@ -122,7 +141,7 @@ test("an application's number is taken as people write it, and an identity numbe
 test("a change of language keeps the question, and the back button leads through all of them", async () => {
   const answers = town({ applications: { status: 201, body: { application: NUMBER, position: 42 } } });
   await visit("/kk/", answers, async (page) => {
-    await page.click(".band .filled");
+    await follow(page.locator(".band .filled"));
     await page.fill("#iin", "229999500015");
     await page.click("form .filled");
     await page.locator("#kind").waitFor();
@@ -207,13 +226,14 @@ test("each twin chooses for itself, whatever else is on the phone", async () => 
       await page.locator(".notice").getByText(name).waitFor();
       await page.locator(".notice").getByRole("button", { name: "Таңдау" }).click();
       await page.waitForURL(`**/kk/n/${application}`);
+      await settle(page);
     };
-    await page.getByRole("link", { name: "Бос орындар" }).click();
+    await follow(page.getByRole("link", { name: "Бос орындар" }));
     await page.locator(".places").first().waitFor();
     assert.deepEqual(await page.locator("#child label").allInnerTexts(), [`Өтініш нөмірі: ${first}`, "Айша"]);
     await choose(String(first), first);
 
-    await page.getByRole("link", { name: "Бос орындар" }).click();
+    await follow(page.getByRole("link", { name: "Бос орындар" }));
     await page.getByRole("button", { name: "Таңдау" }).first().click();
     await page.getByLabel("Айша").check();
     assert.equal(await page.locator(".notice").count(), 0); // That question was about the other one.
@@ -255,7 +275,7 @@ test("what another tab chose is shown to who chooses once more", async () => {
 test("a called family without stars is led to the list, where nothing is said of stars", async () => {
   const act = async (page) => {
     await page.getByText("Тізімнен балабақша таңдаңыз.").waitFor();
-    await page.getByRole("link", { name: "Бос орындар" }).click();
+    await follow(page.getByRole("link", { name: "Бос орындар" }));
     await page.getByRole("button", { name: "Таңдау" }).first().waitFor();
     assert.doesNotMatch(await page.innerText("body"), /ұлдызша|Менің нөмірім/); // Or it would be led to and fro.
   };
@@ -268,19 +288,26 @@ test("a family that leaves is asked once more", async () => {
   const act = async (page) => {
     await page.getByRole("button", { name: "Кезектен шығу" }).click();
     await page.getByRole("button", { name: "Бас тарту" }).click();
+    await settle(page);
     assert.deepEqual(left, []);
     await page.getByRole("button", { name: "Кезектен шығу" }).click();
     await page.getByRole("button", { name: "Кезектен шығу" }).click();
     await page.getByText("Басып шығару").waitFor();
+    await settle(page);
     assert.deepEqual(left, [`Receipt ${CODE}`]);
   };
   await visit(`/kk/n/${NUMBER}`, answers, act, { remembers: FAMILY });
 });
 
+/** Runs in the page, and waits until the worker is active, which it is once it has cached the page and its assets. */
+async function waitUntilCached() {
+  const { active } = await navigator.serviceWorker.ready;
+  while (active.state !== "activated") await new Promise((resolve) => active.addEventListener("statechange", resolve));
+}
+
 test("without a network a phone shows the last number, and from when it is", async () => {
   const act = async (page, context) => {
-    await page.evaluate(() => navigator.serviceWorker.ready);
-    await page.waitForFunction(async (url) => !!(await caches.match(url)), page.url());
+    await page.evaluate(waitUntilCached);
     await context.setOffline(true);
     await page.reload();
     await page.getByText("Байланыс жоқ. Соңғы мәлімет: 24 қараша, 07:02.").waitFor();

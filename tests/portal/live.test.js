@@ -4,7 +4,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
+import { BLANK, FAMILY, findBarriers, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { NUMBER, town, waiting } from "./town.js";
 
 const PATH = `/kk/n/${NUMBER}`;
@@ -82,7 +83,7 @@ test("a translated form goes on to its next question", async () => {
 
 test("a connection that says nothing for half a minute is made anew, and the number is asked for", async () => {
   const answers = moving();
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     await page.clock.install();
     await page.show(PATH);
     await listeners(answers, 1);
@@ -110,7 +111,7 @@ test("a tab that nobody sees holds no connection, and tells the truth when it is
 
 test("a browser that can not listen asks", async () => {
   const answers = moving();
-  await visit("/kk/how", answers, async (page) => {
+  await visit(BLANK, answers, async (page) => {
     await page.addInitScript(() => delete window.EventSource);
     await page.clock.install();
     await page.show(PATH);
@@ -124,7 +125,7 @@ test("a browser that can not listen asks", async () => {
 
 test("the first page and the receipt say from when their number is, and ask again while they are open", async () => {
   const answers = moving();
-  await visit("/kk/how", answers, async (page, context) => {
+  await visit(BLANK, answers, async (page, context) => {
     await page.clock.install();
     for (const [path, position] of [["/kk/", 41], [`/kk/receipt/${NUMBER}`, 40]]) {
       const answered = page.waitForResponse(`**/applications/${NUMBER}`);
@@ -152,7 +153,7 @@ test("free places ask for the child once, and again when the lists differ", asyn
     await listeners(answers, 1);
     tell({ now: "2026-11-24T07:03:00+05:00" });
     await page.getByText("07:03").waitFor();
-    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 50)))); // Effects have run.
+    await settle(page);
     assert.equal(asked(), 1);
     const again = page.waitForRequest(`**/applications/${NUMBER}`);
     tell({ lists: [] });

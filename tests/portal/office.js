@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /* What the tests of staff's pages share: a device whose key the town knows, and what only staff are answered. */
-import { visit } from "./browser.js";
+import { BLANK, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { called, NUMBER, town, waiting } from "./town.js";
 
 export const IIN = "229999500015";
@@ -58,17 +59,16 @@ async function makeKey() {
 
 /** As visit(), with a device that has a key. */
 export async function work(path, answers, act, options) {
-  const [, language] = path.split("/");
   const open = async (page, context) => {
     await page.evaluate(makeKey);
     await goTo(page, path);
     return act(page, context);
   };
-  await visit(`/${language}/how`, answers, open, options);
+  await visit(BLANK, answers, open, options);
 }
 
 /** Opens another path on the same device. */
 export async function goTo(page, path) {
   await page.goto(new URL(path, page.url()).href);
-  await page.locator(".band h1").waitFor();
+  await settle(page);
 }

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FAMILY, findBarriers, visit } from "./browser.js";
+import { LANGUAGES, languagesOf } from "./matrix.js";
 import { called, family, NUMBER, town, waiting } from "./town.js";
 
-const LANGUAGES = ["kk", "ru", "en"];
 const PATHS = [
   "/",
   "/how",
@@ -85,15 +85,16 @@ async function inspect(page, language, where) {
   await page.setViewportSize({ width: 320, height: 640 });
 }
 
-for (const path of PATHS) {
-  test(`${path} is for everybody, and light`, () =>
-    visit(`/kk${path}`, town(), async (page, context) => {
+for (const [row, path] of PATHS.entries()) {
+  const languages = languagesOf(row);
+  test(`${path} is for everybody, and light (matrix)`, () =>
+    visit(`/${languages[0]}${path}`, town(), async (page, context) => {
       const sent = page.sent.filter(({ path }) => path !== "/api/v1/config"); // Asked on loopback only.
       const list = sent.map(({ path, size }) => `${path} ${size}`).join("\n");
       assert.ok(sent.length <= REQUESTS_MAX, list);
       assert.ok(sent.reduce((sum, { size }) => sum + size, 0) <= BYTES_MAX, list);
-      for (const language of LANGUAGES) {
-        if (language !== "kk") await page.show(`/${language}${path}`);
+      for (const language of languages) {
+        if (language !== languages[0]) await page.show(`/${language}${path}`);
         await inspect(page, language, `/${language}${path}`);
       }
       assert.deepEqual(await context.cookies(), []);

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
+import { BLANK, FAMILY, findBarriers, follow, visit } from "./browser.js";
+import { languagesOf } from "./matrix.js";
 import { NUMBER, town, waiting } from "./town.js";
 
 const golden = (name) => readFileSync(new URL(`../proof/golden/${name}`, import.meta.url), "utf8");
@@ -56,9 +57,10 @@ const STATES = [
   ["/check/1006", "қол қойған уақыт: 24 қараша, 07:00. Нөміріңіз содан кейін шықты."],
 ];
 
-test("towns, queues and checks say what is wrong, to everybody", async () => {
+test("towns, queues and checks say what is wrong, to everybody (matrix)", async () => {
   const look = async (page) => {
-    for (const [path, text] of STATES) {
+    for (const [row, [path, text]] of STATES.entries()) {
+      if (!languagesOf(row).includes("kk")) continue;
       await page.show(`/kk${path}`);
       await page.getByText(text).first().waitFor();
       assert.doesNotMatch(await page.innerText("body"), /NaN|undefined/, path);
@@ -67,7 +69,7 @@ test("towns, queues and checks say what is wrong, to everybody", async () => {
       assert.deepEqual(page.faults, [], path);
     }
   };
-  await visit("/kk/how", answer(), look, { width: 320 });
+  await visit(BLANK, answer(), look, { width: 320 });
 });
 
 test("the first page tells of the evening's list and of places that are open to all", async () => {
@@ -111,7 +113,7 @@ test("free places are there for each town", async () => {
 
 test("a number leads to its place in the order", async () => {
   await visit(`/kk/n/${NUMBER}`, town(), async (page) => {
-    await page.click(".queue a");
+    await follow(page.locator(".queue a"));
     assert.match(await page.locator(".mine").innerText(), new RegExp(`^42\\s+${NUMBER}`));
   });
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { findBarriers } from "./browser.js";
+import { languagesOf } from "./matrix.js";
 import { actor, goTo, office, work } from "./office.js";
 import { town } from "./town.js";
 
@@ -22,9 +23,9 @@ const row = (page, name) => page.locator(".rows > li", { hasText: name }).first(
 const change = (page, name) => row(page, name).getByRole("button", { name: "Өзгерту" }).click();
 const write = (page) => page.getByRole("button", { name: "Баптауларды жазу" }).click();
 
-test("a setting is for everybody, from its meaning to what it would have done", async () => {
+test("a setting is for everybody, from its meaning to what it would have done (matrix)", async () => {
   const look = async (page) => {
-    for (const language of ["kk", "ru", "en"]) {
+    for (const language of languagesOf(0)) {
       await page.emulateMedia({ colorScheme: language === "ru" ? "dark" : "light" });
       if (language !== "kk") await goTo(page, `/${language}/staff/settings`);
       await page.locator(".entry .plain").first().waitFor();

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { findBarriers, visit } from "./browser.js";
+import { BLANK, findBarriers, follow, visit } from "./browser.js";
+import { settle } from "./chromium.js";
+import { languagesOf } from "./matrix.js";
 import { actor, found, foundCalled, goTo, IIN, nobody, office, OTHER_HASH, own, work } from "./office.js";
 import { NUMBER, town } from "./town.js";
 
@@ -13,16 +15,26 @@ const garden = [actor("kindergarten", { kindergarten: 3 })];
 const administrator = [actor("administrator")];
 const ASKED = `${OTHER_HASH}-kindergarten-1-3`;
 
+/** Clicks, and waits for the answers that the click asks for: each can move what is clicked next. */
+const press = async (target) => {
+  await target.click();
+  await settle(target.page());
+};
 const find = async (page, text = IIN) => {
   await page.fill("#find", text);
-  await page.click(".asking .button");
+  await press(page.locator(".asking .button"));
+};
+/** The forms are a script of their own, which settle() does not wait for. */
+const openForm = async (way) => {
+  await way.click();
+  await way.page().locator("form.card").waitFor();
+  await settle(way.page());
 };
 const openAct = async (page, place) => {
   await find(page);
-  await page.locator(".rows .way").nth(place).click();
-  await page.locator("form.card").waitFor();
+  await openForm(page.locator(".rows .way").nth(place));
 };
-const write = (page) => page.click("form.card .filled");
+const write = (page) => press(page.locator("form.card .filled"));
 const referred = {
   ...foundCalled,
   state: "referred",
@@ -32,20 +44,15 @@ const referred = {
 };
 /** A town whose rules have version 4. */
 const newest = (more) => office(clerk, { config: { ...town().config, rules: 4 }, ...more });
-const openAdded = async (page, place) => {
-  await find(page);
-  await page.locator(".rows:not(.open) .way").nth(place).click(); // They come with the answer that tells the version.
-  await page.locator("form.card").waitFor();
-};
 const openTwins = async (page, other) => {
-  await openAdded(page, 6);
+  await openAct(page, 6);
   await page.fill("#twin", other);
   await write(page);
 };
 const search = (...applications) => ({ "applications/search": { child: "b1946ac92492d2347c6235b4d2611184", applications } });
 const openNew = async (page) => {
   await find(page);
-  await page.locator(".body .button").last().click();
+  await press(page.locator(".body .button").last());
   await page.locator("#date").waitFor();
 };
 const reportMany = async (page) => {
@@ -59,8 +66,7 @@ const chief = (more) => office(administrator, { config: { ...town().config, rule
 const joining = { index: 211904, date: "2024-03-11", position: 12, back: 33, forward: 0 };
 const openNamed = async (page, name) => {
   await find(page);
-  await page.getByRole("button", { name, exact: true }).click();
-  await page.locator("form.card").waitFor();
+  await openForm(page.getByRole("button", { name, exact: true }));
 };
 const WORDS = Object.fromEntries(
   ["kk", "ru", "en"].map((language) => [language, JSON.parse(readFileSync(new URL(`../../client/words/staff/${language}.json`, import.meta.url)))]),
@@ -94,17 +100,17 @@ const STATES = [
   ["/staff/desk", office(clerk, search({ ...found, territory: 2, family: undefined })), find, ".notice"],
   ["/staff/desk", office(clerk, search()), openNew, "#date"],
   ["/staff/kindergarten", office(garden), reportMany, ".report .notice"],
-  ["/staff/desk", newest(search(referred)), (page) => openAdded(page, 3).then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
-  ["/staff/desk", newest(search(referred)), (page) => openAdded(page, 4), "#then"],
+  ["/staff/desk", newest(search(referred)), (page) => openAct(page, 3).then(() => page.fill("#date", "5.12.2026")), "form.card .bold"],
+  ["/staff/desk", newest(search(referred)), (page) => openAct(page, 4), "#then"],
   ["/staff/desk", newest({ "applications/97189": { ...found, application: 97189 } }), (page) => openTwins(page, "97189"), "#paper"],
   ["/staff/desk", chief(), openRedate, "#then .bold"],
   ["/staff/desk", chief(), (page) => openRedate(page).then(() => write(page)), ".summary"],
   ["/staff/desk", chief(search(withTwins(NUMBER, 97189, 97190))), find, ".twin"],
 ];
 
-async function lookAt(page, [path, , act, place]) {
+async function lookAt(page, [path, , act, place], languages) {
   page.faults.length = 0;
-  for (const language of ["kk", "ru", "en"]) {
+  for (const language of languages) {
     const where = `/${language}${path} ${place}`;
     await page.emulateMedia({ colorScheme: language === "ru" ? "dark" : "light" });
     await goTo(page, `/${language}${path}`);
@@ -117,14 +123,14 @@ async function lookAt(page, [path, , act, place]) {
   assert.deepEqual(page.faults, []);
 }
 
-test("each state of staff's pages is for everybody", async (t) => {
+test("each state of staff's pages is for everybody (matrix)", async (t) => {
   const answers = office([], { max_age: 0 });
   const act = async (page) => {
-    for (const state of STATES) {
+    for (const [row, state] of STATES.entries()) {
       const [path, itsAnswers, , place] = state;
       for (const name in answers) delete answers[name];
       Object.assign(answers, itsAnswers, { max_age: 0 }); // One device sees them all, and keeps no answer for the next.
-      await t.test(`${path.split("#")[0]} with ${place}`, () => lookAt(page, state));
+      await t.test(`${path.split("#")[0]} with ${place} (matrix)`, () => lookAt(page, state, languagesOf(row)));
     }
   };
   await work("/kk/staff", answers, act, { width: 320 });
@@ -132,7 +138,7 @@ test("each state of staff's pages is for everybody", async (t) => {
 
 test("an administrator works at the desk too, and a kindergarten does not", async () => {
   await work("/kk/staff", office(administrator), async (page) => {
-    await page.locator(".ways a", { hasText: "Өтініштер" }).click();
+    await follow(page.locator(".ways a", { hasText: "Өтініштер" }));
     await find(page);
     await page.getByRole("button", { name: "Санатын өзгерту" }).waitFor();
   });
@@ -187,7 +193,7 @@ test("a clerk whose application changed meanwhile sees both versions, and writes
   };
   await work("/kk/staff/desk", office(clerk, { [`applications/${NUMBER}/correct`]: correct }), async (page) => {
     await openAct(page, 1);
-    await page.click("#year label:nth-child(4)");
+    await press(page.locator("#year label:nth-child(4)"));
     await page.click("#seen");
     await write(page);
     const row = page.locator(".summary tr", { hasText: "Санат" });
@@ -228,7 +234,7 @@ test("a link that is pasted into the administrator's open page is read", async (
 });
 
 test("a device is registered at the first press, whatever the browser asks its user", async () => {
-  await visit("/kk/how", town({ staff: { actors: [] } }), async (page) => {
+  await visit(BLANK, town({ staff: { actors: [] } }), async (page) => {
     await page.addInitScript(() => (StorageManager.prototype.persist = () => new Promise(() => {}))); // Firefox waits for an answer.
     await goTo(page, "/kk/staff");
     await page.locator("form .filled:enabled").waitFor();
@@ -265,7 +271,7 @@ test("kindergartens choose among the years that families have, and are asked bef
 test("a kindergarten's page that was open overnight tells what became of the places", async () => {
   const reported = { birth_year: 2022, kind: "ordinary", state: "reported", free: 2, last_day: null };
   const answers = office(garden, { vacancies: { ...own, index: 211905, places: [reported] } });
-  await work("/kk/how", answers, async (page) => {
+  await work(BLANK, answers, async (page) => {
     await page.clock.install();
     await page.addInitScript(() => {
       window.EventSource = class extends EventTarget { // It lives, and has nothing to tell.
@@ -319,7 +325,7 @@ test("the day of an old application is read back in words, with the number that 
       await page.fill("#date", text);
       await write(page);
       await page.locator("#date-error", { hasText: refusal }).waitFor();
-      await page.locator(".summary:focus").waitFor(); // Then nothing moves any more.
+      await page.locator(".summary:focus").waitFor();
     }
     assert.deepEqual(sent, []);
     await page.click("#seen");
@@ -328,9 +334,9 @@ test("the day of an old application is read back in words, with the number that 
     await page.fill("#date", "5 мая 2022");
     await page.locator("#date-error").waitFor({ state: "detached" }); // One is corrected, and who types is not disturbed.
     await page.locator("#date:focus").waitFor();
+    await page.getByText("Бала кезекте № 1 болады.").waitFor(); // It moves what is below it.
     await page.click("#seen");
     await page.getByText("Өтініш күні: 2022 ж. 5 мамыр").waitFor();
-    await page.getByText("Бала кезекте № 1 болады.").waitFor();
     await write(page);
     await page.locator(".slip").waitFor();
   });
@@ -385,7 +391,7 @@ test("what was just done is in the history", async () => {
   await work("/kk/staff/desk", answers, async (page) => {
     await openAct(page, 1);
     await page.getByText("Бала кезекке тұрды").waitFor();
-    await page.click("#year label:nth-child(3)");
+    await press(page.locator("#year label:nth-child(3)"));
     await page.click("#seen");
     await write(page);
     await page.getByText("Туған жылы не тобы түзетілді").waitFor();
@@ -473,7 +479,7 @@ test("an administrator sees what a proven date does before it is written, and wh
       await page.fill("#date", text);
       await write(page);
       await page.locator("#date-error", { hasText: refusal }).waitFor();
-      await page.locator(".summary:focus").waitFor(); // Then nothing moves any more.
+      await page.locator(".summary:focus").waitFor();
     }
     await page.fill("#date", "24.11.26"); // Today: two digits of a year do.
     await write(page);

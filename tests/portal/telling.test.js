@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
+import { FAMILY, findBarriers, reload, visit } from "./browser.js";
 import { CODE, NUMBER, town } from "./town.js";
 
 const PATH = `applications/${NUMBER}/addresses`;
@@ -58,7 +58,7 @@ test("the page says when the family was told, and how an iPhone gets messages", 
     await page.getByRole("button", { name: "Tell me by e-mail" }).click();
     assert.deepEqual(await findBarriers(page), []);
     await page.addInitScript(() => delete window.PushManager);
-    await page.reload();
+    await reload(page);
     await page.getByText("Add to Home Screen").waitFor();
     assert.equal(await page.getByRole("button", { name: "Tell me on this phone" }).count(), 0);
   }, { remembers: FAMILY, userAgent: "Mozilla/5.0 (iPhone; CPU iPhone OS 17_0 like Mac OS X)" });

@@ -3,10 +3,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { FAMILY, findBarriers, visit } from "./browser.js";
+import { FAMILY, findBarriers, reload, visit } from "./browser.js";
+import { settle } from "./chromium.js";
 import { CODE, family, NUMBER, town, waiting } from "./town.js";
 
 const STARS = { "kezek.stars.1.2022.ordinary": [1] };
+
+/** The names in the family's list. They come with an answer of their own. */
+async function namesOn(page) {
+  await settle(page);
+  return page.locator(".wanted b").allInnerTexts();
+}
 
 /** A town whose nodes take wishes; `told` has the lists that came, each with its key. */
 function wishingTown({ byWishes = true, ...changed } = {}) {
@@ -40,22 +47,21 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     return { application: NUMBER, state: "waiting", position: 42, index: own.index };
   };
   const act = async (page) => {
-    const names = () => page.locator(".wanted b").allInnerTexts();
     await page.getByText("Бұл тізім әзірге осы телефонда ғана.").waitFor();
-    assert.deepEqual(await names(), ["Балапан"]); // The star of an earlier visit.
+    assert.deepEqual(await namesOn(page), ["Балапан"]); // The star of an earlier visit.
     assert.equal(await page.locator(".countdown, .next-hour").count(), 0); // Nobody has to be quick.
     await page.getByRole("button", { name: "Балабақша қосу" }).click();
     await page.getByRole("button", { name: "Айгөлек" }).click();
     await page.getByRole("button", { name: "Күншуақ" }).click();
     await page.getByRole("button", { name: "Жоғары жылжыту: Күншуақ" }).press("Enter");
-    assert.deepEqual(await names(), ["Балапан", "Күншуақ", "Айгөлек"]);
+    assert.deepEqual(await namesOn(page), ["Балапан", "Күншуақ", "Айгөлек"]);
 
     const [first, , third] = await page.locator(".grip").all();
     await third.hover();
     await page.mouse.down();
     await first.hover({ position: { x: 5, y: 5 } });
     await page.mouse.up();
-    assert.deepEqual(await names(), ["Айгөлек", "Балапан", "Күншуақ"]);
+    assert.deepEqual(await namesOn(page), ["Айгөлек", "Балапан", "Күншуақ"]);
     assert.deepEqual(await findBarriers(page), []);
 
     // Without an answer it is sent again, by whatever page is open, and written once.
@@ -63,7 +69,7 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     await page.getByRole("button", { name: "Тізімді жіберу" }).click();
     await page.getByText("Әлі жіберілмеді").first().waitFor();
     answers.isAway = false;
-    await page.reload();
+    await reload(page);
     await page.getByText("Тізіміңіз қабылданды.").waitFor();
     assert.deepEqual(new Set(told.map(({ key }) => key)).size, 1);
     assert.deepEqual(told[0].kindergartens, [3, 1, 2]);
@@ -71,14 +77,14 @@ test("a family sends its stars as wishes, in its own order, gets a place, and do
     const place = { kindergarten: 3, referral: 5, last_day: "2026-12-02", by_grant: true };
     Object.assign(own, { state: "referred", sentence: "referred", position: 0, ahead: null, index: own.index + 1 });
     own.family = { ...own.family, ...place };
-    await page.reload();
+    await reload(page);
     await page.locator(".where").getByText("Бәйтерек көшесі, 3").waitFor();
     await page.getByRole("button", { name: "Бұл орын бізге керек емес" }).click();
     await page.getByText("Бұл балабақша тізіміңізден шығады.").waitFor();
     await page.getByText("болып саналады: 1/3").waitFor();
     await page.getByRole("button", { name: "Жолдаманы қайтару" }).click();
     await page.getByText("Тізіміңіз қабылданды.").waitFor();
-    assert.deepEqual(await names(), ["Балапан", "Күншуақ"]);
+    assert.deepEqual(await namesOn(page), ["Балапан", "Күншуақ"]);
   };
   await visit(`/kk/n/${NUMBER}`, answers, act, { remembers: { ...FAMILY, ...STARS } });
 });
@@ -87,7 +93,6 @@ test("a list that another phone sent is not overwritten, and what was chosen her
   const { answers, own, told } = wishingTown({ byWishes: false });
   own.family.wishes = [1];
   await visit(`/en/n/${NUMBER}`, answers, async (page) => {
-    const names = () => page.locator(".wanted b").allInnerTexts();
     const choose = async () => {
       await page.getByRole("button", { name: "Add a kindergarten" }).click();
       await page.getByRole("button", { name: "Күншуақ" }).click();
@@ -99,21 +104,21 @@ test("a list that another phone sent is not overwritten, and what was chosen her
     await page.getByRole("button", { name: "Send the list" }).click();
     await changed.waitFor();
     assert.deepEqual(own.family.wishes, [1, 3]);
-    assert.deepEqual(await names(), ["Балапан", "Айгөлек"]);
+    assert.deepEqual(await namesOn(page), ["Балапан", "Айгөлек"]);
     assert.equal(await page.getByText("We have your list.").count(), 0);
     assert.deepEqual(await findBarriers(page), []);
 
-    await page.reload();
+    await reload(page);
     await page.getByRole("button", { name: "Add my choice" }).click();
-    assert.deepEqual(await names(), ["Балапан", "Күншуақ", "Айгөлек"]);
+    assert.deepEqual(await namesOn(page), ["Балапан", "Күншуақ", "Айгөлек"]);
     await page.getByRole("button", { name: "Send the list" }).click();
     await page.getByText("We have your list.").waitFor();
     assert.deepEqual(told[1].kindergartens, [1, 2, 3]);
 
     own.family = { ...own.family, wishes: [3] }; // What was sent is no choice that was lost.
-    await page.reload();
+    await reload(page);
     await page.getByText("We have your list.").waitFor();
-    assert.deepEqual(await names(), ["Айгөлек"]);
+    assert.deepEqual(await namesOn(page), ["Айгөлек"]);
     assert.equal(await changed.count(), 0);
   }, { remembers: FAMILY });
 });
@@ -128,6 +133,6 @@ test("a list that another phone sent takes the place of what was not sent here, 
     await page.getByText("it would be: Күншуақ, Айгөлек.").waitFor();
     await page.getByRole("button", { name: "Keep the new list" }).click();
     await page.getByText("We have your list.").waitFor();
-    assert.deepEqual(await page.locator(".wanted b").allInnerTexts(), ["Айгөлек"]);
+    assert.deepEqual(await namesOn(page), ["Айгөлек"]);
   }, { remembers: FAMILY });
 });
