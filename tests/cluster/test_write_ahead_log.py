@@ -119,8 +119,11 @@ class PowerCut(Case):
         os.close(descriptor)
         for node in nodes:
             node.kill()
-        subprocess.run(["umount", self.disk.path], check=True)
-        subprocess.run(["mount", "-o", "loop", self.disk.path.with_suffix(".image"), self.disk.path], check=True)
+        # Another test's mount namespace may keep the stopped file system alive, so a copy of the image is mounted.
+        copy = self.disk.image.with_suffix(".after")
+        subprocess.run(["cp", "--sparse=always", self.disk.image, copy], check=True)
+        self.disk.unmount()
+        subprocess.run(["mount", "-o", "loop", copy, self.disk.path], check=True)
 
     def start_with(self, node, environment):
         """Starts the node with a fault. Returns its last line if it exited, and None if it serves its admin port."""
