@@ -9,6 +9,7 @@ add_test(NAME test_audit_examples
 
 add_test(NAME test_audit_signatures
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_signatures.py $<TARGET_FILE:kezek-audit>)
+kz_shorten(test_audit_signatures)
 
 add_test(NAME test_audit_format
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_format.py $<TARGET_FILE:kezek-audit>)

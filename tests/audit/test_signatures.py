@@ -9,6 +9,7 @@ import hashlib
 import importlib.machinery
 import importlib.util
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -153,6 +154,7 @@ class Signatures(audit.Case):
         self.add("calendar", self.administrator, actor=1, date="2026-12-17", working=False)
         self.assertIn("entry 10 is bad: it is not signed with the key that its actor had", self.verify(7).error)
 
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it: it verifies 8,000 signatures")
     def test_the_first_of_thousands_is_named(self):
         good = self.lines[4]
         for number in range(4200):

@@ -45,7 +45,7 @@ add_test(NAME cli_members COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli_m
 add_test(NAME cli_completion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_completion.py)
 set_tests_properties(cli cli_questions cli_members cli_load cli_completion PROPERTIES ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEK_MANUAL=${PROJECT_BINARY_DIR}/client/cli/kezek.1")
-set_tests_properties(cli cli_members PROPERTIES COST 40)
+set_tests_properties(cli cli_members PROPERTIES COST 20)
 
 if(TARGET kezek-audit)
     add_test(NAME snapshot COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_snapshot.py)

@@ -127,6 +127,7 @@ class FakeNode:
     def _serve(self, accepted: socket.socket):
         connection = Connection.__new__(Connection)
         try:
+            accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # as a real node does
             accepted.sendall(self.greeting)
             connection.session = tls.Session(accepted, server=True, name="node")
             connection.buffer, connection.is_new = bytearray(), True

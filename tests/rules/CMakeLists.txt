@@ -18,3 +18,4 @@ set_tests_properties(rules_property_long PROPERTIES LABELS release)
 add_test(NAME rules_model
     COMMAND python3 -m unittest test_model test_model_refusals
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(rules_model PROPERTIES LABELS release) # It tests the naive model, and no code of the product.
