@@ -60,7 +60,7 @@ static enum kz_status read_meta(int file, const char *path, off_t offset,
         if (size < 0 && errno == EINTR) continue;
         if (size < 0)
             return kz_error_set(error, KZ_IO, "cannot read %s: %s", path, strerror(errno));
-        if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is cut", path);
+        if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is truncated", path);
         done += (size_t)size;
     }
     return KZ_OK;

@@ -183,7 +183,7 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
     return code;
 }
 
-/* Makes sure of NEED bytes where the room can not be had any more. Returns: an LMDB code. */
+/* Reserves NEED bytes when the full reserve is no longer available. Returns: an LMDB code. */
 static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;

@@ -399,7 +399,7 @@ static void close_handle(uv_handle_t *handle, void *context)
 static void finish(struct node *node)
 {
     end(node, node->status);
-    kz_ledger_writer_finish(&node->writer);
+    if (!kz_ledger_writer_finish(&node->writer)) kz_failure_marker_create(node->options->data);
     kz_worker_finish(&node->loader.worker);
     kz_checker_finish(&node->checker);
     kz_worker_finish(&node->loader.hasher);

@@ -35,7 +35,7 @@ bool kz_failure_marker_take(const char *directory)
         warn("remove", path);
     }
     kz_journal(KZ_NOTICE_WARNING,
-               "disk_failed_earlier hint=\"a read or write failed before this start: see the end "
-               "of the previous run's log, and check the disk\"");
+               "disk_failed_earlier hint=\"a read or write has failed: see the earlier warnings of "
+               "this run and the previous one, and check the disk\"");
     return true;
 }

@@ -32,7 +32,7 @@ struct chore {
     struct kz_repair_order order;
     enum kz_status status;
     struct kz_error error;
-    struct kz_log_warnings warnings; /* since the previous settling */
+    struct kz_log_warnings warnings; /* since the previous kz_log_settle() */
 };
 
 /* ---- What the loop hears of a write ---- */
@@ -268,13 +268,14 @@ void kz_ledger_writer_settle(struct kz_ledger_writer *writer)
     kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct chore)), settle, on_settled);
 }
 
-void kz_ledger_writer_finish(struct kz_ledger_writer *writer)
+bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
 {
     struct kz_error error;
     struct kz_log_warnings warnings;
 
     kz_worker_finish(&writer->worker);
-    if (kz_log_end_journal(writer->log, &error) != KZ_OK) {
+    enum kz_status status = kz_log_end_journal(writer->log, &error);
+    if (status != KZ_OK) {
         kz_journal(KZ_NOTICE_WARNING,
                    "write_failed reason=\"%s\" hint=\"the last entries stay in the write-ahead log "
                    "until the next start: keep the file `journal` with the ledger\"",
@@ -282,6 +283,7 @@ void kz_ledger_writer_finish(struct kz_ledger_writer *writer)
     }
     kz_log_take_warnings(writer->log, &warnings);
     kz_figures_note_warnings(writer->figures, &warnings);
+    return status != KZ_IO && warnings.count == 0;
 }
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,

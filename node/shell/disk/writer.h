@@ -36,15 +36,15 @@ struct kz_ledger_writer {
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
                             struct kz_inbox *inbox, struct kz_disk_figures *figures);
 
-/* Completes the writes that were given, unless the disk is full, and moves the write-ahead log's
- * records to LMDB. Logs what failed. */
-void kz_ledger_writer_finish(struct kz_ledger_writer *writer);
+/* Completes the queued writes, unless the disk is full, and moves the write-ahead log's records to
+ * LMDB. Returns false if a write or sync failed in this last step, which is logged. */
+bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 
 /* Repairs in order with the writes. What ORDER points to stays as it is until REPAIRED. */
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *order);
 
-/* Has LMDB take what the journal has, behind the writes that were given. Logs and counts the
- * failures that the ledger survived since the previous call. */
+/* Moves the write-ahead log's records to LMDB after the queued writes. Logs and counts the failures
+ * that the ledger survived since the previous call. */
 void kz_ledger_writer_settle(struct kz_ledger_writer *writer);
 
 /* Takes over the order's results; its batch stays the core's, who keeps it until STORED. */

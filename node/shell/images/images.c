@@ -178,7 +178,7 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
                    "image_failed index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the next "
                    "start replays more of the ledger\"",
                    index, error.text);
-        kz_failure_marker_create(directory);
+        if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
         return;
     }
     unsigned count = list_images(directory, indexes);

@@ -56,6 +56,11 @@ class DiskFailures(unittest.TestCase):
         self.start_failing("sync", "data.mdb", SYNCS_AT_START + 1)
         self.assert_exits_and_reports("error halted .*the ledger can not be written")
 
+    def test_a_failed_write_while_the_node_stops(self) -> None:
+        self.assertEqual(self.start_failing("write", "reached").wait_ready().stop(), 0)
+        self.node.start()
+        self.assert_reported_once()
+
     def test_a_failed_sync_of_the_state_image(self) -> None:
         self.assertEqual(self.start_failing("sync", "new").wait_ready().stop(), 0)
         self.assertRegex(self.node.log(), "warning image_failed .*Input/output error")

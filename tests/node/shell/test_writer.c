@@ -56,7 +56,7 @@ static void remove_directory(const char *directory)
 
 static void tear_down(struct fixture *fixture)
 {
-    kz_ledger_writer_finish(&fixture->writer);
+    (void)kz_ledger_writer_finish(&fixture->writer);
     uv_run(&fixture->loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&fixture->loop), 0);
     kz_inbox_finish(&fixture->inbox);
