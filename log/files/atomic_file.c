@@ -60,7 +60,7 @@ enum kz_status kz_atomic_file_write(const char *path, const struct kz_atomic_fil
     if (status == KZ_OK && !finish(descriptor, file)) status = fail(path, error);
     if (close(descriptor) != 0 && status == KZ_OK) status = fail(path, error);
     if (status == KZ_OK && !publish(temporary, path, file)) status = fail(path, error);
-    if (status == KZ_OK) return kz_directory_sync(dirname(temporary), error);
+    if (status == KZ_OK) return kz_directory_sync_entry(dirname(temporary), path, error);
     (void)unlink(temporary);
     return status;
 }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Atomic, durable writing of a whole file. The content goes to a temporary file in the same
  * directory, which is synced and then given its final name; the directory is synced last. A reader
- * sees either the previous file or the complete new one, also after a power cut. */
+ * sees either the previous file or the complete new one, also after a power cut.
+ *
+ * Every file that is replaced as a whole is written this way. The one exception is state_files.c,
+ * whose images are streamed to disk instead of being assembled in memory. */
 #ifndef KZ_ATOMIC_FILE_H
 #define KZ_ATOMIC_FILE_H
 

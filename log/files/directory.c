@@ -23,6 +23,13 @@ enum kz_status kz_file_fail(const char *verb, const char *path, struct kz_error 
     return kz_error_set(error, status, "cannot %s %s: %s", verb, path, strerror(code));
 }
 
+enum kz_status kz_file_classify(int code)
+{
+    bool is_mistake = code == ENOENT || code == ENOTDIR || code == EISDIR || code == EACCES ||
+                      code == ELOOP || code == ENAMETOOLONG;
+    return is_mistake ? KZ_USAGE : KZ_IO;
+}
+
 enum kz_status kz_path_join(const char *directory, const char *name,
                             char out_path[static KZ_PATH_SIZE], struct kz_error *error)
 {
@@ -31,13 +38,27 @@ enum kz_status kz_path_join(const char *directory, const char *name,
     return kz_error_set(error, KZ_IO, "the path %.64s… is too long: use a shorter one", directory);
 }
 
+/* Calls SYNC_CALL for FILE, the result of opening PATH, and closes it. */
+static enum kz_status sync_and_close(int file, int (*sync_call)(int), const char *path,
+                                     struct kz_error *error)
+{
+    if (file < 0) return kz_file_fail("open", path, error);
+    enum kz_status status = sync_call(file) == 0 ? KZ_OK : kz_file_fail("sync", path, error);
+    (void)close(file);
+    return status;
+}
+
 enum kz_status kz_directory_sync(const char *directory, struct kz_error *error)
 {
     int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (file < 0) return kz_file_fail("open", directory, error);
-    enum kz_status status = fsync(file) == 0 ? KZ_OK : kz_file_fail("sync", directory, error);
-    (void)close(file);
-    return status;
+    return sync_and_close(file, fsync, directory, error);
+}
+
+enum kz_status kz_directory_sync_entry(const char *parent, const char *path, struct kz_error *error)
+{
+    int file = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (file >= 0 || errno != EACCES) return sync_and_close(file, fsync, parent, error);
+    return sync_and_close(open(path, O_RDONLY | O_CLOEXEC), syncfs, path, error);
 }
 
 enum kz_status kz_file_rename(const char *directory, const char *from, const char *to,
@@ -56,7 +77,7 @@ enum kz_status kz_directory_make(const char *path, struct kz_error *error)
                             strerror(errno));
     }
     enum kz_status status = kz_path_join(path, "..", parent, error);
-    if (status == KZ_OK) status = kz_directory_sync(parent, error);
+    if (status == KZ_OK) status = kz_directory_sync_entry(parent, path, error);
     if (status != KZ_OK) (void)rmdir(path); /* the next attempt would take it for durable */
     return status;
 }

@@ -25,6 +25,11 @@ void kz_directory_unlock(int lock);
 /* Makes the names in DIRECTORY durable. Errors: KZ_IO. */
 enum kz_status kz_directory_sync(const char *directory, struct kz_error *error);
 
+/* Makes the name of PATH, a file or directory in PARENT, durable. If this user may write to PARENT
+ * but not read it (mode 1733), the whole file system is synced. Errors: KZ_IO. */
+enum kz_status kz_directory_sync_entry(const char *parent, const char *path,
+                                       struct kz_error *error);
+
 /* Creates the directory PATH, private to its owner, unless it exists. Its parent is synced, since a
  * power cut could otherwise lose it with all its files. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_directory_make(const char *path, struct kz_error *error);
@@ -43,5 +48,9 @@ enum kz_status kz_file_rename(const char *directory, const char *from, const cha
 
 /* Returns: the status for errno, with the sentence "cannot VERB PATH: reason" in ERROR. */
 enum kz_status kz_file_fail(const char *verb, const char *path, struct kz_error *error);
+
+/* Classifies the errno CODE of a failed open or read. Returns: KZ_USAGE if the path or its
+ * permissions are wrong, and KZ_IO for any other failure, which may be temporary. */
+enum kz_status kz_file_classify(int code);
 
 #endif

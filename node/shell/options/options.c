@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/options/options.h"
 
+#include "log/files/directory.h"
 #include "node/core/bounds.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/ini_lines.h"
@@ -247,10 +248,8 @@ static int on_key(void *context, const char *section, const char *name, const ch
 static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
 {
     int code = errno;
-    bool is_mistake = code == ENOENT || code == ENOTDIR || code == EISDIR || code == EACCES ||
-                      code == ELOOP || code == ENAMETOOLONG;
-    return kz_error_set(error, is_mistake ? KZ_USAGE : KZ_IO, "config: can not %s %s: %s", verb,
-                        path, strerror(code));
+    return kz_error_set(error, kz_file_classify(code), "config: can not %s %s: %s", verb, path,
+                        strerror(code));
 }
 
 enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
