@@ -42,9 +42,18 @@ static size_t encode(const struct kz_founding *founding, int64_t time,
     return kz_record_encode(&entry, out, KZ_RECORD_SIZE_MAX);
 }
 
-/* Returns: whether entry INDEX of LOG is the membership of FOUNDING: it begins a term and has the
- * same bytes. */
-static bool is_at(const struct kz_founding *founding, struct kz_log *log, uint64_t index)
+/* Reads entry INDEX of LOG. Errors: KZ_NOT_FOUND (it is absent or damaged), KZ_IO, KZ_NO_MEMORY. */
+static enum kz_status read_entry(struct kz_log *log, uint64_t index, struct kz_batch **out_batch,
+                                 struct kz_error *error)
+{
+    enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, out_batch, error);
+    return status == KZ_CORRUPT ? KZ_NOT_FOUND : status;
+}
+
+/* Checks that entry INDEX of LOG is the membership of FOUNDING: it begins a term and has the same
+ * bytes. Errors: as kz_founding_find(). */
+static enum kz_status find_membership(const struct kz_founding *founding, struct kz_log *log,
+                                      uint64_t index, struct kz_error *error)
 {
     uint32_t run_count = 0;
     uint32_t size = 0;
@@ -52,15 +61,16 @@ static bool is_at(const struct kz_founding *founding, struct kz_log *log, uint64
     uint8_t expected[KZ_RECORD_SIZE_MAX];
     const struct kz_term_run *runs = kz_log_term_runs(log, &run_count);
     uint64_t term = kz_terms_find(runs, run_count, index);
-    if (index < 2 || index > kz_log_last_index(log)) return false;
-    if (kz_terms_find(runs, run_count, index - 1) == term) return false;
-    if (kz_log_read(log, index, 1, SIZE_MAX, &batch, NULL) != KZ_OK) return false;
+    if (index < 2 || index > kz_log_last_index(log)) return KZ_NOT_FOUND;
+    if (kz_terms_find(runs, run_count, index - 1) == term) return KZ_NOT_FOUND;
+    enum kz_status status = read_entry(log, index, &batch, error);
+    if (status != KZ_OK) return status;
 
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     bool is_same = size == encode(founding, kz_record_time(record), expected) &&
                    memcmp(record, expected, size) == 0;
     kz_batch_release(batch);
-    return is_same;
+    return is_same ? KZ_OK : KZ_NOT_FOUND;
 }
 
 static struct kz_entry administrator_of(const struct kz_founding *founding, int64_t time)
@@ -78,23 +88,23 @@ static uint64_t count_behind(const struct kz_founding *founding)
     return founding->administrator != NULL ? 1 : 0;
 }
 
-/* Returns: whether LOG has all entries of FOUNDING, from its membership at INDEX on. */
-static bool is_whole_at(const struct kz_founding *founding, struct kz_log *log, uint64_t index)
+enum kz_status kz_founding_find(const struct kz_founding *founding, struct kz_log *log,
+                                struct kz_error *error)
 {
     uint32_t size = 0;
     struct kz_batch *batch = NULL;
     struct kz_entry entry;
-    if (!is_at(founding, log, index)) return false;
-    if (founding->administrator == NULL) return true;
-    if (index == kz_log_last_index(log)) return false;
-    if (kz_log_read(log, index + 1, 1, SIZE_MAX, &batch, NULL) != KZ_OK) return false;
+    enum kz_status status = find_membership(founding, log, founding->index, error);
+    if (status != KZ_OK || founding->administrator == NULL) return status;
+    status = read_entry(log, founding->index + 1, &batch, error);
+    if (status != KZ_OK) return status;
 
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     bool is_same = kz_record_decode(record, size, &entry) == KZ_OK && entry.type == KZ_ACTOR &&
                    entry.actor == 0 &&
                    memcmp(entry.actor_entry.key_hash, founding->administrator, KZ_HASH_SIZE) == 0;
     kz_batch_release(batch);
-    return is_same;
+    return is_same ? KZ_OK : KZ_NOT_FOUND;
 }
 
 /* Gives the cluster that is founded behind entry INDEX of LOG its number. */
@@ -176,17 +186,14 @@ enum kz_status kz_founding_prepare(struct kz_founding *founding, struct kz_log *
     founding->term = kz_log_last_term(log);
     if (!has_number && founding->index > 1)
         status = choose_number(founding, log, founding->index - 1, error);
-    if (status != KZ_OK || is_whole_at(founding, log, founding->index)) return status;
+    if (status != KZ_OK) return status;
+    status = kz_founding_find(founding, log, error);
+    if (status != KZ_NOT_FOUND) return status;
 
     founding->index = last + 1;
     founding->term++;
     return has_number ? check_number(founding, log, error)
                       : choose_number(founding, log, last, error);
-}
-
-bool kz_founding_is_in(const struct kz_founding *founding, struct kz_log *log)
-{
-    return is_whole_at(founding, log, founding->index);
 }
 
 enum kz_status kz_founding_append(struct kz_founding *founding, struct kz_log *log,

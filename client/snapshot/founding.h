@@ -28,8 +28,10 @@ struct kz_founding {
 enum kz_status kz_founding_prepare(struct kz_founding *founding, struct kz_log *log,
                                    struct kz_error *error);
 
-/* Returns: whether LOG has the entries of FOUNDING, which is prepared. */
-bool kz_founding_is_in(const struct kz_founding *founding, struct kz_log *log);
+/* Checks that LOG has the entries of FOUNDING, which is prepared. Errors: KZ_NOT_FOUND (it does
+ * not; ERROR may be unset), KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_founding_find(const struct kz_founding *founding, struct kz_log *log,
+                                struct kz_error *error);
 
 /* Founds the ledger LOG of DIRECTORY. Errors: KZ_EXISTS (a node's directory, or founded before),
  * those of kz_founding_prepare(), of the log and the small files. */

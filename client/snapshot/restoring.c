@@ -99,7 +99,7 @@ static enum kz_status number_administrator(struct kz_founding *founding,
 }
 
 /* Returns whether STATUS means that a file could not be read, so that its content is unknown. A
- * restore replaces a file that is missing or damaged, but never such a one. */
+ * restore replaces a file that is missing or damaged, but never an unreadable one. */
 static bool is_unreadable(enum kz_status status)
 {
     return status == KZ_IO || status == KZ_NO_MEMORY || status == KZ_NO_SPACE;
@@ -235,18 +235,21 @@ static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_
     if (is_unreadable(status)) return status;
 
     status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &present, &reason);
-    if (is_unreadable(status)) {
+    if (status == KZ_NOT_FOUND || status == KZ_CORRUPT || status == KZ_MALFORMED ||
+        status == KZ_MISMATCH)
+        return KZ_OK;
+    if (status != KZ_OK) {
         return kz_error_set(error, status,
                             "%s. That ledger may have newer entries, so it was not replaced. To "
-                            "give it up, first type: mv %s/ledger %s/ledger.old",
+                            "discard it, first run: mv %s/ledger %s/ledger.old",
                             reason.text, data, data);
     }
-    if (status != KZ_OK) return KZ_OK;
 
-    restoring->was_done = kz_founding_is_in(founding, present);
-    if (!restoring->was_done) {
+    status = kz_founding_find(founding, present, error);
+    restoring->was_done = status == KZ_OK;
+    if (status == KZ_NOT_FOUND) {
         status = compare(restoring, source, present, &identity, error);
-    } else if (memcmp(identity.cluster, founding->cluster, KZ_ID_SIZE) != 0) {
+    } else if (status == KZ_OK && memcmp(identity.cluster, founding->cluster, KZ_ID_SIZE) != 0) {
         status = kz_founding_sign(founding, data, error);
     }
     kz_log_close(present);

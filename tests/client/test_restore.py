@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import struct
@@ -139,6 +140,14 @@ class Restore(Case):
         (self.data / "ledger").rename(self.data / "ledger.old")  # as the sentence says
         self.restore(self.short)
         self.restore(self.long)  # a better one was found before a node started
+
+    def test_a_ledger_of_a_later_version_is_replaced_only_after_it_was_moved_away(self):
+        file = shutil.copytree(self.long, self.data) / "ledger/data.mdb"
+        file.write_bytes(re.sub(rb"(?s)(?<=KZLEDGER).", b"c", file.read_bytes()))
+        self.assertRegex(self.restore(self.short, code=1).stderr, "format version 99.*To discard it, first run: mv")
+        self.assertEqual(list(self.data.glob("before*")), [])
+        (self.data / "ledger").rename(self.data / "ledger.old")
+        self.restore(self.short)
 
     def put_back(self, name: str, *later: bytes) -> pathlib.Path:
         """The short ledger, whose nodes elected a leader and wrote LATER."""
