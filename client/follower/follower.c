@@ -507,8 +507,10 @@ static void begin(struct kz_follower *follower, uv_loop_t *loop)
     (void)uv_timer_init(loop, &follower->timer);
     follower->timer.data = follower;
     follower->on_ended = on_ended;
+    struct kz_error warning = {.status = KZ_OK};
     kz_replica_init(&follower->replica, follower->options.data, follower->home.log,
-                    &follower->home.trail);
+                    &follower->home.trail, &warning);
+    if (warning.status != KZ_OK) kz_follower_note_disk_error(follower, &warning);
     follower->replica.data = follower;
     kz_keeper_start(&follower->keeper, loop, follower->home.log, on_stored, follower);
     follower->receiver = (struct kz_receiver){.last = follower->receiver.last,

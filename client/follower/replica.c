@@ -18,14 +18,14 @@ static uint64_t draw_seed(void)
 }
 
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_trail *trail)
+                     struct kz_trail *trail, struct kz_error *warning)
 {
     struct kz_past_image image;
     struct kz_error error;
     enum kz_status status = KZ_OK;
     *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = trail};
     uint64_t end = kz_log_last_index(log) < trail->end ? kz_log_last_index(log) : trail->end;
-    if (kz_past_image_open(data, log, end, replica->state.arena, &image)) {
+    if (kz_past_image_open(data, log, end, replica->state.arena, &image, warning)) {
         replica->seed = image.seed;
         replica->state.machine = image.machine;
         replica->examiner = image.examiner;

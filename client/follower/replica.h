@@ -32,9 +32,10 @@ struct kz_replica {
 };
 
 /* Begins behind the newest image that DATA has beside its LOG, or before the first entry. TRAIL
- * gets the steps of the entries behind its end. Without memory it ends the process. */
+ * gets the steps of the entries behind its end. Without memory it ends the process. An
+ * image that cannot be read sets WARNING. */
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_trail *trail);
+                     struct kz_trail *trail, struct kz_error *warning);
 void kz_replica_finish(struct kz_replica *replica);
 
 /* Applies the entries of BATCH, which has the next ones, and compares with RESULTS, one for each.

@@ -13,13 +13,23 @@
 #define EVERY ((uint64_t)500000)
 #define ROOM  ((uint64_t)256 << 20) /* of the disk, for the ledger */
 
+/* Lists the images, and reports a directory that cannot be read. */
+static unsigned list_images(const struct kz_state_saver *saver,
+                            uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+{
+    struct kz_error error = {.status = KZ_OK};
+    unsigned count = kz_state_files_list(saver->data, out_indexes, &error);
+    if (error.status != KZ_OK) saver->on_error(saver->context, &error);
+    return count;
+}
+
 /* Removes every second image, the newest not among them. Returns: whether there was one. */
-static bool thin_out(const char *data)
+static bool thin_out(const struct kz_state_saver *saver)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(data, indexes, NULL);
+    unsigned count = list_images(saver, indexes);
     for (unsigned i = 1; i < count; i += 2)
-        kz_state_files_remove(data, indexes[i]);
+        kz_state_files_remove(saver->data, indexes[i]);
     return count > 1;
 }
 
@@ -76,7 +86,7 @@ void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_imag
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
     while (!kz_state_files_have_room(saver->data, size, ROOM)) {
-        if (!thin_out(saver->data)) return; /* the ledger's own writes report a full disk */
+        if (!thin_out(saver)) return; /* the ledger's own writes report a full disk */
     }
     if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) {
         give_up(saver, &error);
@@ -102,8 +112,8 @@ void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
     saver->is_written = false;
     if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
         give_up(saver, &error);
-    } else if (kz_state_files_list(saver->data, indexes, NULL) > KZ_SAVED_MAX) {
-        (void)thin_out(saver->data);
+    } else if (list_images(saver, indexes) > KZ_SAVED_MAX) {
+        (void)thin_out(saver);
         saver->every *= 2;
     }
 }

@@ -25,7 +25,7 @@ struct kz_state_saver {
     pid_t child;     /* 0: none */
     bool is_written;
     void (*on_free)(void *context); /* called when an image is done: the next one may be due */
-    /* Called when an image could not be saved. */
+    /* Called when an image could not be saved, or the images could not be listed. */
     void (*on_error)(void *context, const struct kz_error *error);
     void *context;
 };

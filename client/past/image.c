@@ -57,15 +57,15 @@ enum kz_status kz_past_image_save(const void *what, void *context,
 /* ---- Opening ---- */
 
 /* Returns: whether PLACE names the ledger LOG of DATA, and its entry INDEX. */
-static bool stands(const struct place *place, const char *data, struct kz_log *log, uint64_t index)
+static bool stands(const struct place *place, const char *data, struct kz_log *log, uint64_t index,
+                   struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
     struct kz_beside ledger;
-    struct kz_error error;
     uint32_t size = 0;
-    if (kz_beside_read(data, &ledger, &error) != KZ_OK ||
+    if (kz_beside_read(data, &ledger, error) != KZ_OK ||
         memcmp(&ledger, &place->ledger, sizeof ledger) != 0 || place->index != index ||
-        kz_log_read(log, index, 1, SIZE_MAX, &batch, &error) != KZ_OK)
+        kz_log_read(log, index, 1, SIZE_MAX, &batch, error) != KZ_OK)
         return false;
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     struct kz_hash128 hash = kz_hash128(record, size);
@@ -77,7 +77,7 @@ static bool stands(const struct place *place, const char *data, struct kz_log *l
 
 /* Reads the full tiles, and takes the leaves behind them from LOG. */
 static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_log *log,
-                       struct kz_tiles *tiles)
+                       struct kz_tiles *tiles, struct kz_error *error)
 {
     uint64_t full = size / KZ_TILE_WIDTH;
     for (uint64_t first = 0; first < full; first += KZ_TILE_WIDTH) {
@@ -89,9 +89,7 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
     }
     uint8_t leaves[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     uint32_t rest = (uint32_t)(size % KZ_TILE_WIDTH);
-    struct kz_error error;
-    if (rest > 0 &&
-        kz_log_read_leaves(log, full * KZ_TILE_WIDTH + 1, rest, leaves, &error) != KZ_OK)
+    if (rest > 0 && kz_log_read_leaves(log, full * KZ_TILE_WIDTH + 1, rest, leaves, error) != KZ_OK)
         return false;
     for (uint32_t i = 0; i < rest; i++)
         kz_tiles_add(tiles, leaves[i]);
@@ -111,38 +109,39 @@ static bool open_machine(struct kz_image_reader *reader, const struct place *pla
 }
 
 static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
-                       struct kz_past_image *image)
+                       struct kz_past_image *image, struct kz_error *error)
 {
     struct kz_state_file file;
     struct kz_image_reader reader;
-    struct kz_error error;
-    if (kz_state_files_read(data, index, arena, &file, &error) != KZ_OK ||
+    if (kz_state_files_read(data, index, arena, &file, error) != KZ_OK ||
         kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
         return false;
     const struct place *place = kz_image_read(&reader, TAG_PLACE, sizeof *place);
-    if (place == NULL || !stands(place, data, log, index)) return false;
+    if (place == NULL || !stands(place, data, log, index, error)) return false;
     image->index = index;
     image->term = place->term;
     image->record = place->record;
-    return kz_published_tiles(log, 0, &image->tiles, &error) == KZ_OK &&
-           open_tiles(&reader, index, log, image->tiles) &&
+    return kz_published_tiles(log, 0, &image->tiles, error) == KZ_OK &&
+           open_tiles(&reader, index, log, image->tiles, error) &&
            (image->examiner = kz_examiner_create(NULL)) != NULL &&
            kz_examiner_restore(image->examiner, &reader) &&
            open_machine(&reader, place, arena, image);
 }
 
 bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struct kz_arena *arena,
-                        struct kz_past_image *out_image)
+                        struct kz_past_image *out_image, struct kz_error *warning)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(data, indexes, NULL);
+    unsigned count = kz_state_files_list(data, indexes, warning);
     for (unsigned i = 0; i < count; i++) {
         struct kz_past_image image = {.index = 0};
+        struct kz_error error = {.status = KZ_OK};
         if (indexes[i] > at) continue;
-        if (open_image(data, log, indexes[i], arena, &image)) {
+        if (open_image(data, log, indexes[i], arena, &image, &error)) {
             *out_image = image;
             return true;
         }
+        if (error.status == KZ_IO && warning != NULL) *warning = error;
         kz_examiner_destroy(image.examiner);
         kz_tiles_destroy(image.tiles);
         kz_arena_reset(arena);

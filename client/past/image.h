@@ -40,8 +40,8 @@ enum kz_status kz_past_image_save(const void *image, void *context,
 
 /* Opens the newest image of an entry up to AT beside the ledger LOG of DATA, in memory of ARENA,
  * which is empty. Returns: false when there is none. O(state): 0.05 s for a million applications.
- */
+ * An image or a directory that cannot be read is skipped and sets WARNING, which may be NULL. */
 bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struct kz_arena *arena,
-                        struct kz_past_image *out_image);
+                        struct kz_past_image *out_image, struct kz_error *warning);
 
 #endif

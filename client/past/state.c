@@ -76,7 +76,7 @@ bool kz_past_state_near(const char *data, struct kz_log *log, uint64_t at,
 {
     struct kz_past_image image;
     struct kz_past_state state = {.arena = kz_arena_create()};
-    if (!kz_past_image_open(data, log, at, state.arena, &image)) {
+    if (!kz_past_image_open(data, log, at, state.arena, &image, NULL)) {
         kz_arena_destroy(state.arena);
         return false;
     }

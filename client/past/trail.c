@@ -112,28 +112,34 @@ static bool take_sealed(struct kz_trail *trail, uint32_t row)
     return true;
 }
 
-/* Returns: whether the entry of SEAL stands in LOG. */
-static bool stands(const struct seal *seal, struct kz_log *log)
+/* Checks that LOG has the entry of SEAL. Errors: KZ_MISMATCH (the entry is different, absent or
+ * damaged; the replay reports damage), KZ_IO, KZ_NO_MEMORY. */
+static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
+                                 struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
-    struct kz_error error;
+    struct kz_error reason;
     uint32_t size = 0;
-    if (kz_log_read(log, seal->index, 1, SIZE_MAX, &batch, &error) != KZ_OK) return false;
+    enum kz_status status = kz_log_read(log, seal->index, 1, SIZE_MAX, &batch, &reason);
+    if (status == KZ_NOT_FOUND || status == KZ_CORRUPT) return KZ_MISMATCH;
+    if (status != KZ_OK) return kz_error_set(error, status, "%s", reason.text);
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     struct kz_hash128 hash = kz_hash128(record, size);
     bool is_same = seal->term == kz_batch_term(batch, 0) && hash.low == seal->record.low &&
                    hash.high == seal->record.high;
     kz_batch_release(batch);
-    return is_same;
+    return is_same ? KZ_OK : KZ_MISMATCH;
 }
 
 /* Goes back to the newest seal that counts. */
-static void settle(struct kz_trail *trail, struct kz_log *log)
+static enum kz_status settle(struct kz_trail *trail, struct kz_log *log, struct kz_error *error)
 {
     uint32_t count = trail->count;
     for (int i = 0; i < SEALS_MAX && count > 1; i++) {
         struct seal seal = read_seal(trail, count - 1);
-        if (stands(&seal, log)) {
+        enum kz_status status = check_seal(&seal, log, error);
+        if (status != KZ_OK && status != KZ_MISMATCH) return status;
+        if (status == KZ_OK) {
             trail->end = seal.index;
             trail->checksum = seal.checksum;
             break;
@@ -147,24 +153,28 @@ static void settle(struct kz_trail *trail, struct kz_log *log)
     if (count < trail->count) kz_lists_cut(&trail->lists, count);
     trail->count = count;
     trail->sealed = count;
+    return KZ_OK;
 }
 
-/* Reads a file that is not empty. Returns: false if it is of another ledger, or no trail. */
-static bool read_rows(struct kz_trail *trail, const struct header *header, struct kz_log *log)
+/* Reads the file at PATH. Errors: KZ_MISMATCH (it is empty, of another ledger, or not a trail),
+ * KZ_IO, KZ_NO_MEMORY. */
+static enum kz_status read_rows(struct kz_trail *trail, const char *path,
+                                const struct header *header, struct kz_log *log,
+                                struct kz_error *error)
 {
-    struct stat status;
-    struct kz_error error;
-    if (fstat(trail->file, &status) != 0 || status.st_size < (off_t)ROW_SIZE) return false;
-    uint64_t rows = (uint64_t)status.st_size / ROW_SIZE;
-    if (rows > ROWS_MAX || map(trail, (uint32_t)rows, &error) != KZ_OK) return false;
+    struct stat file;
+    if (fstat(trail->file, &file) != 0) return kz_file_fail("read", path, error);
+    uint64_t rows = (uint64_t)file.st_size / ROW_SIZE;
+    if (rows == 0 || rows > ROWS_MAX) return KZ_MISMATCH;
+    enum kz_status status = map(trail, (uint32_t)rows, error);
+    if (status != KZ_OK) return status;
     KZ_ASSERT(trail->rows != NULL);
-    if (memcmp(trail->rows, header, sizeof *header) != 0) return false;
+    if (memcmp(trail->rows, header, sizeof *header) != 0) return KZ_MISMATCH;
     trail->count = 1;
     for (uint32_t row = 1; row < trail->capacity; row++) {
         if (is_seal(&trail->rows[row]) && !take_sealed(trail, row)) break;
     }
-    settle(trail, log);
-    return true;
+    return settle(trail, log, error);
 }
 
 static void unmap(struct kz_trail *trail)
@@ -186,52 +196,87 @@ bool kz_trail_is_open(const char *data)
     return is_open;
 }
 
-/* Copies FILE, which is not ours to write, into memory. Its seals say how much is whole. */
-static int copy(int file)
+/* Returns whether the errno CODE means that this process cannot use the file although the disk
+ * works: it lacks permission, space or the lock. */
+static bool is_unavailable(int code)
 {
-    struct stat status;
-    int memory = memfd_create("trail", MFD_CLOEXEC);
-    if (file < 0 || memory < 0 || fstat(file, &status) != 0) return memory;
-    for (off_t done = 0; done < status.st_size;) {
-        if (sendfile(memory, file, &done, (size_t)(status.st_size - done)) <= 0) break;
-    }
-    return memory;
+    return kz_file_classify(code) == KZ_USAGE || code == EPERM || code == EROFS || code == ENOSPC ||
+           code == EDQUOT || code == EWOULDBLOCK || code == ENOLCK;
 }
 
-/* Opens the file at PATH, or memory in its place. Returns: -1 without any. */
-static int open_file(const char *path)
+/* Copies FILE to MEMORY. Its owner may shorten it meanwhile; the seals say how much is complete. */
+static enum kz_status copy(int file, const char *path, int memory, struct kz_error *error)
+{
+    struct stat status;
+    if (fstat(file, &status) != 0) return kz_file_fail("read", path, error);
+    for (off_t done = 0; S_ISREG(status.st_mode) && done < status.st_size;) {
+        ssize_t count = sendfile(memory, file, &done, (size_t)(status.st_size - done));
+        if (count < 0 && errno != EINTR) return kz_file_fail("read", path, error);
+        if (count == 0) break;
+    }
+    return KZ_OK;
+}
+
+/* Opens a copy in memory of the file at PATH. It is empty if the file is unavailable. */
+static enum kz_status open_copy(const char *path, int *out_file, struct kz_error *error)
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0 && !is_unavailable(errno)) return kz_file_fail("open", path, error);
+    int memory = memfd_create("trail", MFD_CLOEXEC);
+    enum kz_status status = memory < 0 ? kz_file_fail("copy", path, error) : KZ_OK;
+    if (status == KZ_OK && file >= 0) status = copy(file, path, memory, error);
+    if (file >= 0) (void)close(file);
+    if (status == KZ_OK) *out_file = memory;
+    if (status != KZ_OK && memory >= 0) (void)close(memory);
+    return status;
+}
+
+/* Opens and locks the file at PATH, or opens a copy if it is unavailable. */
+static enum kz_status open_file(const char *path, int *out_file, struct kz_error *error)
 {
     int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (file >= 0 && flock(file, LOCK_EX | LOCK_NB) == 0) return file;
-    if (file < 0) file = open(path, O_RDONLY | O_CLOEXEC);
-    int memory = copy(file);
+    if (file >= 0 && flock(file, LOCK_EX | LOCK_NB) == 0) {
+        *out_file = file;
+        return KZ_OK;
+    }
+    enum kz_status status = is_unavailable(errno) ? open_copy(path, out_file, error)
+                                                  : kz_file_fail("open", path, error);
     if (file >= 0) (void)close(file);
-    return memory;
+    return status;
+}
+
+/* Replaces the content of the file at PATH with HEADER. */
+static enum kz_status reset(struct kz_trail *trail, const char *path, const struct header *header,
+                            struct kz_error *error)
+{
+    unmap(trail);
+    if (ftruncate(trail->file, 0) != 0) return kz_file_fail("write", path, error);
+    enum kz_status status = kz_trail_reserve(trail, 1, error);
+    if (status != KZ_OK) return status;
+    KZ_ASSERT(trail->rows != NULL);
+    memcpy(trail->rows, header, sizeof *header);
+    trail->count = 1;
+    trail->sealed = 1;
+    return KZ_OK;
 }
 
 enum kz_status kz_trail_open(const char *data, struct kz_log *log, struct kz_trail *out_trail,
                              struct kz_error *error)
 {
     struct header header = {.name = NAME};
+    struct kz_trail trail = {.file = -1};
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_beside_read(data, &header.ledger, error);
     if (status == KZ_OK) status = kz_path_join(data, "trail", path, error);
+    if (status == KZ_OK) status = open_file(path, &trail.file, error);
     if (status != KZ_OK) return status;
 
-    struct kz_trail trail = {.file = open_file(path)};
-    if (trail.file < 0) return kz_file_fail("write", path, error);
-    if (!read_rows(&trail, &header, log)) {
+    status = read_rows(&trail, path, &header, log, error);
+    if (status == KZ_MISMATCH) status = reset(&trail, path, &header, error);
+    if (status != KZ_OK) { /* kz_trail_close() would truncate the file */
         unmap(&trail);
-        if (ftruncate(trail.file, 0) != 0) status = kz_file_fail("write", path, error);
-        if (status == KZ_OK) status = kz_trail_reserve(&trail, 1, error);
-        if (status != KZ_OK) {
-            kz_trail_close(&trail);
-            return status;
-        }
-        KZ_ASSERT(trail.rows != NULL);
-        memcpy(trail.rows, &header, sizeof header);
-        trail.count = 1;
-        trail.sealed = 1;
+        (void)close(trail.file);
+        return status;
     }
     trail.ledger = header.ledger;
     *out_trail = trail;

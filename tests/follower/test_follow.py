@@ -56,6 +56,14 @@ class Follow(City):
         self.follower.start("--image-every", "1000").wait_for(r"state/new: .*check this disk")
         self.assertEqual(self.follower.end(), 0)
 
+    def test_an_image_that_cannot_be_read_is_logged(self):
+        last = str(self.last_index())
+        self.assertEqual(self.follower.start("--to", last).wait(), 0)
+        (self.follower.data / "state/image-1").mkdir(parents=True)
+        (self.follower.data / "state/image-1/file").touch()  # an empty directory has size 0 on some file systems
+        self.assertEqual(self.follower.start("--to", last).wait(), 0)
+        self.assertRegex(self.follower.log(), r"state/image-1: .*check this disk")
+
     def test_it_changes_to_another_node_when_its_own_is_killed(self):
         self.follower.start().wait_for("entries are here and right")
         for _ in range(2):
