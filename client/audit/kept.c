@@ -2,6 +2,7 @@
 #include "client/audit/kept.h"
 
 #include "client/lines/saved.h"
+#include "log/files/directory.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -39,13 +40,16 @@ enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
     struct kz_error reason = {.text = ""};
     FILE *file = fopen(path, "re");
     if (file == NULL)
-        return kz_error_set(error, KZ_USAGE, "cannot open %s: %s", path, strerror(errno));
+        return kz_error_set(error, kz_file_classify(errno), "cannot open %s: %s", path,
+                            strerror(errno));
 
     size_t size = fread(text, 1, KZ_PROOF_TEXT_SIZE, file);
     bool failed = ferror(file) != 0;
     int code = errno;
     (void)fclose(file);
-    if (failed) return kz_error_set(error, KZ_USAGE, "cannot read %s: %s", path, strerror(code));
+    if (failed)
+        return kz_error_set(error, kz_file_classify(code), "cannot read %s: %s", path,
+                            strerror(code));
     const char *fault = kz_saved_fault(text, size);
     if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
     size = mend(text, size);
@@ -60,7 +64,7 @@ enum kz_status kz_kept_read_cluster(const char *path, struct kz_known_cluster *o
                                     struct kz_error *error)
 {
     enum kz_status status = kz_cluster_file_read(path, out_cluster, error);
-    if (status != KZ_OK) error->status = KZ_USAGE;
+    if (status != KZ_OK) error->status = status == KZ_IO ? kz_file_classify(errno) : KZ_USAGE;
     return status;
 }
 

@@ -8,12 +8,12 @@
 #include "client/proof/examiner.h"
 #include "client/proof/proof_text.h"
 
-/* Reads the file at PATH. Errors: KZ_USAGE (it can not be read), KZ_CORRUPT (it is no proof), each
+/* Reads the file at PATH. Errors: KZ_USAGE (a wrong path), KZ_IO, KZ_CORRUPT (it is no proof), each
  * with a sentence that names it. */
 enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
                             struct kz_error *error);
 
-/* Reads the cluster file at PATH. Errors: KZ_USAGE, with a sentence. */
+/* Reads the cluster file at PATH. Errors: KZ_USAGE, KZ_IO, each with a sentence. */
 enum kz_status kz_kept_read_cluster(const char *path, struct kz_known_cluster *out_cluster,
                                     struct kz_error *error);
 

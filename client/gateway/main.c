@@ -38,7 +38,7 @@ static int run(int argc, char **argv)
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=
         KZ_OK) {
         (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
-        return 2;
+        return error.status == KZ_IO ? 1 : 2; /* systemd does not restart after exit code 2 */
     }
     if (options.help) {
         kz_gateway_options_print_help(stdout);

@@ -9,12 +9,10 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define FILE_MODE 0644 /* nothing in it is secret */
 
@@ -192,21 +190,26 @@ size_t kz_cluster_file_format(const struct kz_known_cluster *cluster,
 
 /* ---- On disk ---- */
 
+static enum kz_status fail_to_read(const char *path, int code, struct kz_error *error)
+{
+    enum kz_status status =
+        kz_error_set(error, code == ENOENT ? KZ_NOT_FOUND : KZ_IO,
+                     "cannot read the cluster file %s: %s", path, strerror(code));
+    errno = code;
+    return status;
+}
+
 enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *out_cluster,
                                     struct kz_error *error)
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX + 1];
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0) {
-        return kz_error_set(error, errno == ENOENT ? KZ_NOT_FOUND : KZ_IO,
-                            "cannot read the cluster file %s: %s", path, strerror(errno));
-    }
-    ssize_t size = read(file, text, sizeof text);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return fail_to_read(path, errno, error);
+    size_t size = fread(text, 1, sizeof text, file);
+    bool has_failed = ferror(file) != 0;
     int code = errno;
-    (void)close(file);
-    if (size < 0)
-        return kz_error_set(error, KZ_IO, "cannot read the cluster file %s: %s", path,
-                            strerror(code));
+    (void)fclose(file);
+    if (has_failed) return fail_to_read(path, code, error);
     if (size == 0)
         return kz_error_set(error, KZ_MALFORMED,
                             "the cluster file %s is empty. Make it anew; type: kezek --endpoints "
@@ -215,7 +218,7 @@ enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *o
     if (size == sizeof text)
         return kz_error_set(error, KZ_MALFORMED, "%s is no cluster file: it has over %d bytes",
                             path, KZ_CLUSTER_FILE_SIZE_MAX);
-    return kz_cluster_file_parse(text, (size_t)size, path, out_cluster, error);
+    return kz_cluster_file_parse(text, size, path, out_cluster, error);
 }
 
 enum kz_status kz_cluster_file_write(const char *path, const struct kz_known_cluster *cluster,

@@ -49,7 +49,8 @@ enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *
 size_t kz_cluster_file_format(const struct kz_known_cluster *cluster,
                               char out_text[static KZ_CLUSTER_FILE_SIZE_MAX]);
 
-/* Reads the cluster file at PATH. Errors: those of kz_cluster_file_parse(); KZ_NOT_FOUND; KZ_IO. */
+/* Reads the cluster file at PATH. Errors: those of kz_cluster_file_parse(); KZ_NOT_FOUND; KZ_IO.
+ * After KZ_IO, errno has the reason. PATH may be a pipe. */
 enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *out_cluster,
                                     struct kz_error *error);
 

@@ -231,7 +231,7 @@ enum kz_status kz_known_init(struct kz_known *known, const char *path, const cha
     bool has_place = directory != NULL && directory[0] != '\0' &&
                      strlen(directory) + NAME_SIZE < KZ_KNOWN_PATH_SIZE;
     if (status != KZ_OK || !has_place) return status;
-    /* A directory that this user may not enter holds none of this user's news. */
+    /* This user cannot have saved a news file in a directory that it has no access to. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
     (void)snprintf(known->news, sizeof known->news, "%s/%s.news", directory,
                    kz_hex_write(known->cluster.id, KZ_ID_SIZE, id));

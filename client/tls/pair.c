@@ -3,6 +3,7 @@
 #include "client/tls/pair.h"
 
 #include "log/files/atomic_file.h"
+#include "log/files/file_io.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -49,12 +50,9 @@ static enum kz_status read_file(const char *path, char text[static FILE_SIZE_MAX
                                             : "");
     }
     enum kz_status status = check_file(file, path, out_mode, error);
-    ssize_t size = status == KZ_OK ? read(file, text, FILE_SIZE_MAX) : 0;
-    if (size < 0) {
-        status = kz_error_set(error, KZ_IO, "cannot read the key %s: %s", path, strerror(errno));
-    }
+    if (status == KZ_OK)
+        status = kz_file_read_at(file, path, 0, FILE_SIZE_MAX, text, out_size, error);
     close(file);
-    if (status == KZ_OK) *out_size = (size_t)size;
     return status;
 }
 
@@ -105,7 +103,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
     return KZ_OK;
 }
 
-/* Writes a new key to PATH, unless another process was first. */
+/* Writes a new key to PATH, unless another process has already created it. */
 static enum kz_status make(const char *path, const struct kz_pair_kind *kind,
                            struct kz_error *error)
 {

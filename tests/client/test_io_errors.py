@@ -5,11 +5,13 @@ of a file, or success.
 
 The programs are KEZEK, KEZEK_AUDIT and KEZEK_GATEWAY of the environment.
 """
+import fcntl
 import json
 import os
 import pathlib
 import re
 import shutil
+import struct
 import subprocess
 import tempfile
 import unittest
@@ -42,12 +44,14 @@ class Traced(Case):
         done = subprocess.run(command, env=os.environ | self.environment, capture_output=True, text=True, timeout=60)
         return done.stdout + done.stderr
 
-    def save(self, name: str, count: int) -> pathlib.Path:
-        """Makes a ledger of `count` entries."""
+    def save(self, name: str, count: int, last: bytes | None = None) -> pathlib.Path:
+        """Makes a ledger of `count` entries. `last` is the record of the last one."""
         self.addCleanup(setattr, fake, "AS_OF", fake.AS_OF)
         fake.AS_OF = count
         self.node.entries = {1: fake.entry(FIRST), 2: fake.entry(TERRITORY)} | {
             index: fake.entry(withdraw(index), word="unknown_application") for index in range(3, count + 1)}
+        if last is not None:
+            self.node.entries[count] = fake.entry(last)
         self.kezek("snapshot", "save", str(self.place / name))
         return self.place / name
 
@@ -77,6 +81,16 @@ class Durability(Traced):
         self.assert_durable_directory(trace, self.place / "home")
         self.assert_durable_directory(trace, self.place / "home/kezek")
 
+    def test_new_names_in_a_directory_that_cannot_be_read_are_durable(self):
+        command = [KEZEK, "key", "show"]
+        calls = tracing.run(command, self.environment)[1]
+        for parent, name in ("home/..", "home"), ("home/kezek", "home/kezek/key"):
+            shutil.rmtree(self.place / "home")
+            call = next(call for call in calls if f'"{self.place}/{parent}", O_RDONLY' in call.line)
+            done, made = tracing.run(command, self.environment, call, "EACCES")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertRegex("\n".join(call.line for call in made), rf"syncfs\(\d+<.*/place/{name}>\) += 0")
+
     def test_the_pseudonym_keys_are_durable(self):
         self.assert_durable_file(self.trace(*self.keys), self.place / "pseudonyms")
 
@@ -92,7 +106,8 @@ class Durability(Traced):
 
 
 class Errors(Traced):
-    def failures(self, command: list, *patterns: str) -> Iterator[tuple[subprocess.CompletedProcess, str]]:
+    def failures(self, command: list, *patterns: str,
+                 errno: str = "EIO") -> Iterator[tuple[subprocess.CompletedProcess, str]]:
         """Runs the command once for each call that matches a pattern, and makes that call fail. Every run starts from
         the present files. Yields the process and a description of the run."""
         before = self.root / "before"
@@ -104,7 +119,7 @@ class Errors(Traced):
             for call in chosen:
                 shutil.rmtree(self.place)
                 shutil.copytree(before, self.place, symlinks=True)
-                done, _ = tracing.run(command, self.environment, call)
+                done, _ = tracing.run(command, self.environment, call, errno)
                 yield done, f"{call.line}\nexit code {done.returncode}\n{done.stdout}{done.stderr}"
         shutil.rmtree(before)
 
@@ -193,16 +208,67 @@ class Errors(Traced):
         self.assert_all_reported([*self.messages, "--mail-server", f"smtp://{nobody()}", "--mail-from", "a@example.kz",
                                   "--mail-login", self.place / "login"], r"read.*/login>")
 
-    def test_the_gateway_does_not_start_with_a_part_of_its_files(self):
+    def gateway(self) -> list:
         for name, text in ("pages/index.html", "a"), ("pages/more/index.html", "b"), ("contacts", "{}"), ("conf", "#"):
             (self.place / name).parent.mkdir(exist_ok=True)
             (self.place / name).write_text(text)
         # The cluster file is missing, so the gateway exits after it has read the other files.
-        command = [GATEWAY, "--config", self.place / "conf", "--pages", self.place / "pages",
-                   "--contacts", self.place / "contacts", "--data", self.place / "copy",
-                   "--key", self.place / "key", "--cluster-file", self.place / "missing"]
+        return [GATEWAY, "--config", self.place / "conf", "--pages", self.place / "pages",
+                "--contacts", self.place / "contacts", "--data", self.place / "copy",
+                "--key", self.place / "key", "--cluster-file", self.place / "missing"]
+
+    def test_the_gateway_does_not_start_with_a_part_of_its_files(self):
+        command = self.gateway()
         self.assert_all_reported(command, r"getdents.*/pages", r'\w*stat.*/pages/more/index.html"', r"read.*/pages/",
-                                 r"read.*/contacts>", r"read.*/conf>")
+                                 r'open.*/pages/more"', r"read.*/contacts>")
+
+    def test_the_gateway_skips_link_cycles_and_directories_without_access(self):
+        command = self.gateway()
+        for name, target in ("self", "."), ("more/up", ".."), ("loop", "loop"):
+            (self.place / "pages" / name).symlink_to(target)
+        for done, description in self.failures(command, r'open.*/pages/more"', errno="EACCES"):
+            self.assertIn(f"cluster file {self.place}/missing", done.stderr, description)
+
+    def test_an_unreadable_argument_is_not_a_usage_error(self):
+        self.execute(KEZEK, "endpoint", "status")
+        [known] = self.place.glob("home/kezek/known/*.kezek")
+        (self.place / "proof").write_text("#")
+        check = [AUDIT, "check", self.place / "proof", "--cluster-file", known]
+        for command, file in (self.gateway(), "/conf"), (check, "/proof"), (check, known.name):
+            for errno, code in ("EIO", 1), ("EACCES", 2):
+                for done, description in self.failures(command, rf"(open|read).*{file}\b", errno=errno):
+                    self.assertEqual(done.returncode, code, description)
+
+    def test_a_cluster_file_is_read_to_its_end(self):
+        self.execute(KEZEK, "endpoint", "status")
+        [known] = self.place.glob("home/kezek/known/*.kezek")
+        content = known.read_bytes()
+        reader, writer = os.pipe2(os.O_DIRECT)  # each read returns the bytes of one write
+        self.addCleanup(os.close, reader)
+        os.write(writer, content[:10])
+        os.write(writer, content[10:])
+        os.close(writer)
+        (self.place / "proof").touch()
+        done = subprocess.run([AUDIT, "check", self.place / "proof", "--cluster-file", "/dev/stdin"], stdin=reader,
+                              capture_output=True, text=True, timeout=60)
+        self.assertIn("proof is empty", done.stderr)
+
+    def test_an_unreadable_trail_is_reported_and_kept(self):
+        application = fake.record(6, struct.pack("<IHBB", 1, 2022, 0, 2) + bytes(16) + b"a" * 48 + bytes(8))
+        command = [AUDIT, "explain", "--application", "3", "--data", self.save("long", 3, application)]
+        self.assertIn("joined the queue", self.execute(*command))
+        expected = self.execute(*command)
+        file = self.place / "long/trail"
+        for done, description in self.failures(command, r"(open|flock|\w*stat|mmap).*/trail\b"):
+            self.assert_reported(done, description)
+            self.assertEqual(file.read_bytes(), (self.root / "before/long/trail").read_bytes(), description)
+        for errno in "EROFS", "ENOSPC":
+            for done, description in self.failures(command, r'open.*/trail", O_RDWR', errno=errno):
+                self.assertEqual(done.stdout + done.stderr, expected, description)
+        with file.open() as held:
+            fcntl.flock(held, fcntl.LOCK_EX)
+            [call] = [call for call in tracing.run(command, self.environment)[1] if call.name == "sendfile"]
+            self.assert_reported(tracing.run(command, self.environment, call)[0], call.line)
 
     def test_every_program_fails_when_its_standard_output_is_full(self):
         for command in [KEZEK, "--help"], [AUDIT, "export", "--data", self.save("long", 6)], [GATEWAY, "--help"]:

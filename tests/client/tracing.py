@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs a program under strace, to list its system calls on files or to make one of them fail with EIO."""
+"""Runs a program under strace, to list its system calls on files or to make one of them fail."""
 import collections
 import dataclasses
 import os
@@ -19,16 +19,15 @@ class Call:
     line: str
 
 
-def run(command: list, environment: dict[str, str],
-        failing: Call | None = None) -> tuple[subprocess.CompletedProcess, list[Call]]:
-    """Returns the finished process and its calls. The call `failing` is not executed and returns EIO."""
-    injection = [] if failing is None else ["-e", f"inject={failing.name}:error=EIO:when={failing.number}"]
-    traced = "%file,%desc" if failing is None else failing.name
+def run(command: list, environment: dict[str, str], failing: Call | None = None,
+        errno: str = "EIO") -> tuple[subprocess.CompletedProcess, list[Call]]:
+    """Returns the finished process and its calls. The call `failing` is not executed and returns `errno`."""
+    injection = [] if failing is None else ["-e", f"inject={failing.name}:error={errno}:when={failing.number}"]
     # The leak sanitizer does not work in a traced process.
     environment = {"PATH": os.environ["PATH"], "ASAN_OPTIONS": "detect_leaks=0"} | environment
     with tempfile.TemporaryDirectory(prefix="kezek-trace-") as directory:
         trace = pathlib.Path(directory, "trace")
-        done = subprocess.run(["strace", "-y", "-s", "0", "-o", trace, "-e", f"trace={traced}", *injection, *command],
+        done = subprocess.run(["strace", "-y", "-s", "0", "-o", trace, "-e", "trace=%file,%desc", *injection, *command],
                               env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)
         if not trace.exists() or not trace.read_text():
             raise RuntimeError(f"strace did not run the program: {done.stderr}")

@@ -236,6 +236,8 @@ class Staff(unittest.TestCase):
             status, problem = self.ask(town, chief, "/api/v1/actors")
             put(name[:1])
         self.assertEqual((status, problem.get("type")), (503, "busy"))
+        self.assertNotIn(str(town.directory), str(problem))
+        self.assertGreater(town.figure("disk_errors_total"), 0)
 
     def check_register(self, town, chief) -> None:
         """Who brings in a register learns who is in the queue, enters the others with their old dates, and closes it."""

@@ -137,6 +137,7 @@ void kz_post_demo_clock(struct kz_call *call)
     if (write_wanted(gateway->demo_clock_file, instant, &error) == KZ_OK) {
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
-        kz_reply_word(call, "busy", error.text);
+        kz_follower_note_disk_error(gateway->follower, &error);
+        kz_reply_word(call, "busy", "the demonstration's clock file cannot be written");
     }
 }

@@ -134,7 +134,8 @@ static void on_read(uv_work_t *work, int status)
         struct waiter *waiter = devices->waiters;
         devices->waiters = waiter->next;
         if (devices->read < devices->stored) {
-            kz_reply_word(waiter->call, "busy", devices->error.text);
+            kz_follower_note_disk_error(waiter->call->gateway->follower, &devices->error);
+            kz_reply_word(waiter->call, "busy", "the gateway's copy of the ledger cannot be read");
         } else {
             waiter->answer(waiter->call);
         }

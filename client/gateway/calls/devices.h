@@ -12,8 +12,8 @@ struct kz_devices;
 struct kz_devices *kz_devices_create(void);
 void kz_devices_destroy(struct kz_devices *devices);
 
-/* Reads on, and then calls ANSWER with CALL. If the ledger cannot be read, it responds with `busy`
- * instead. */
+/* Reads the new entries, and then calls ANSWER with CALL. If the ledger cannot be read, it responds
+ * with `busy` instead. */
 void kz_devices_read(struct kz_call *call, void (*answer)(struct kz_call *call));
 
 /* Tells the times of the actor NUMBER; 0: the ledger on disk has no such entry. Only for ANSWER. */

@@ -13,7 +13,7 @@
 
 #define LINE_SIZE 80
 
-/* Creates the file with new keys, unless another process was first. */
+/* Creates the file with new keys, unless another process has already created it. */
 static enum kz_status make(const char *path, struct kz_error *error)
 {
     char text[KZ_KEY_FILE_YEARS * LINE_SIZE];

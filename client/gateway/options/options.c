@@ -2,6 +2,7 @@
 #include "client/gateway/options/options.h"
 
 #include "client/gateway/http/origins.h"
+#include "log/files/directory.h"
 #include "statemachine/base/ini_lines.h"
 
 #include <errno.h>
@@ -181,22 +182,24 @@ static int take_key(void *context, const char *section, const char *name, const 
     return reading->status == KZ_OK;
 }
 
+static enum kz_status fail_to_read(const char *path, int code, struct kz_error *error)
+{
+    return kz_error_set(error, kz_file_classify(code), "config: cannot read %s: %s", path,
+                        strerror(code));
+}
+
 static enum kz_status read_file(struct reading *reading)
 {
     const char *path = reading->options->config;
     struct kz_ini_lines lines = {.file = fopen(path, "re")};
 
-    if (lines.file == NULL)
-        return kz_error_set(reading->error, KZ_USAGE, "config: can not read %s: %s", path,
-                            strerror(errno));
+    if (lines.file == NULL) return fail_to_read(path, errno, reading->error);
     reading->is_file = true;
     int line = ini_parse_stream(kz_ini_lines_next, &lines, take_key, reading);
     bool is_unread = ferror(lines.file) != 0;
     int code = errno;
     fclose(lines.file);
-    if (is_unread)
-        return kz_error_set(reading->error, KZ_USAGE, "config: can not read %s: %s", path,
-                            strerror(code));
+    if (is_unread) return fail_to_read(path, code, reading->error);
     if (line == 0 && lines.too_long)
         return kz_error_set(reading->error, KZ_USAGE,
                             "%s:%u: the line is too long; allowed: 198 bytes", path, lines.line);

@@ -60,7 +60,7 @@ struct kz_gateway_options {
 };
 
 /* Reads COMMAND's flags and the file of --config; a flag wins over the file's key. Errors: KZ_USAGE
- * with what was wrong and what is allowed. */
+ * with what was wrong and what is allowed; KZ_IO if the file cannot be read. */
 enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gateway_command command,
                                        struct kz_gateway_options *out_options,
                                        struct kz_error *error);

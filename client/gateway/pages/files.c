@@ -90,13 +90,36 @@ static enum kz_status take(struct kz_files *files, const char *path, size_t size
     return status;
 }
 
-/* Takes all files below the directory PATH, except hidden ones, and follows links. fts(3) and
- * nftw(3) are not used, because they take a failed readdir() for the end of a directory.
- * KZ_PATH_SIZE bounds the depth of the recursion. */
-static enum kz_status take_all(struct kz_files *files, const char *path, size_t root_size,
+/* A directory that is being read, and the chain of those that contain it. */
+struct ancestor {
+    const struct stat *file;
+    const struct ancestor *parent;
+};
+
+static bool is_cycle(const struct stat *file, const struct ancestor *ancestor)
+{
+    for (; ancestor != NULL; ancestor = ancestor->parent)
+        if (ancestor->file->st_dev == file->st_dev && ancestor->file->st_ino == file->st_ino)
+            return true;
+    return false;
+}
+
+/* Returns whether the errno CODE means a broken link or a directory without access. */
+static bool is_skipped(int code)
+{
+    return kz_file_classify(code) == KZ_USAGE || code == EPERM;
+}
+
+/* Takes all files below the directory PATH, and follows links. It skips hidden files, broken links,
+ * cycles and subdirectories without access, such as lost+found. fts(3) and nftw(3) are not used,
+ * because they take a failed readdir() for the end of a directory. KZ_PATH_SIZE bounds the depth of
+ * the recursion. */
+static enum kz_status take_all(struct kz_files *files, const char *path,
+                               const struct ancestor *self, size_t root_size,
                                struct kz_error *error)
 {
     DIR *directory = opendir(path);
+    if (directory == NULL && self->parent != NULL && is_skipped(errno)) return KZ_OK;
     if (directory == NULL) return kz_file_fail("open", path, error);
 
     enum kz_status status = KZ_OK;
@@ -110,9 +133,9 @@ static enum kz_status take_all(struct kz_files *files, const char *path, size_t 
         status = kz_path_join(path, name, inner, error);
         if (status != KZ_OK) break;
         if (stat(inner, &file) != 0) {
-            if (errno != ENOENT) status = kz_file_fail("read", inner, error);
-        } else if (S_ISDIR(file.st_mode)) {
-            status = take_all(files, inner, root_size, error);
+            if (!is_skipped(errno)) status = kz_file_fail("read", inner, error);
+        } else if (S_ISDIR(file.st_mode) && !is_cycle(&file, self)) {
+            status = take_all(files, inner, &(struct ancestor){&file, self}, root_size, error);
         } else if (S_ISREG(file.st_mode)) {
             status = take(files, inner, (size_t)file.st_size, root_size, error);
         }
@@ -133,7 +156,10 @@ static enum kz_status read_all(struct kz_files *files, const char *directory,
     memcpy(root, directory, size);
     root[size] = '\0';
 
-    enum kz_status status = take_all(files, root, size, error);
+    struct stat file;
+    enum kz_status status =
+        stat(root, &file) == 0 ? take_all(files, root, &(struct ancestor){&file, NULL}, size, error)
+                               : kz_file_fail("open", root, error);
     if ((status == KZ_OK || status == KZ_NOT_FOUND) && files->count == 0)
         return kz_error_set(error, KZ_NOT_FOUND,
                             "there are no pages in %s; a build makes them in its folder portal",
