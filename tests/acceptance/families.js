@@ -13,6 +13,9 @@ const BYTES_MAX = 60 * 1024;
 /** Numbers that nobody has: their month is 99. */
 const CHILDREN = { kk: "229999500015", ru: "229999500602", en: "229999500114" };
 
+/** Where a test is about what is stored or sent, the worker takes part. */
+const WITH_WORKER = { serviceWorkers: "allow" };
+
 /** Answers all questions by keyboard alone. Returns: how many screens there were. */
 async function joinByKeyboard(page, iin) {
   const seen = new Set();
@@ -43,7 +46,7 @@ test("a family joins by keyboard, in each language, and nothing keeps the identi
       families.push(...(await childrenOf(page)));
       assert.ok(screens.size + 1 <= SCREENS_MAX, `${screens.size + 1} screens`);
       assert.doesNotMatch(await page.evaluate(() => JSON.stringify({ ...localStorage, ...sessionStorage })), new RegExp(iin));
-    });
+    }, WITH_WORKER);
     const [entry, ...others] = await town.entries(before + 1);
     assert.deepEqual(others, []);
     assert.deepEqual([entry.type, entry.category, entry.birth_year], ["application", "general", QUEUE.birth_year]);
@@ -63,7 +66,7 @@ test("what is sent without a network is written once, when there is one again", 
     await page.waitForURL("**/receipt/*");
     await page.locator(".digits").waitFor();
     families.push(...(await childrenOf(page)));
-  });
+  }, WITH_WORKER);
   assert.deepEqual((await town.entries(before + 1)).map(({ type }) => type), ["application"]);
 });
 
@@ -81,7 +84,7 @@ test("the receipt's link shows the family's view in a new browser, and its code 
       assert.ok(!JSON.stringify([request.url().split("#")[0], others, request.postData()]).includes(code), request.url());
     }
     assert.deepEqual([...new Set(headers)].filter(Boolean), [`Receipt ${code}`]);
-  });
+  }, WITH_WORKER);
   assert.deepEqual(await town.files_with(code), []);
 });
 

@@ -56,7 +56,7 @@ test("a page goes on when the gateway was killed", () =>
       await town.start_gateway();
       await town.kezek("withdraw", all[0]);
       await page.locator(".number", { hasText: "6" }).waitFor();
-    });
+    }, { serviceWorkers: "allow" });
   }));
 
 test("each cause has its sentence in each language, and the moves add up (matrix)", () =>

@@ -23,4 +23,4 @@ foreach(name pages public settings staff)
     set_tests_properties(portal_${name}_matrix PROPERTIES LABELS release
         ENVIRONMENT "CHROMIUM=${CHROMIUM_ENGINE};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal;KEZEK_MATRIX=rest")
 endforeach()
-set_tests_properties(portal_telling PROPERTIES ENVIRONMENT "CHROMIUM=${CHROMIUM};KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal")
+set_property(TEST portal_telling APPEND PROPERTY ENVIRONMENT CHROMIUM_FULL=${CHROMIUM})

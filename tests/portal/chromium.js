@@ -17,8 +17,9 @@ const FLAGS = [
   "--js-flags=--max-opt=1",
 ];
 
-export const launchBrowser = () =>
-  chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: FLAGS, timeout: TIMEOUT_MS });
+/** Starts the program that this environment variable names. */
+export const launchBrowser = (variable = "CHROMIUM") =>
+  chromium.launch({ executablePath: process.env[variable] ?? "/usr/bin/chromium", args: FLAGS, timeout: TIMEOUT_MS });
 
 /** Runs in each page, and counts the asynchronous operations that the portal has begun and finished. */
 function countOperations() {
@@ -47,26 +48,37 @@ function countOperations() {
   count(IDBObjectStore.prototype, "get");
 }
 
-/** Waits until the page has drawn the answers to all its requests and has run its effects, so that nothing moves any more.
- * Preact runs effects in the task after the next frame, and an effect can cause another one. */
-export const settle = (page) =>
-  page.evaluate(async () => {
-    const { operations } = window;
-    const runEffects = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-    let begun;
-    do {
-      await Promise.all(operations.pending);
-      begun = operations.begun;
-      await runEffects();
-      await runEffects();
-    } while (operations.begun > begun || operations.pending.size > 0);
+/** Runs in the page. Preact runs effects in the task after the next frame, and an effect can cause another one. */
+async function waitUntilIdle() {
+  const { operations } = window;
+  const runEffects = () => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+  let begun;
+  do {
+    await Promise.all(operations.pending);
+    begun = operations.begun;
+    await runEffects();
+    await runEffects();
+  } while (operations.begun > begun || operations.pending.size > 0);
+}
+
+/** Waits until the page has drawn the answers to all its requests and has run its effects, so that nothing moves any more. */
+export function settle(page) {
+  return new Promise((resolve, reject) => {
+    const error = new Error(`${page.url()} still has a request or an effect pending after ${TIMEOUT_MS} ms`);
+    const timer = setTimeout(reject, TIMEOUT_MS, error);
+    page.evaluate(waitUntilIdle).then(resolve, reject).finally(() => clearTimeout(timer));
   });
+}
 
 /** Opens a phone with empty storage, and returns its page. The page has the browser's errors in `faults` and its requests in
  * `requests`. OPTIONS are those of Playwright's newContext(). */
-export async function openPhone(browser, { width = 360, ...options } = {}) {
-  // Without reduced motion the portal scrolls smoothly, and a click can miss an element that is still moving.
-  const context = await browser.newContext({ viewport: { width, height: 640 }, reducedMotion: "reduce", ...options });
+export async function openPhone(browser, options) {
+  const context = await browser.newContext({
+    viewport: { width: 360, height: 640 },
+    reducedMotion: "reduce", // Otherwise the portal scrolls smoothly, and a click can miss an element that is still moving.
+    serviceWorkers: "block",
+    ...options,
+  });
   context.setDefaultTimeout(TIMEOUT_MS);
   await context.addInitScript(countOperations);
   const page = await context.newPage();

@@ -73,6 +73,7 @@ export async function serve(pages, answers, port = 0) {
       const { bytes, packed, type } = await readPage(pages, path.split("?")[0].replace(/\/$/, ""));
       const number = path.match(/^\/\w\w\/n\/(\d+)/)?.[1];
       const headers = { "Content-Type": TYPES[type], ...HEADERS };
+      if (path.startsWith("/assets/")) headers["Cache-Control"] = "max-age=31536000, immutable";
       if (number) response.writeHead(200, headers).end(complete(bytes, number, answers));
       else response.writeHead(200, { ...headers, "Content-Encoding": "gzip" }).end(packed);
     } catch (error) {

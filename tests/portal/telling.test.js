@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { FAMILY, findBarriers, reload, visit } from "./browser.js";
+import { launchBrowser } from "./chromium.js";
 import { CODE, NUMBER, town } from "./town.js";
 
 const PATH = `applications/${NUMBER}/addresses`;
@@ -89,7 +90,9 @@ test("the question whether an address is the family's is no news that it was tol
   }, { remembers: FAMILY });
 });
 
-test("a phone subscribes with the server's key, and its worker shows that there is news", async () => {
+test("a phone subscribes with the server's key, and its worker shows that there is news", async (t) => {
+  const browser = await launchBrowser("CHROMIUM_FULL"); // The headless shell shows no notifications.
+  t.after(() => browser.close());
   const answers = { add: all({ ...MAIL, way: "push", address: "https://push.example/1" }) };
   const { written, answer } = tellingTown([], answers);
   await visit(`/kk/n/${NUMBER}`, answer, async (page, context) => {
@@ -120,7 +123,7 @@ test("a phone subscribes with the server's key, and its worker shows that there 
       });
     }
     assert.deepEqual(shown, { body: "Балабақша кезегінде жаңалық бар.", data: `/kk/n/${NUMBER}` });
-  }, { remembers: FAMILY, serviceWorkers: "allow" });
+  }, { remembers: FAMILY, browser, serviceWorkers: "allow" });
   const auth = Buffer.alloc(16).toString("base64");
   assert.deepEqual(written.map(({ by, ...body }) => body), [
     { way: "push", language: "kk", address: "https://push.example/1", keys: { p256dh: PUSH_KEY, auth } },
