@@ -34,8 +34,9 @@ bool kz_failure_marker_take(const char *directory)
         if (errno == ENOENT) return false;
         warn("remove", path);
     }
-    kz_journal(KZ_NOTICE_WARNING,
-               "disk_failed_earlier hint=\"a read or write has failed: see the earlier warnings of "
-               "this run and the previous one, and check the disk\"");
+    kz_journal(
+        KZ_NOTICE_WARNING,
+        "disk_failed_earlier hint=\"a read or write has failed: find it in the earlier lines "
+        "of the log, and check the disk\"");
     return true;
 }
