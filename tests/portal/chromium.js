@@ -8,7 +8,7 @@ const { chromium } = require("playwright-core");
 /** Ends a wait that hangs, with a message that names the locator. It measures nothing. */
 export const TIMEOUT_MS = 120_000;
 
-/** These save CPU time: fewer processes, no emulated GPU, and no optimizing compiler for scripts that run only briefly. */
+/** These save CPU time: fewer processes, no emulated GPU, and no optimizing compiler for short-lived scripts. */
 const FLAGS = [
   "--disable-gpu",
   "--disable-software-rasterizer",
@@ -61,7 +61,7 @@ async function waitUntilIdle() {
   } while (operations.begun > begun || operations.pending.size > 0);
 }
 
-/** Waits until the page has drawn the answers to all its requests and has run its effects, so that nothing moves any more. */
+/** Waits until the page has drawn the answers to all its requests and has run its effects, so that nothing moves. */
 export function settle(page) {
   return new Promise((resolve, reject) => {
     const error = new Error(`${page.url()} still has a request or an effect pending after ${TIMEOUT_MS} ms`);
@@ -70,12 +70,12 @@ export function settle(page) {
   });
 }
 
-/** Opens a phone with empty storage, and returns its page. The page has the browser's errors in `faults` and its requests in
- * `requests`. OPTIONS are those of Playwright's newContext(). */
+/** Opens a phone with empty storage, and returns its page. The page has the browser's errors in `faults` and its
+ * requests in `requests`. OPTIONS are those of Playwright's newContext(). */
 export async function openPhone(browser, options) {
   const context = await browser.newContext({
     viewport: { width: 360, height: 640 },
-    reducedMotion: "reduce", // Otherwise the portal scrolls smoothly, and a click can miss an element that is still moving.
+    reducedMotion: "reduce", // Otherwise the portal scrolls smoothly, and a click can miss a moving element.
     serviceWorkers: "block",
     ...options,
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Divides a matrix of checks between `ops/test`, which runs one column of each row, and `ops/test attacks`, which runs the
- * other columns. The attacks select tests by name, so the name of a test that uses this file ends with "(matrix)". */
+/* Divides a matrix of checks between `ops/test`, which runs one column of each row, and `ops/test attacks`, which runs
+ * the other columns. The attacks select tests by name, so a test that calls languagesOf() has a name that ends with
+ * "(matrix)". */
 
 const IS_REST = process.env.KEZEK_MATRIX === "rest";
 export const LANGUAGES = ["kk", "ru", "en"];
