@@ -97,8 +97,10 @@ class Load:
     def __init__(self, nodes: cluster.Cluster, rate: int, seed: int, name: str = "answers") -> None:
         self.answers = nodes.directory / f"{name}.jsonl"
         arguments = [nodes.endpoints, "1", str(rate), str(seed % 2**64), str(self.answers)]
+        self.answers.unlink(missing_ok=True)
         self.process = subprocess.Popen([str(PROGRAMS / "kezek-loader"), *arguments], stdout=subprocess.PIPE, text=True)
         self.acknowledged = self.unknown = 0
+        cluster.wait_for(lambda: self.answers.exists() or self.process.poll() is not None, what="the loader's start")
 
     def __enter__(self) -> "Load":
         return self

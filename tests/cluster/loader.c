@@ -89,7 +89,7 @@ static void load(struct loader *loader, struct kezek_connection *connection, uin
     struct kezek_client *client = kezek_connection_client(connection);
     uint64_t begun = kezek_now_ms();
 
-    while (stopping == 0) {
+    while (stopping == 0 || loader->asked == 0) { /* even the shortest load sends a command */
         uint64_t due = (kezek_now_ms() - begun) * rate / 1000;
         while (loader->asked < due && kezek_client_waiting(client) < OUTSTANDING_MAX) {
             ask(loader, client);
@@ -106,6 +106,9 @@ int main(int argc, char **argv)
         (void)fputs("usage: kezek-loader ENDPOINTS TERRITORY RATE SEED FILE\n", stderr);
         return 2;
     }
+    /* Once FILE exists, SIGTERM stops the loader in an orderly way. */
+    struct sigaction action = {.sa_handler = on_signal};
+    (void)sigaction(SIGTERM, &action, NULL);
     struct kezek_options options = {sizeof options, .endpoints = argv[1], .timeout_ms = 30000};
     struct loader loader = {.file = fopen(argv[5], "w"),
                             .seed = strtoull(argv[4], NULL, 10),
@@ -115,8 +118,6 @@ int main(int argc, char **argv)
         (void)fprintf(stderr, "loader: %s\n", connection == NULL ? error.text : argv[5]);
         return 1;
     }
-    struct sigaction action = {.sa_handler = on_signal};
-    (void)sigaction(SIGTERM, &action, NULL);
     load(&loader, connection, strtoull(argv[3], NULL, 10));
     kezek_disconnect(connection);
     (void)printf("%" PRIu64 " acknowledged, %" PRIu64 " unknown\n", loader.acknowledged,
