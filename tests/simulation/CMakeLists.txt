@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The world. Its store takes the place of log/store, which is not linked then.
-kz_library(kz_test_sim notary.c sim.c sim_client.c sim_disk.c sim_image.c sim_keys.c sim_network.c sim_store.c
+kz_library(kz_test_sim
+    notary.c sim.c sim_client.c sim_disk.c sim_image.c sim_keys.c sim_network.c sim_progress.c sim_store.c
     LINKS kz_core kz_hashing)
 
 kz_program(kezek-sim

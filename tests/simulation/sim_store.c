@@ -1,76 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_store.h"
 
-#include "log/files/progress.h"
 #include "statemachine/base/memory.h"
+#include "tests/simulation/sim_medium.h"
 
 #include <stdio.h>
 #include <string.h>
-
-#define JOURNAL_SIZE    32768 /* some records, so that LMDB's turn comes often */
-#define WRITEBACK_NOTES 64    /* the kernel writes `reached` back after so many changes */
-
-struct row {
-    uint64_t key;
-    uint32_t size;
-    uint8_t *bytes;
-};
-
-struct table {
-    struct row *rows; /* in order of key */
-    uint32_t count;
-    uint32_t capacity;
-    uint32_t found; /* the row found last, for kz_table_next() */
-};
-
-/* What takes one change of a transaction back: ROW was removed or replaced (put it back), or added
- * (its bytes are NULL: remove the row of that key). */
-struct undo {
-    enum kz_table_id table;
-    struct row row;
-};
-
-/* A flipped bit, and what its row is as long as nobody wrote it anew. */
-struct damage {
-    enum kz_table_id table;
-    uint64_t key;
-    uint32_t bit;
-    const uint8_t *bytes;
-    uint8_t rotten; /* the byte that it made */
-};
-
-/* The files of log/files/progress.h. */
-struct kz_sim_files {
-    struct kz_reached reached;
-    bool has_journal;
-    uint8_t journal[JOURNAL_SIZE];
-};
-
-struct kz_sim_medium {
-    struct kz_sim_medium *next;
-    struct damage damages[KZ_SIM_DAMAGES_MAX];
-    unsigned damage_count;
-    struct table tables[KZ_TABLE_END];
-    struct undo *undo;
-    uint32_t undo_count;
-    uint32_t undo_capacity;
-    uint64_t transactions; /* committed */
-    unsigned commits_left;
-    bool power_goes;
-    bool is_dark; /* the power went in a write of the journal */
-    bool full;
-    bool fails_next;
-    bool reaches_disk;
-    bool writing;
-    unsigned failing_read; /* counts down to the read that fails; 0: none does */
-    bool has_failed_read;
-    struct kz_sim_files files;  /* as processes see them */
-    struct kz_sim_files synced; /* as a power cut leaves them */
-    unsigned note_count;        /* writes of `reached` */
-    int number;
-    char directory[32];
-    char path[48];
-};
 
 struct kz_store {
     struct kz_sim_medium *medium;
@@ -155,11 +90,6 @@ void kz_sim_medium_fail_next(struct kz_sim_medium *medium, bool reaches_disk)
     medium->reaches_disk = reaches_disk;
 }
 
-void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium)
-{
-    medium->files = medium->synced;
-}
-
 void kz_sim_medium_fail_read(struct kz_sim_medium *medium, unsigned number)
 {
     medium->failing_read = number;
@@ -173,12 +103,28 @@ bool kz_sim_medium_end_read_fault(struct kz_sim_medium *medium)
     return has_failed;
 }
 
-/* Counts a read. Returns: KZ_IO if it is the one that fails. */
-static enum kz_status count_read(struct kz_sim_medium *medium, struct kz_error *error)
+enum kz_status kz_sim_medium_count_read(struct kz_sim_medium *medium, struct kz_error *error)
 {
     if (medium->failing_read == 0 || --medium->failing_read > 0) return KZ_OK;
     medium->has_failed_read = true;
     return kz_error_set(error, KZ_IO, "cannot read %s", medium->directory);
+}
+
+struct kz_sim_medium *kz_sim_medium_by_number(int number)
+{
+    struct kz_sim_medium *medium = media;
+    while (medium != NULL && medium->number != number)
+        medium = medium->next;
+    return medium;
+}
+
+struct kz_sim_medium *kz_sim_medium_by_directory(const char *directory)
+{
+    struct kz_sim_medium *medium = media;
+    while (medium != NULL && strcmp(medium->directory, directory) != 0)
+        medium = medium->next;
+    KZ_ASSERT(medium != NULL);
+    return medium;
 }
 
 /* ---- Rows ---- */
@@ -317,7 +263,7 @@ static void begin(struct kz_store *store, bool writing, struct kz_error *error,
 enum kz_status kz_transaction_begin_read(struct kz_store *store, struct kz_error *error,
                                          struct kz_transaction *out_transaction)
 {
-    enum kz_status status = count_read(store->medium, error);
+    enum kz_status status = kz_sim_medium_count_read(store->medium, error);
     if (status == KZ_OK) begin(store, false, error, out_transaction);
     return status;
 }
@@ -373,7 +319,8 @@ static struct table *table_of(const struct kz_transaction *transaction, enum kz_
 static enum kz_status give(const struct kz_transaction *transaction, struct table *table,
                            uint32_t place, struct kz_row *out_row)
 {
-    enum kz_status status = count_read(transaction->store->medium, transaction->error);
+    enum kz_status status =
+        kz_sim_medium_count_read(transaction->store->medium, transaction->error);
     if (status != KZ_OK) return status;
     if (place >= table->count) return KZ_NOT_FOUND;
     const struct row *row = &table->rows[place];
@@ -515,118 +462,4 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     for (int i = 0; i < KZ_TABLE_END; i++)
         used += store->medium->tables[i].count * UINT64_C(128);
     return used;
-}
-
-/* ---- How far it came (log/files/progress.h) ---- */
-
-static struct kz_sim_medium *medium_of(int number)
-{
-    struct kz_sim_medium *medium = media;
-    while (medium != NULL && medium->number != number)
-        medium = medium->next;
-    return medium;
-}
-
-static struct kz_sim_medium *medium_in(const char *directory)
-{
-    struct kz_sim_medium *medium = media;
-    while (medium != NULL && strcmp(medium->directory, directory) != 0)
-        medium = medium->next;
-    KZ_ASSERT(medium != NULL);
-    return medium;
-}
-
-enum kz_status kz_reached_open(struct kz_progress_file *file, const char *directory,
-                               struct kz_error *error)
-{
-    (void)error;
-    file->descriptor = medium_in(directory)->number;
-    return KZ_OK;
-}
-
-enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
-                               struct kz_error *error)
-{
-    struct kz_sim_medium *medium = medium_in(directory);
-    enum kz_status status = count_read(medium, error);
-    if (status == KZ_OK) *out_reached = medium->files.reached;
-    return status;
-}
-
-enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
-{
-    (void)directory;
-    (void)error;
-    return KZ_OK;
-}
-
-enum kz_status kz_reached_note(const struct kz_progress_file *file, struct kz_reached reached,
-                               struct kz_error *error)
-{
-    (void)error;
-    struct kz_sim_medium *medium = medium_of(file->descriptor);
-    medium->files.reached = reached;
-    if (++medium->note_count % WRITEBACK_NOTES == 0) medium->synced.reached = reached;
-    return KZ_OK;
-}
-
-/* ---- The journal (log/files/progress.h) ---- */
-
-static void sync_journal(struct kz_sim_medium *medium)
-{
-    medium->synced.has_journal = true;
-    memcpy(medium->synced.journal, medium->files.journal, JOURNAL_SIZE);
-}
-
-enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
-                                    bool to_write, struct kz_error *error)
-{
-    struct kz_sim_medium *medium = medium_in(directory);
-    if (to_write) {
-        medium->files.has_journal = true;
-        memset(medium->files.journal, 0, JOURNAL_SIZE);
-        sync_journal(medium);
-    }
-    if (!medium->files.has_journal)
-        return kz_error_set(error, KZ_NOT_FOUND, "%s has no journal", directory);
-    file->descriptor = medium->number;
-    file->size = JOURNAL_SIZE;
-    return KZ_OK;
-}
-
-void kz_progress_close(struct kz_progress_file *file)
-{
-    file->descriptor = -1;
-}
-
-/* An interrupted write leaves its first half, which is not synced. */
-enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
-                                     const void *bytes, size_t size, struct kz_error *error)
-{
-    struct kz_sim_medium *medium = medium_of(file->descriptor);
-    bool is_cut = medium->power_goes && medium->commits_left == 0;
-    KZ_ASSERT(offset + size <= JOURNAL_SIZE);
-    if (medium->fails_next || medium->is_dark) return kz_error_set(error, KZ_IO, "the disk failed");
-    memcpy(medium->files.journal + offset, bytes, is_cut ? size / 2 : size);
-    medium->is_dark = is_cut;
-    if (is_cut) return kz_error_set(error, KZ_IO, "the power is gone");
-    if (medium->power_goes) medium->commits_left--;
-    return KZ_OK;
-}
-
-enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
-{
-    (void)error;
-    sync_journal(medium_of(file->descriptor));
-    return KZ_OK;
-}
-
-enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
-                                    void *out, struct kz_error *error)
-{
-    struct kz_sim_medium *medium = medium_of(file->descriptor);
-    KZ_ASSERT(offset + size <= JOURNAL_SIZE);
-    enum kz_status status = count_read(medium, error);
-    if (status == KZ_OK) memcpy(out, medium->files.journal + offset, size);
-    return status;
 }
