@@ -89,7 +89,7 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
 /* Has small writes stand in DIRECTORY's journal first (log/ledger/journal.h), which takes one sync
  * for each. LMDB gets them with the next large write, with kz_log_settle(), and when the log is
  * closed. Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without, and counts a warning.
- */
+ * ERROR must not be NULL, because the warning is copied from it. */
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory,
                                   struct kz_error *error);
 
