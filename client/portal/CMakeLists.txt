@@ -17,7 +17,7 @@ add_custom_command(OUTPUT ${installed}
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../words/*.json)
 set(pages ${PROJECT_BINARY_DIR}/portal)
 add_custom_command(OUTPUT ${pages}/built
-    COMMAND ${NPM} run --silent build -- ${pages}
+    COMMAND ${CMAKE_COMMAND} -E env BROTLI_QUALITY=$<IF:$<CONFIG:Debug>,5,11> ${NPM} run --silent build -- ${pages}
     COMMAND ${CMAKE_COMMAND} -E touch ${pages}/built
     DEPENDS ${installed} ${sources} build.js spoken.js package.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}

@@ -3,13 +3,14 @@
  *
  *   node build.js [DIR]     into DIR, without it into dist
  *
+ * BROTLI_QUALITY in the environment (0 to 11) trades size for time. The default is 11, which takes most of the build's time.
  * src/pages/staff/desk.tsx becomes DIR/{kk,ru,en}/staff/desk/index.html. Whatever is below DIR/assets has its hash in
  * its name and never changes. Fails if a page is heavier than PORTAL.md allows. */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { brotliCompressSync, gzipSync } from "node:zlib";
+import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 
 import esbuild from "esbuild";
 
@@ -18,6 +19,7 @@ import { spoken } from "./spoken.js";
 const LANGUAGES = ["kk", "ru", "en"];
 const KIB = 1024;
 const HEAVIEST = { html: 14 * KIB, css: 8 * KIB, js: 30 * KIB };
+const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: Number(process.env.BROTLI_QUALITY ?? 11) } };
 
 const here = dirname(fileURLToPath(import.meta.url));
 const out = resolve(process.argv[2] ?? join(here, "dist"));
@@ -109,7 +111,7 @@ async function write(path, contents) {
   await Promise.all([
     writeFile(file, contents),
     writeFile(`${file}.gz`, gzipSync(contents)),
-    writeFile(`${file}.br`, brotliCompressSync(contents)),
+    writeFile(`${file}.br`, brotliCompressSync(contents, BROTLI)),
   ]);
 }
 
