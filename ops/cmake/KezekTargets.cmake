@@ -84,6 +84,13 @@ function(kz_shorten)
     endif()
 endfunction()
 
+# kz_attacks_only(tests...): only the attacks run these tests, from the release build and under sanitizers.
+function(kz_attacks_only)
+    if(NOT KZ_SANITIZE)
+        set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)
+    endif()
+endfunction()
+
 # kz_long_test(NAME sources... [LINKS libraries...]): a cmocka program with the label `release`,
 # which the attacks run. It exists only in a build that is optimized when it is linked (release).
 function(kz_long_test name)

@@ -67,6 +67,15 @@ class Lint(unittest.TestCase):
     def test_a_c_source_of_the_product_cannot_be_exempt(self):
         self.assertIn("NullDereference", self.lint(1, ["log"], exempt=["log/product.c"]))
 
+    def test_a_type_error_in_the_portal_fails_even_in_an_exempt_file(self):
+        portal = self.root / "client/portal"
+        (portal / "src").mkdir(parents=True)
+        self.addCleanup(shutil.rmtree, portal)
+        for name in ("package.json", "package-lock.json", "tsconfig.json"):
+            shutil.copy(ROOT / "client/portal" / name, portal)
+        (portal / "src/count.ts").write_text('export const count: number = "one";\n')
+        self.assertIn("TS2322", self.lint(1, ["client/portal"], exempt=["client/portal/src/count.ts"]))
+
     def test_an_exempt_file_that_has_moved_is_an_error(self):
         self.assertIn("lists tests/moved.py, which does not exist", self.lint(1, [], exempt=["tests/moved.py"]))
 

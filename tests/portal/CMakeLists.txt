@@ -9,7 +9,9 @@ find_program(CHROMIUM chromium) # Without it, the tests fail.
 find_program(CHROMIUM_ENGINE chromium-headless-shell)
 set(portal ${PROJECT_SOURCE_DIR}/client/portal)
 add_test(NAME portal_units COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
-add_test(NAME portal_types COMMAND ${NPM} run check --silent WORKING_DIRECTORY ${portal})
+set_tests_properties(portal_units PROPERTIES ENVIRONMENT KZ_SHORT=1)
+add_test(NAME portal_units_long COMMAND ${NPM} test --silent WORKING_DIRECTORY ${portal})
+set_tests_properties(portal_units_long PROPERTIES LABELS release)
 # COST: the longest tests of all begin first, so that no core idles at the end.
 foreach(name families live pages public register settings staff telling)
     add_test(NAME portal_${name} COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/${name}.test.js)

@@ -10,7 +10,7 @@ file(GLOB stories CONFIGURE_DEPENDS scripts/*.script)
 add_test(NAME rules_stories
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/story.py $<TARGET_FILE:kz_replay> ${stories})
 add_test(NAME rules_property
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 8)
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 4)
 set_tests_properties(rules_property PROPERTIES COST 10)
 add_test(NAME rules_property_long
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/property.py $<TARGET_FILE:kz_replay> --seeds 30)

@@ -14,10 +14,14 @@ function(kz_simulation name)
     set_tests_properties(${name} PROPERTIES ENVIRONMENT "UBSAN_OPTIONS=print_stacktrace=1;ASAN_OPTIONS=detect_leaks=0")
 endfunction()
 
-# kz_simulation_mode(MODE SEEDS). The attacks run SEEDS new seeds. Other runs take a quarter as many fixed ones, so that
-# their result depends on the code alone.
+# kz_simulation_mode(MODE SEEDS). The attacks run SEEDS new seeds. Other runs take fixed ones, so that their result
+# depends on the code alone: a quarter as many under a sanitizer, and an eighth otherwise.
 function(kz_simulation_mode mode seeds)
-    math(EXPR fixed_seeds "${seeds} / 4")
+    if(KZ_SANITIZE)
+        math(EXPR fixed_seeds "${seeds} / 4")
+    else()
+        math(EXPR fixed_seeds "${seeds} / 8")
+    endif()
     kz_simulation(sim_${mode} ${fixed_seeds} --mode ${mode})
     set_property(TEST sim_${mode} APPEND PROPERTY ENVIRONMENT KZ_SIM_FROM=1)
     kz_simulation(sim_fresh_${mode} ${seeds} --mode ${mode})

@@ -11,6 +11,11 @@ endforeach()
 foreach(name lost repair)
     kz_test(test_core_${name} test_${name}.c rotting.c serving.c LINKS kz_test_sim)
 endforeach()
-# Within 30 seeds, each number of nodes meets each other option. The attacks run all seeds.
-set_tests_properties(test_core_seeds PROPERTIES ENVIRONMENT KZ_SEEDS=30 COST 10)
+kz_shorten(test_core_members)
+# Within 30 seeds, each number of nodes meets each other option. CI runs those under the sanitizer, and the attacks run all.
+set(seeds 10)
+if(KZ_SANITIZE)
+    set(seeds 30)
+endif()
+set_tests_properties(test_core_seeds PROPERTIES ENVIRONMENT KZ_SEEDS=${seeds} COST 10)
 kz_long_test(test_core_all_seeds test_seeds.c LINKS kz_test_sim)

@@ -4,6 +4,7 @@
 #include "tests/node/core/changing.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- Joining ---- */
@@ -342,7 +343,8 @@ static void mend(void)
 static void changes_survive_faults(void **state)
 {
     (void)state;
-    for (uint64_t seed = 1; seed <= 40; seed++) {
+    const uint64_t seeds = getenv("KZ_SHORT") != NULL ? 10 : 40;
+    for (uint64_t seed = 1; seed <= seeds; seed++) {
         found(&(struct kz_sim_options){.seed = seed, .nodes = 6, .founders = 3, .latency_ms = 8});
         assert_int_not_equal(kz_sim_elect(&sim, 5000), 0);
         for (uint64_t id = 4; id <= 6; id++) {

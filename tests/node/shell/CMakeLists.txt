@@ -8,13 +8,14 @@ kz_test(test_shell_loader test_loader.c ../../log/fixture.c LINKS kz_shell)
 # The shell around a core that does what a client's frame tells it.
 kz_program(kezekd_fake ../../../node/shell/main.c fake_core.c LINKS kz_shell)
 add_test(NAME shell_ports COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_ports.py)
+add_test(NAME shell_floods COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_floods.py)
 add_test(NAME shell_strangers COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_strangers.py)
 add_test(NAME shell_admin COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_admin.py)
 add_test(NAME shell_start COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_start.py)
-set_tests_properties(shell_ports shell_strangers shell_admin shell_start PROPERTIES
+set_tests_properties(shell_ports shell_floods shell_strangers shell_admin shell_start PROPERTIES
     ENVIRONMENT "KEZEKD=$<TARGET_FILE:kezekd_fake>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/cluster;PYTHONDONTWRITEBYTECODE=1")
-set_tests_properties(shell_ports PROPERTIES COST 40)
-set_tests_properties(shell_strangers shell_admin PROPERTIES COST 20)
+set_tests_properties(shell_ports shell_strangers shell_admin PROPERTIES COST 20)
+kz_attacks_only(shell_floods)
 
 # The same on the real program: a node that nobody else answers.
 if(TARGET kezekd)

@@ -35,12 +35,14 @@ function checkWithList(...lines: string[]): [Checked, Checked] {
   return [checked, checkFile(bytes(listOf(checked.faults, table).replace(/31\.02\./g, "01.02.")))];
 }
 
-test("30,000 rows are the same queue from each kind of file", () => {
-  const rows = withTitles(makeRegister(30_000));
+const ROW_COUNT = process.env.KZ_SHORT ? 3_000 : 30_000;
+
+test(`${ROW_COUNT} rows are the same queue from each kind of file`, () => {
+  const rows = withTitles(makeRegister(ROW_COUNT));
   const text = toCsv(rows);
   const first = checkFile(bytes(mark + text));
-  assert.equal(first.children.length, 30_000);
-  assert.equal(first.faults.length, 600);
+  assert.equal(first.children.length, ROW_COUNT);
+  assert.equal(first.faults.length, ROW_COUNT / 50);
   assert.ok(first.faults.every(({ wrong }) => wrong === "twice"));
   assert.deepEqual(first.unnumbered, []);
   const lossy = checkFile(to1251(text));
