@@ -84,7 +84,7 @@ function(kz_shorten)
     endif()
 endfunction()
 
-# kz_attacks_only(tests...): only the attacks run these tests, from the release build and under sanitizers.
+# kz_attacks_only(tests...): `ops/test` leaves these tests out. They run from the release build and under sanitizers.
 function(kz_attacks_only)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)

@@ -5,10 +5,8 @@ find_program(CHROMIUM_ENGINE chromium-headless-shell)
 if(NOT TARGET kezekd OR NOT TARGET kezek-portal OR NOT NODE)
     return()
 endif()
-add_test(NAME acceptance COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/index.js)
-# The attacks run the part of each matrix that this test leaves out (tests/portal/matrix.js).
-add_test(NAME acceptance_matrix COMMAND ${NODE} --test "--test-name-pattern=[(]matrix[)]$" ${CMAKE_CURRENT_SOURCE_DIR}/index.js)
-set_tests_properties(acceptance acceptance_matrix PROPERTIES COST 100 ENVIRONMENT
+add_test(NAME acceptance COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/beginning.js)
+add_test(NAME acceptance_long COMMAND ${NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/index.js)
+set_tests_properties(acceptance acceptance_long PROPERTIES COST 100 ENVIRONMENT
     "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_PAGES=${PROJECT_BINARY_DIR}/portal;CHROMIUM=${CHROMIUM_ENGINE}")
-set_property(TEST acceptance_matrix APPEND PROPERTY ENVIRONMENT KEZEK_MATRIX=rest)
-set_tests_properties(acceptance_matrix PROPERTIES LABELS release)
+set_tests_properties(acceptance_long PROPERTIES LABELS release)

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { languagesOf } from "../portal/matrix.js";
+import { LANGUAGES } from "../portal/matrix.js";
 import { ask, fill, goTo, inTown, onPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 /** After so long at the latest a page asks that is told nothing by itself. */
@@ -59,7 +59,7 @@ test("a page goes on when the gateway was killed", () =>
     }, { serviceWorkers: "allow" });
   }));
 
-test("each cause has its sentence in each language, and the moves add up (matrix)", () =>
+test("each cause has its sentence in each language, and the moves add up", () =>
   inTown("every_cause", async () => {
     const told = new Map(); // The causes that an application's page tells.
     for (const application of await applications()) {
@@ -73,12 +73,12 @@ test("each cause has its sentence in each language, and the moves add up (matrix
     }
     const missing = new Set(Object.keys(WORDS.kk.cause));
     await onPhone(async (page) => {
-      for (let row = 0; missing.size > 0; row++) {
+      while (missing.size > 0) {
         const news = (application) => [...told.get(application)].filter((cause) => missing.has(cause));
         const best = [...told.keys()].reduce((a, b) => (news(b).length > news(a).length ? b : a));
         const causes = news(best);
         assert.ok(causes.length > 0, `nobody is told: ${[...missing]}`);
-        for (const language of languagesOf(row)) {
+        for (const language of LANGUAGES) {
           const words = WORDS[language];
           await openAll(page, language, best);
           const text = (await linesOf(page)).join("\n");

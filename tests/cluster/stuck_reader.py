@@ -8,7 +8,6 @@ Likewise when the file has grown to the end of its map meanwhile: writes are ref
 """
 from __future__ import annotations
 
-import os
 import re
 import unittest
 
@@ -18,7 +17,6 @@ import cluster
 from disk_full import kezek
 from ledger_reader import Reader
 
-IS_SHORT = "KZ_SHORT" in os.environ
 RATE = 300
 HELD = re.compile(r"warning pages_held process=(\d+) bytes=(\d+) ")
 NAMED_FROM = 16 << 20
@@ -73,7 +71,6 @@ class StuckReader(unittest.TestCase):
         self.load.stop()
         agreement.check(self.nodes, self.load.answers)
 
-    @unittest.skipIf(IS_SHORT, "the attacks run it: it waits for many checks, which are 5 seconds apart")
     def test_a_stuck_reader_is_named_and_all_goes_on(self) -> None:
         self.start()
         for node in self.nodes:
@@ -106,7 +103,7 @@ class StuckReader(unittest.TestCase):
         self.nothing_is_lost()
 
     def test_a_map_that_a_reader_filled_has_room_when_it_ends(self) -> None:
-        self.start("--map-size", "32M" if IS_SHORT else "64M")
+        self.start("--map-size", "64M")
         cluster.wait_for(lambda: any(node.metrics()["kezek_disk_full"] for node in self.nodes), what="a full map")
         cluster.wait_for(self.is_refused, what="a refusal that says that the disk is full")
         leader = self.nodes.leader()

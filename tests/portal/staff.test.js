@@ -128,9 +128,11 @@ test("each state of staff's pages is for everybody (matrix)", async (t) => {
   const act = async (page) => {
     for (const [row, state] of STATES.entries()) {
       const [path, itsAnswers, , place] = state;
+      const languages = languagesOf(row, 9);
+      if (languages.length === 0) continue;
       for (const name in answers) delete answers[name];
       Object.assign(answers, itsAnswers, { max_age: 0 }); // One device sees them all, and keeps no answer for the next.
-      await t.test(`${path.split("#")[0]} with ${place} (matrix)`, () => lookAt(page, state, languagesOf(row)));
+      await t.test(`${path.split("#")[0]} with ${place} (matrix)`, () => lookAt(page, state, languages));
     }
   };
   await work("/kk/staff", answers, act, { width: 320 });

@@ -11,6 +11,7 @@
 #include "tests/queue/support.h"
 
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define KEYS       9000
@@ -208,6 +209,7 @@ static void random_histories_agree_with_the_model(void **state)
 {
     (void)state;
     static bool present[KEYS];
+    const uint32_t operations = getenv("KZ_SHORT") != NULL ? OPERATIONS / 4 : OPERATIONS;
     uint64_t (*const hashes[])(uint32_t) = {hash_well, hash_well, hash_to_few, hash_to_one_home};
 
     for (size_t i = 0; i < sizeof hashes / sizeof *hashes; i++) {
@@ -216,8 +218,8 @@ static void random_histories_agree_with_the_model(void **state)
         memset(present, 0, sizeof present);
         begin(&fixture, hashes[i]);
 
-        for (uint32_t j = 0; j < OPERATIONS; j++)
-            step(&fixture, &random, j < OPERATIONS / 2 ? KEYS : KEYS / 8, present);
+        for (uint32_t j = 0; j < operations; j++)
+            step(&fixture, &random, j < operations / 2 ? KEYS : KEYS / 8, present);
         for (uint32_t key = 0; key < KEYS; key++) {
             uint32_t slot;
             assert_int_equal(find(&fixture, key, &slot), present[key]);

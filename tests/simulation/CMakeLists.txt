@@ -30,6 +30,7 @@ endfunction()
 
 kz_simulation(sim_usage usage)
 kz_simulation(sim_stories stories)
+kz_attacks_only(sim_stories) # CI runs it under the address sanitizer.
 kz_simulation_mode(ordinary 160)
 kz_simulation_mode(members 32)
 kz_simulation_mode(hostile 40)
