@@ -3,9 +3,10 @@
  *
  *   node build.js [DIR]     into DIR, without it into dist
  *
- * BROTLI_QUALITY in the environment (0 to 11) trades size for time. The default is 11, which takes most of the build's time.
  * src/pages/staff/desk.tsx becomes DIR/{kk,ru,en}/staff/desk/index.html. Whatever is below DIR/assets has its hash in
- * its name and never changes. Fails if a page is heavier than PORTAL.md allows. */
+ * its name and never changes. Fails if a page is heavier than PORTAL.md allows.
+ *
+ * BROTLI_QUALITY in the environment (0 to 11) trades size for time. The default, 11, takes most of the build's time. */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
