@@ -3,8 +3,6 @@
 get_target_property(link_options kz_options INTERFACE_LINK_OPTIONS)
 add_link_options(${link_options})
 # Ninja starts targets in this order. The portal is one long step, which would otherwise end last while other cores idle.
-foreach(part portal tls wire replies lines words explain past report trial known proof lib follower gateway examples snapshot cli audit)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
-        add_subdirectory(${part})
-    endif()
+foreach(part portal common lib replay gateway examples cli audit)
+    add_subdirectory(${part})
 endforeach()

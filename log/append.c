@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One write of the log: into the journal, or with all that the journal has into LMDB. */
-#include "log/files/progress.h"
-#include "log/log_state.h"
+#include "log/files/append_files.h"
+#include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
 /* What an entry takes beside its record, at most: the rest of its row, and its share of a page. */

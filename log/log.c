@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/log.h"
 
+#include "log/files/append_files.h"
 #include "log/files/directory.h"
-#include "log/files/progress.h"
-#include "log/log_state.h"
+#include "log/log_internal.h"
 #include "statemachine/base/memory.h"
 
 #include <errno.h>

@@ -86,7 +86,7 @@ struct kz_log_write {
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error);
 
-/* Has small writes stand in DIRECTORY's journal first (log/ledger/journal.h), which takes one sync
+/* Has small writes stand in DIRECTORY's journal first (log/ledger/wal.h), which takes one sync
  * for each. LMDB gets them with the next large write, with kz_log_settle(), and when the log is
  * closed. Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY; the log goes on without, and counts a warning.
  * ERROR must not be NULL, because the warning is copied from it. */
@@ -139,7 +139,7 @@ bool kz_log_has_room(const struct kz_log *log);
 uint64_t kz_log_used_bytes(const struct kz_log *log);
 uint64_t kz_log_sync_count(const struct kz_log *log);
 
-struct kz_store *kz_log_store(const struct kz_log *log); /* for log/store/room.h */
+struct kz_store *kz_log_store(const struct kz_log *log); /* for log/store/free_space.h */
 
 /* ---- Damage ---- */
 

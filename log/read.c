@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What any thread may read of the log. */
-#include "log/log_state.h"
+#include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
 #define HASHED_SIZE ((size_t)256 << 10) /* read at once, to stay in the processor's cache */

@@ -6,7 +6,7 @@
  *    pages are damaged. They are not repaired (KZ_CORRUPT): the node has to be replaced.
  * 2. Before a repair is committed, the entry and its neighbours are examined again. A repair that
  *    damages others is taken back. */
-#include "log/log_state.h"
+#include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>

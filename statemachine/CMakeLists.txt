@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_base
-    base/allocator.c base/arena.c base/assert.c base/base64.c base/checksum.c base/hex.c base/ini_lines.c
-    base/status.c base/utf8.c
+    base/allocator.c base/arena.c base/assert.c base/base64.c base/checksum.c base/hex.c base/ini_lines.c base/status.c
+    base/utf8.c
     LINKS PkgConfig::libxxhash)
 # xxHash is many small functions. Unoptimized, it takes a fifth of the time of a debug build's tests.
 set_source_files_properties(base/checksum.c PROPERTIES COMPILE_OPTIONS -O2)
 kz_library(kz_record
-    record/date.c record/form.c record/record.c record/schema.c record/words.c
+    record/date.c record/enums.c record/field_type.c record/record.c record/schema.c
     LINKS kz_base)
-foreach(part image queue rules positions)
+foreach(part image containers rules positions)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
         add_subdirectory(${part})
     endif()

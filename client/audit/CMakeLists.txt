@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_program(kezek-audit
-    authors.c check.c compare.c digest.c directory.c examination.c explain.c export.c feed.c findings.c follow.c found.c
-    import.c journal.c kept.c line_reader.c main.c messages.c options.c passing.c point.c positions.c proof.c question.c
-    replay.c report.c root.c signatures.c statement.c table.c trail.c verify.c
+    author_counts.c change_index.c checkpoint_checks.c errors.c line_reader.c main.c open_ledger.c options.c passed_by.c
+    read_ahead.c replay.c saved_proof.c signatures.c verification_statement.c when_option.c
+    commands/application_table.c commands/bootstrap.c commands/check_proof.c commands/compare.c commands/digest.c
+    commands/entry_listing.c commands/explain.c commands/export.c commands/findings.c commands/follow.c
+    commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c commands/query.c commands/report.c
+    commands/verify.c
     LINKS kz_cli kz_statemachine kz_proof kz_snapshot kz_lines kz_tls kz_past kz_catalogue kz_report kz_follower
-        Threads::Threads)
+          Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)

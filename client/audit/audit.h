@@ -3,8 +3,8 @@
 #ifndef KZ_AUDIT_H
 #define KZ_AUDIT_H
 
-#include "client/snapshot/progress.h"
-#include "client/snapshot/source.h"
+#include "log/backup/progress_line.h"
+#include "log/backup/source_ledger.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -44,7 +44,7 @@ int kz_audit_import(const struct kz_audit_command *self, int count, char **argum
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_found(const struct kz_audit_command *self, int count, char **arguments);
 
-/* ---- messages.c ---- */
+/* ---- errors.c ---- */
 
 /* Prints "kezek-audit: …" to standard error. */
 void kz_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
@@ -78,7 +78,7 @@ bool kz_options_read(const struct kz_audit_command *self, const struct kz_option
  * it has said that there are none. */
 struct kz_catalogue *kz_options_language(const char **language);
 
-/* ---- directory.c ---- */
+/* ---- open_ledger.c ---- */
 
 /* Opens the ledger of the directory PATH. Returns: an exit code; what is wrong was reported. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/audit/line_reader.h"
 
-#include "client/lines/lines.h"
+#include "client/common/json/json_lines.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezek-audit: works offline on a ledger. This file is the table of its subcommands. */
 #include "client/audit/audit.h"
-#include "client/audit/question.h"
+#include "client/audit/commands/query.h"
 #include "client/cli/cli.h"
-#include "log/files/streams.h"
+#include "log/files/standard_streams.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/audit/audit.h"
-#include "client/audit/point.h"
-#include "client/words/catalogue.h"
+#include "client/audit/when_option.h"
+#include "client/common/i18n/catalogue.h"
 
 #include <errno.h>
 #include <inttypes.h>

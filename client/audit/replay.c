@@ -2,7 +2,7 @@
 #include "client/audit/replay.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/feed.h"
+#include "client/audit/read_ahead.h"
 #include "statemachine/base/arena.h"
 
 #include <inttypes.h>

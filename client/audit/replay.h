@@ -3,7 +3,7 @@
 #ifndef KZ_REPLAY_H
 #define KZ_REPLAY_H
 
-#include "client/audit/point.h"
+#include "client/audit/when_option.h"
 #include "log/log.h"
 #include "statemachine/rules/machine.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/audit/signatures.h"
 
-#include "client/tls/signature.h"
+#include "client/common/crypto/signature.h"
 
 #include <inttypes.h>
 #include <pthread.h>

@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_cli
-    actor.c administrators.c application.c ask.c checkpoint.c clock.c closing.c cluster.c common.c complete.c connect.c
-    endpoints.c entry.c fields.c help.c input.c kindergarten.c load.c load_children.c load_report.c member.c member_commands.c nearest.c options.c output.c
-    parameters.c point.c queue.c refusal.c replace.c request.c restore.c snapshot.c subcommands.c territory.c values.c
-    watch.c
-    LINKS kezek_client kz_wire kz_known kz_lines kz_proof kz_snapshot)
+    connect.c line_input.c node_config.c output.c query.c refusal.c result_json.c subcommands.c
+    arguments/completion.c arguments/global_options.c arguments/help.c arguments/parameters.c arguments/parser.c
+    arguments/suggest.c arguments/values.c arguments/when_option.c
+    commands/actor.c commands/application.c commands/checkpoint.c commands/clock.c commands/close_register.c
+    commands/cluster.c commands/endpoints.c commands/entry.c commands/kindergarten.c commands/last_administrator.c
+    commands/load.c commands/load_duplicates.c commands/load_report.c commands/member.c commands/member_common.c
+    commands/member_replace.c commands/queue.c commands/request_status.c commands/restore.c commands/snapshot.c
+    commands/territory.c commands/watch.c
+    LINKS kezek_client kz_wire kz_known kz_lines kz_proof kz_snapshot PkgConfig::inih)
 kz_program(kezek main.c LINKS kz_cli)
 install(TARGETS kezek)
 kz_manual(kezek 1)

@@ -3,8 +3,8 @@
 #ifndef KZ_CLI_H
 #define KZ_CLI_H
 
-#include "client/lines/spelling.h"
-#include "client/wire/items.h"
+#include "client/common/json/field_text.h"
+#include "client/common/protocol/result_fields.h"
 
 #include <jansson.h>
 #include <kezek/kezek_client.h>
@@ -87,11 +87,11 @@ struct common_option {
     bool (*read)(struct cli *cli, const char *text);
 };
 
-/* common.c */
+/* arguments/global_options.c */
 extern const struct common_option kz_common_options[];
 extern const int kz_common_option_count;
 
-/* ---- parameters.c: what a subcommand's parameters are ---- */
+/* ---- arguments/parameters.c: what a subcommand's parameters are ---- */
 
 struct described {
     char option[NAME_SIZE]; /* "birth-year" */
@@ -112,7 +112,7 @@ void kz_cli_option_name(const char *name, char out[static NAME_SIZE]);
 /* Returns: the fields of the subcommand's entry; NULL when it appends none. */
 const struct kz_schema *kz_cli_schema(const struct subcommand *subcommand);
 
-/* ---- values.c: what was given ---- */
+/* ---- arguments/values.c: what was given ---- */
 
 /* Returns: the value of a parameter, NULL when it was not given. */
 const char *kz_cli_value(const struct cli *cli, const char *name);
@@ -126,7 +126,7 @@ bool kz_cli_number(const char *text, const char *name, uint64_t min, uint64_t ma
 bool kz_cli_number_value(const struct cli *cli, const char *name, uint64_t min, uint64_t max,
                          uint64_t *out_number);
 
-/* ---- options.c: the command line ---- */
+/* ---- arguments/parser.c: the command line ---- */
 
 /* Reads the options of COUNT words, which it sorts: what is no option comes first. Returns: false
  * after it has said what is wrong. */
@@ -137,7 +137,7 @@ bool kz_cli_read(struct cli *cli, int count, char **words);
  * has said what is wrong. */
 bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used);
 
-/* ---- help.c ---- */
+/* ---- arguments/help.c ---- */
 
 void kz_cli_print_help(FILE *out);
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand);
@@ -145,12 +145,12 @@ void kz_cli_print_subcommand_help(const struct subcommand *subcommand);
 /* Says that there is no such command, and which one is nearest. Returns: EXIT_USAGE. */
 int kz_cli_unknown_command(const char *const *words, int count);
 
-/* ---- complete.c ---- */
+/* ---- arguments/completion.c ---- */
 
 /* Prints what may stand in the place of the last of WORDS. Returns: EXIT_OK. */
 int kz_cli_complete(const char *const *words, int count);
 
-/* ---- nearest.c ---- */
+/* ---- arguments/suggest.c ---- */
 
 /* Returns: the one of COUNT names that is nearest to TEXT; "" when none is near. */
 const char *kz_cli_nearest(const char *text, const char *const *names, int count);
@@ -182,7 +182,7 @@ enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_why(const struct kezek_outcome *outcome, const char *type);
 
-/* ---- territory.c ---- */
+/* ---- commands/territory.c ---- */
 
 /* Asks for a territory as it is now. Returns: the library's code, with ERROR when it is not OK. */
 enum kezek_code kz_cli_ask_territory(struct kezek_connection *connection, const struct cli *cli,
@@ -194,12 +194,12 @@ enum kezek_code kz_cli_ask_territory(struct kezek_connection *connection, const 
 void kz_cli_warn_of_clock(const struct kezek_command *command,
                           const struct kezek_territory *territory, int64_t time);
 
-/* ---- application.c ---- */
+/* ---- commands/application.c ---- */
 
 /* Says so when COMMAND, accepted, let a child go with a twin that does not go with it (R35). */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
-/* ---- kindergarten.c ---- */
+/* ---- commands/kindergarten.c ---- */
 
 /* Looks for a kindergarten, as it is now, in all territories. Returns: the library's code, with
  * ERROR when it is neither OK nor KEZEK_NOT_FOUND. */
@@ -207,18 +207,18 @@ enum kezek_code kz_cli_ask_kindergarten(struct kezek_connection *connection, uin
                                         struct kezek_kindergarten *out_kindergarten,
                                         struct kezek_error *error);
 
-/* ---- actor.c ---- */
+/* ---- commands/actor.c ---- */
 
 /* Returns: EXIT_OK when COMMAND makes an actor, or changes one person's role or key. Else the exit
  * code, after it has said whose number it is. */
 int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_command *command);
 
-/* ---- administrators.c ---- */
+/* ---- commands/last_administrator.c ---- */
 
 /* Says on standard error when the administrators of all territories have one key in all. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
 
-/* ---- closing.c ---- */
+/* ---- commands/close_register.c ---- */
 
 /* Asks whoever sits at a terminal before COMMAND closes the register of TERRITORY. Returns: EXIT_OK
  * to go on; else the exit code, after it has said that nothing was changed. */
@@ -239,7 +239,7 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
                             const struct kezek_command *command, const char *result,
                             char out[static REFUSAL_TEXT_SIZE]);
 
-/* ---- watch.c ---- */
+/* ---- commands/watch.c ---- */
 
 #define ENTRY_LINE_SIZE 8192
 
@@ -288,7 +288,7 @@ json_t *kz_cli_number_or_null(uint64_t number);
 /* Adds a member to an object and takes the value over. */
 void kz_cli_add(json_t *object, const char *key, json_t *value);
 
-/* ---- fields.c: what answers tell ---- */
+/* ---- result_json.c: what answers tell ---- */
 
 /* Adds the fields of THING, which is libkezek's struct for ITEM, to an object: those in NAMES, with
  * spaces between. "number:application" is the field `number`, shown as `application`. After "…"
@@ -302,7 +302,7 @@ void kz_cli_add_fields(const struct cli *cli, json_t *object, enum kz_item item,
 bool kz_cli_field_value(enum kz_item item, const void *thing, const char *name,
                         char out[static KZ_TEXT_SIZE_MAX]);
 
-/* ---- ask.c ---- */
+/* ---- query.c ---- */
 
 #define KZ_CLI_PAGE 1024 /* things of a list that are asked for at once */
 
@@ -328,7 +328,7 @@ int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self
                             void (*add)(struct asked *asked, const struct kezek_answer *answer),
                             struct asked *asked, bool one);
 
-/* ---- snapshot.c ---- */
+/* ---- commands/snapshot.c ---- */
 
 struct kz_error;
 

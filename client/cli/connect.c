@@ -2,7 +2,7 @@
 /* Connecting, and what codes and the rules' words mean to the person at the terminal. */
 #include "client/cli/cli.h"
 
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
 
 #include <errno.h>
 #include <stdarg.h>

@@ -2,7 +2,7 @@
 /* kezek: the command line of the kindergarten queue's ledger. */
 #include "client/cli/cli.h"
 
-#include "log/files/streams.h"
+#include "log/files/standard_streams.h"
 
 #include <stdio.h>
 #include <string.h>

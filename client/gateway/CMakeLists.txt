@@ -10,20 +10,25 @@ file(CONFIGURE OUTPUT include/client/gateway/openapi.h
 
 # All of kezek-gateway but its main().
 kz_library(kz_gateway
-    journal.c serving.c
-    calls/access.c calls/addresses.c calls/applications.c calls/awaiting.c calls/cache.c calls/children.c calls/claims.c calls/cluster.c calls/codes.c calls/demo.c calls/devices.c
-    calls/events.c calls/family.c calls/health.c calls/joining.c calls/jws.c calls/limits.c calls/load.c calls/nodes_clock.c calls/opening.c
-    calls/pages.c calls/past.c calls/published.c calls/reads.c calls/recent.c calls/reply.c calls/router.c calls/settings.c calls/signed.c calls/staff.c calls/writing.c
-    http/answer.c http/origins.c http/request.c http/server.c http/visitors.c
-    identity/iin.c identity/keeper.c identity/key_file.c identity/pseudonyms.c
-    messages/address.c messages/answers.c messages/book.c messages/letter.c messages/mail.c messages/news.c messages/process.c messages/program.c messages/push.c messages/teller.c messages/transfers.c
-    options/options.c
-    pages/files.c
-    sockets/answerer.c sockets/asker.c
-    trials/process.c trials/trials.c
-    views/application.c views/changes.c views/forecast.c views/joining.c views/local.c views/places.c views/queue.c
-    views/reminder.c views/said.c views/territory.c
-    LINKS kz_follower kz_statemachine kz_explain kz_lines kz_catalogue kz_report kz_tls kz_trial kezek_client_uv
+    journal.c options.c service.c static_files.c
+    api/application_details.c api/authentication.c api/cluster.c api/cluster_clock.c api/code_index.c
+    api/device_activity.c api/jws.c api/load_shedding.c api/opening_times.c api/past_positions.c api/rate_limit.c
+    api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c api/signed_commands.c
+    api/submit.c
+    api/handlers/claims.c api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health.c
+    api/handlers/pages.c api/handlers/preview.c api/handlers/proofs.c api/handlers/pseudonyms.c api/handlers/queries.c
+    api/handlers/staff.c api/handlers/subscriptions.c api/handlers/whatif.c
+    http/address_limits.c http/cors.c http/request.c http/response.c http/server.c
+    ipc/client.c ipc/server.c
+    notify/curl_transfers.c notify/dispatcher.c notify/external_program.c notify/mail.c notify/pending_notification.c
+    notify/process.c notify/subscription.c notify/subscription_requests.c notify/subscription_store.c notify/templates.c
+    notify/web_push.c
+    pseudonyms/client.c pseudonyms/iin.c pseudonyms/key_file.c pseudonyms/server.c
+    views/application.c views/calendar_reminder.c views/date_text.c views/forecast.c views/local_time.c views/places.c
+    views/position_changes.c views/preview.c views/queue.c views/territory.c
+    whatif/child_timelines.c whatif/family_model.c whatif/launcher.c whatif/place_tally.c whatif/process.c
+    whatif/renumbering.c whatif/rerun.c whatif/simulation.c
+    LINKS kz_follower kz_statemachine kz_explain kz_lines kz_catalogue kz_report kz_tls kezek_client_uv
           PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::inih kz_llhttp m)
 
 target_include_directories(kz_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
@@ -33,13 +38,14 @@ install(TARGETS kezek-gateway RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
 kz_manual(kezek-gateway 8)
 
 # A town to try, from these programs. In a build it stands beside them.
+set(script ${PROJECT_SOURCE_DIR}/client/examples/town/kezek-town)
 set(town ${PROJECT_BINARY_DIR}/bin/kezek-town)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/kezek-town.1)
 set(maker ${PROJECT_SOURCE_DIR}/ops/cmake/manual)
 add_custom_command(OUTPUT ${page}
-    COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/town/kezek-town ${town}
+    COMMAND ${CMAKE_COMMAND} -E copy ${script} ${town}
     COMMAND ${maker} ${town} 1 >${page}
-    DEPENDS town/kezek-town kezek ${maker} ${maker}.awk)
+    DEPENDS ${script} kezek ${maker} ${maker}.awk)
 add_custom_target(kezek-town ALL DEPENDS ${page})
-install(PROGRAMS town/kezek-town TYPE BIN)
+install(PROGRAMS ${script} TYPE BIN)
 install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezek-gateway: the portal, and `keys` and `messages` beside it. The portal starts `trial DIR`
  * itself. */
-#include "client/gateway/identity/keeper.h"
-#include "client/gateway/messages/process.h"
-#include "client/gateway/serving.h"
-#include "client/gateway/trials/process.h"
-#include "log/files/streams.h"
+#include "client/gateway/notify/process.h"
+#include "client/gateway/pseudonyms/server.h"
+#include "client/gateway/service.h"
+#include "client/gateway/whatif/process.h"
+#include "log/files/standard_streams.h"
 
 #include <string.h>
 

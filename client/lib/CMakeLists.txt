@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
+add_subdirectory(trust)
+
 kz_library(kezek_client
-    buffer.c calls.c changes.c client.c code.c command.c commands.c connection.c contents.c dial.c endpoints.c error.c
-    link.c questions.c session.c setup.c watch.c
+    answer_decode.c blocking.c buffer.c client.c command_convert.c dial.c endpoints.c error.c family_code.c
+    membership_changes.c node_link.c pending_requests.c queries.c setup.c submit.c tls_session.c watch.c
     LINKS kz_wire kz_known kz_tls)
 target_include_directories(kezek_client PUBLIC ${PROJECT_SOURCE_DIR}/client/include)
 
@@ -49,7 +51,7 @@ add_library(kezek::uv ALIAS kezek_uv_shared)
 install(TARGETS kezek_shared kezek_uv_shared EXPORT kezek)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/include/kezek
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN town EXCLUDE)
 install(FILES # that the headers, and who writes a portal, refer to
     ${PROJECT_SOURCE_DIR}/client/COMPANIES.md ${PROJECT_SOURCE_DIR}/client/PROTOCOL.md ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json
     ${PROJECT_SOURCE_DIR}/log/FORMAT.md ${PROJECT_SOURCE_DIR}/statemachine/RULES.md

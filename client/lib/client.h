@@ -16,11 +16,11 @@
 #ifndef KZ_CLIENT_H
 #define KZ_CLIENT_H
 
-#include "client/known/known.h"
+#include "client/common/crypto/tls.h"
+#include "client/common/protocol/messages.h"
 #include "client/lib/buffer.h"
-#include "client/lib/questions.h"
-#include "client/tls/tls.h"
-#include "client/wire/messages.h"
+#include "client/lib/queries.h"
+#include "client/lib/trust/trust_store.h"
 
 #include <kezek/kezek_client.h>
 
@@ -164,7 +164,7 @@ enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct 
 /* Returns: what a node's REASON means; NULL when it gave none. */
 const char *kz_why(uint8_t reason);
 
-/* ---- session.c ---- */
+/* ---- tls_session.c ---- */
 
 /* Begins TLS on a new connection. Errors: those of TLS. */
 enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error);
@@ -186,7 +186,7 @@ void kz_endpoints_prefer_present(struct kezek_client *client);
 /* Decides when to connect again. */
 void kz_endpoints_schedule(struct kezek_client *client);
 
-/* ---- link.c ---- */
+/* ---- node_link.c ---- */
 
 /* The I/O connected: greets the node. */
 void kz_link_open(struct kezek_client *client);
@@ -208,7 +208,7 @@ void kz_link_sent(struct kezek_client *client);
 void kz_link_check(struct kezek_client *client);
 uint64_t kz_link_deadline(const struct kezek_client *client);
 
-/* ---- calls.c ---- */
+/* ---- pending_requests.c ---- */
 
 /* Returns: KEZEK_OK; KEZEK_CLOSED while the client is destroyed, when nothing more may be asked. */
 enum kezek_code kz_calls_check(const struct kezek_client *client, struct kezek_error *error);
@@ -236,14 +236,14 @@ uint64_t kz_calls_deadline(const struct kezek_client *client);
  * KEZEK_CLOSED. */
 void kz_calls_end(struct kezek_client *client, enum kezek_code code, const char *text);
 
-/* ---- contents.c ---- */
+/* ---- answer_decode.c ---- */
 
 /* Brings FIELD of the struct FROM, an entry or what a node tells, into the member TO of a public
  * struct, which has SIZE bytes. Words are spelled, settings are true or false, texts end with a
  * zero. A text that is too long is cut at a character's end. */
 void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size);
 
-/* ---- command.c ---- */
+/* ---- command_convert.c ---- */
 
 /* Makes the entry that COMMAND asks for. Its texts stay in COMMAND, and so does its `code` if that
  * is to be sent beside the entry. Returns: KEZEK_OK; KEZEK_USAGE with all fields that are missing
@@ -251,18 +251,18 @@ void kz_contents_take(const struct kz_field *field, const void *from, void *to, 
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
                                  struct kezek_error *error);
 
-/* ---- code.c ---- */
+/* ---- family_code.c ---- */
 
 /* Reads a family's code from its digits. Returns: KEZEK_OK or KEZEK_USAGE. */
 enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_SIZE],
                              struct kezek_error *error);
 
-/* ---- commands.c ---- */
+/* ---- submit.c ---- */
 
 void kz_commands_send(struct kezek_client *client);
 void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *frame);
 
-/* ---- questions.c, changes.c, watch.c ---- */
+/* ---- queries.c, membership_changes.c, watch.c ---- */
 
 void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);

@@ -14,7 +14,7 @@ add_custom_command(OUTPUT ${installed}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     COMMENT "Installing what the portal's build needs" VERBATIM)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../words/*.json)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../common/i18n/*.json)
 set(pages ${PROJECT_BINARY_DIR}/portal)
 add_custom_command(OUTPUT ${pages}/built
     COMMAND ${CMAKE_COMMAND} -E env BROTLI_QUALITY=$<IF:$<CONFIG:Debug>,5,11> ${NPM} run --silent build -- ${pages}

@@ -30,7 +30,7 @@ function calendar(language) {
 export const spoken = (language) => ({
   name: "spoken",
   setup(build) {
-    const words = (folder) => fileURLToPath(new URL(`../words${folder}/${language}.json`, import.meta.url));
+    const words = (folder) => fileURLToPath(new URL(`../common/i18n${folder}/${language}.json`, import.meta.url));
     build.onResolve({ filter: /^words(\/\w+)?$/ }, ({ path }) => ({ path: words(path.slice("words".length)) }));
     build.onResolve({ filter: /^calendar$/ }, () => ({ path: language, namespace: "calendar" }));
     build.onLoad({ filter: /.*/, namespace: "calendar" }, () => ({

@@ -21,7 +21,7 @@
  *       64 24·n each peer: raft id (8), incarnation (16)
  *      448 32·n the public key of each, zero: not known
  *
- * The content of `reached`: log/files/progress.h. */
+ * The content of `reached`: log/files/append_files.h. */
 #ifndef KZ_SMALL_FILE_H
 #define KZ_SMALL_FILE_H
 

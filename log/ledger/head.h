@@ -4,7 +4,7 @@
  *
  *   OFFSET SIZE FIELD
  *        0    8 "KZLEDGER"
- *        8    4 format version: 2; 3 while a journal (log/ledger/journal.h) may have more
+ *        8    4 format version: 2; 3 while a journal (log/ledger/wal.h) may have more
  *       12    4 zero
  *       16    8 last index
  *       24    8 last term

@@ -18,7 +18,7 @@
 #define KZ_TABLES_H
 
 #include "log/ledger/head.h"
-#include "log/ledger/history.h"
+#include "log/ledger/term_index.h"
 
 /* Reads the terms and memberships into HISTORY, which is all zero. */
 enum kz_status kz_tables_read_history(struct kz_transaction *transaction,

@@ -4,7 +4,7 @@
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "log/merkle/hash.h"
 
-#include "log/merkle/lanes.h"
+#include "log/merkle/sha256_avx512.h"
 
 #include <openssl/sha.h>
 #include <string.h>

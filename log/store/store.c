@@ -2,11 +2,11 @@
 #include "log/store/store.h"
 
 #include "log/store/bus_error.h"
-#include "log/store/guard.h"
+#include "log/store/fault_guard.h"
+#include "log/store/free_space.h"
 #include "log/store/lmdb.h"
 #include "log/store/lock_file.h"
 #include "log/store/meta_pages.h"
-#include "log/store/room.h"
 #include "statemachine/base/memory.h"
 
 #include <assert.h>

@@ -12,12 +12,12 @@
 #ifndef KZ_CORE_H
 #define KZ_CORE_H
 
-#include "client/wire/items.h"
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
+#include "client/common/protocol/result_fields.h"
 #include "log/batch.h"
 #include "log/files/node_files.h"
 #include "log/log.h"
-#include "statemachine/positions/waiting.h"
+#include "statemachine/positions/waiting_list.h"
 #include "statemachine/rules/machine.h"
 
 #include <stdbool.h>
@@ -199,14 +199,14 @@ struct kz_core_options {
     enum kz_lead lead;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
-    uint32_t refusals_per_minute; /* refused entries that an actor may have; 0: bounds.h's */
-    uint32_t pending_max;         /* commands in flight in all; 0: bounds.h's */
+    uint32_t refusals_per_minute; /* refused entries that an actor may have; 0: limits.h's */
+    uint32_t pending_max;         /* commands in flight in all; 0: limits.h's */
     uint32_t digest_interval;     /* entries, KZ_DIGEST_INTERVAL; 0 for that; equal on all nodes */
-    uint64_t entries_max;         /* that the ledger takes; 0: bounds.h's */
+    uint64_t entries_max;         /* that the ledger takes; 0: limits.h's */
     uint64_t state_bytes_max;     /* of the state in memory: new applications are refused from there
                                      on; 0: no bound */
-    struct kz_core_image *image;  /* to start from, of this ledger (image.h); taken over by a core
-                                     that is created; NULL: replay from the first entry */
+    struct kz_core_image *image;  /* to start from, of this ledger (state_image.h); taken over by a
+                                     core  that is created; NULL: replay from the first entry */
     uint64_t scrub_pass_ms;       /* the whole ledger is read once in so long; 0: not for that */
     uint64_t scrub_bytes_per_s;   /* and at least so many bytes a second; 0: not for that */
     /* Signs TEXT with this node's key, and tells whether SIGNATURE is that of a public KEY. Both
@@ -226,9 +226,9 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
                               struct kz_error *error);
 void kz_core_destroy(struct kz_core *core);
 
-/* Saves the state as an image (image.h). ENTRY: the last entry that was applied, as read from the
- * ledger. WRITE takes the image's bytes one after the other, and fails with a status of its own.
- * O(state). */
+/* Saves the state as an image (state_image.h). ENTRY: the last entry that was applied, as read from
+ * the ledger. WRITE takes the image's bytes one after the other, and fails with a status of its
+ * own. O(state). */
 enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size));
 
@@ -244,7 +244,7 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
 bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local);
 
-/* The usual round trip to another member (peers/distance.h). */
+/* The usual round trip to another member (peers/round_trip.h). */
 struct kz_trip {
     uint64_t node;
     uint32_t ms;
@@ -259,7 +259,7 @@ struct kz_core_figures {
     uint64_t clients, watchers, pending_commands, pending_reads;
     uint64_t voters, standbys; /* of the membership as this node knows it */
     int64_t ledger_time;
-    int64_t ledger_ahead_ms; /* of the clocks; 0: it is not (stamping.h) */
+    int64_t ledger_ahead_ms; /* of the clocks; 0: it is not (timestamps.h) */
     int64_t clock_off_ms;    /* this node's, from those of most voters; 0: it is right */
     bool serves;             /* linearizable reads, and knows a leader */
     uint8_t clock_trouble;   /* enum kz_reason: why the leader's clock may not stamp; 0: it may */

@@ -8,26 +8,26 @@
 #ifndef KZ_CORE_STATE_H
 #define KZ_CORE_STATE_H
 
-#include "node/core/clients/askers.h"
-#include "node/core/clients/changes.h"
+#include "node/core/clients/authorization.h"
 #include "node/core/clients/inflight.h"
-#include "node/core/clients/reads.h"
+#include "node/core/clients/membership_changes.h"
+#include "node/core/clients/read_requests.h"
 #include "node/core/core.h"
-#include "node/core/ledger/agreement.h"
 #include "node/core/ledger/checkpoints.h"
-#include "node/core/ledger/clockwork.h"
-#include "node/core/ledger/replaying.h"
-#include "node/core/ledger/stamping.h"
-#include "node/core/ledger/storing.h"
-#include "node/core/ledger/succession.h"
-#include "node/core/notices.h"
-#include "node/core/peers/clock.h"
+#include "node/core/ledger/leader_preference.h"
+#include "node/core/ledger/scheduled_entries.h"
+#include "node/core/ledger/startup_replay.h"
+#include "node/core/ledger/state_comparison.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/ledger/timestamps.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/clock_skew.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/members.h"
 #include "node/core/peers/peers.h"
 #include "node/core/raft/driver.h"
-#include "node/core/repair/repairing.h"
-#include "node/core/repair/scrubbing.h"
+#include "node/core/repair/repair.h"
+#include "node/core/repair/scrub.h"
 
 enum kz_phase {
     KZ_REPLAYING, /* reading the ledger */
@@ -71,7 +71,8 @@ struct kz_core {
 
     /* Peers. */
     struct kz_identity identity;
-    struct kz_peer_state own; /* as hellos tell it. What follows from other fields, hellos.c adds */
+    struct kz_peer_state
+        own; /* as hellos tell it. What follows from other fields, peer_admission.c adds */
     struct kz_links links;
     struct kz_peer peers[KZ_PEERS_MAX];
     uint32_t peer_count;

@@ -3,15 +3,16 @@ include(KezekLlhttp)
 
 # All of kezekd but its main() and the core that it runs.
 kz_library(kz_shell
-    checker.c loop.c
+    loop.c signature_pool.c state_images.c
     admin/admin.c admin/admin_request.c admin/metrics.c admin/systemd.c
-    base/addresses.c base/inbox.c base/journal.c base/system.c base/worker.c
-    disk/directory.c disk/failure_marker.c disk/figures.c disk/loader.c disk/probe.c disk/writer.c
-    images/images.c
-    options/checks.c options/demo_clock.c options/options.c
-    sockets/dialing.c sockets/greeting.c sockets/link.c sockets/listening.c sockets/origins.c sockets/reading.c
-    sockets/sending.c sockets/sockets.c
-    LINKS kz_log kz_tls kz_wire kz_lost kz_hashing kz_record PkgConfig::libuv PkgConfig::inih kz_llhttp Threads::Threads)
+    base/addresses.c base/event_inbox.c base/logger.c base/system_info.c base/worker.c
+    disk/data_directory.c disk/failure_marker.c disk/ledger_loader.c disk/ledger_probe.c disk/ledger_writer.c
+    disk/metrics.c
+    options/demo_clock.c options/options.c options/validation.c
+    sockets/accept.c sockets/address_limits.c sockets/dial.c sockets/link.c sockets/receive.c sockets/send.c
+    sockets/sockets.c sockets/tls_handshakes.c
+    LINKS kz_log kz_tls kz_wire kz_lost kz_hashing kz_record PkgConfig::libuv PkgConfig::inih kz_llhttp
+          Threads::Threads)
 
 if(TARGET kz_core)
     kz_program(kezekd main.c LINKS kz_shell kz_core)

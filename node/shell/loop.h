@@ -9,7 +9,7 @@
 #ifndef KZ_LOOP_H
 #define KZ_LOOP_H
 
-#include "node/shell/disk/directory.h"
+#include "node/shell/disk/data_directory.h"
 #include "node/shell/options/options.h"
 
 /* Runs the node until it is told to stop (SIGTERM, SIGINT) or halts. The caller closes DIRECTORY.

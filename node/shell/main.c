@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezekd: one node of a Kezek cluster. */
-#include "client/tls/crypto_heap.h"
-#include "log/files/streams.h"
+#include "client/common/crypto/crypto_heap.h"
+#include "log/files/standard_streams.h"
 #include "node/shell/admin/systemd.h"
-#include "node/shell/base/journal.h"
+#include "node/shell/base/logger.h"
 #include "node/shell/loop.h"
 #include "statemachine/base/hex.h"
 

@@ -33,7 +33,7 @@ import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-sys.path[:0] = [str(ROOT / "tests/gateway"), str(ROOT / "tests/rules")]
+sys.path[:0] = [str(ROOT / "tests/client/gateway"), str(ROOT / "tests/statemachine/rules")]
 
 import nodes  # noqa: E402
 import portal  # noqa: E402  (the town that the tests use)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezek-bench: how fast Kezek is. A table of benchmarks; each prints one JSON object on its last
  * line. */
-#include "log/files/streams.h"
+#include "log/files/standard_streams.h"
 #include "ops/bench/bench.h"
 
 #include <kezek/kezek_client.h>

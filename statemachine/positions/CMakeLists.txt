@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_waiting
-    waiting.c
+    waiting_list.c
     LINKS kz_statemachine kz_merkle)

@@ -25,14 +25,14 @@
  *    for `wish`, `twin`, `extend`, `revoke`, `redate`, and a policy with by_wishes or halted.
  * 2. Decoding checks the form only; the rules check ranges (`invalid`). So counts, minutes and days
  *    are i32, wide enough for any import. A valid form is one that a line of JSON can hold
- *    (client/lines): a u64 is at most 2^63 − 1, dates are in the years 1 to 9999, hours are from
- *    00:00 to 99:59, and `time` is not negative.
+ *    (client/common/json): a u64 is at most 2^63 − 1, dates are in the years 1 to 9999, hours are
+ * from 00:00 to 99:59, and `time` is not negative.
  * 3. Index, term and result are not part of a record. */
 #ifndef KZ_RECORD_H
 #define KZ_RECORD_H
 
 #include "statemachine/base/status.h"
-#include "statemachine/record/words.h"
+#include "statemachine/record/enums.h"
 
 #include <stdbool.h>
 #include <stddef.h>

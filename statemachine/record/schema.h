@@ -4,7 +4,7 @@
 #ifndef KZ_SCHEMA_H
 #define KZ_SCHEMA_H
 
-#include "statemachine/record/form.h"
+#include "statemachine/record/field_type.h"
 #include "statemachine/record/record.h"
 
 #include <stddef.h>

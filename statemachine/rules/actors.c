@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* R30: the `actor` entry, and who has which number and key. */
 #include "statemachine/base/bytes.h"
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * R16a, R18a, R18b, R27, R38.
  *
  *   state       stands in
- *   waiting     sets of its queue, and of the places that it wishes (plans.c)
+ *   waiting     sets of its queue, and of the places that it wishes (preferences.c)
  *   called      its bulletin's grants
  *   referred    its territory's referrals
  *   paused      its territory's pauses
@@ -11,7 +11,7 @@
  *
  * Whoever changes what these sets are ordered by lifts the application out, and puts it back after.
  * The index by child holds all but the enrolled and the withdrawn. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
  *
  * A bulletin that ends leaves its queue and its places at once. Its slot is free at the end of the
  * entry, after the digest. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 static void touch(struct kz_machine *machine, uint32_t slot)
 {

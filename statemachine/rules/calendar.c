@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Local time and working days (R2, R3). There is no time zone data: a territory's offset is ledger
  * data. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 /* A ledger's time may be anything up to 2^63. Cut to this, it gives no date in range and does not
  * overflow. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* From a place to an enrolled child: R17, R18, R21, R36, R37. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #define EXTENDED_DAYS_MAX 30 /* after the local date of the entry */
 

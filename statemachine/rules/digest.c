@@ -26,7 +26,7 @@
  * Invariant: between entries the sum is that of all objects as they are. */
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/schema.h"
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* R13, R19, R20: kindergartens, and the places that they report and take back. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

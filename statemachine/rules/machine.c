@@ -8,7 +8,7 @@
  * 5. R25a is settled, then the digest. Bulletins that ended leave their tables.
  * 6. The request id is remembered with the result. */
 #include "statemachine/record/schema.h"
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

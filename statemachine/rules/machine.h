@@ -13,7 +13,7 @@
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/record/record.h"
-#include "statemachine/record/views.h"
+#include "statemachine/record/state_views.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* R30: who may write what, and what an entry names. The refusals come in the order of RULES.md's
  * "Results": by role; unknown; by scope. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

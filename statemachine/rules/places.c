@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The places of a kindergarten for one queue: reported, in bulletins, open; and who wants them. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage)

@@ -6,7 +6,7 @@
  *    the entry names
  * 2. the application of that number
  * 3. where that application's child stands in its index, when the entry may end it */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #define GROUP_MAX 32
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* R5 to R8: the order of calling, its cycle, and positions by arithmetic. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #define BATCH 64
 

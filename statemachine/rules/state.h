@@ -13,7 +13,8 @@
  *   place ─────── wanted: who waits and wishes it, in the same sets
  *
  * Invariants:
- * 1. Applications are never removed, so their slots follow the order of their numbers (numbers.c).
+ * 1. Applications are never removed, so their slots follow the order of their numbers
+ * (application_numbers.c).
  * 2. Whoever changes a record calls kz_digest_touch() first (digest.c).
  * 3. An application stands in exactly the set that its state names; only `waiting` is ever owed.
  * 4. In every bulletin in priority, grants + calls due ≤ free places.
@@ -23,9 +24,9 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"
-#include "statemachine/queue/index.h"
-#include "statemachine/queue/ranked.h"
-#include "statemachine/queue/table.h"
+#include "statemachine/containers/hash_index.h"
+#include "statemachine/containers/ranked_set.h"
+#include "statemachine/containers/record_table.h"
 #include "statemachine/record/date.h"
 #include "statemachine/rules/machine.h"
 
@@ -195,7 +196,7 @@ struct kz_work {
     size_t size; /* of the memory */
 };
 
-/* Room in which turns.c thinks; no part of the state. */
+/* Room in which calling_order.c thinks; no part of the state. */
 struct kz_room {
     struct kz_work offers;                  /* struct kz_offer */
     struct kz_work firsts[KZ_WAITING_SETS]; /* struct kz_rank_key, one for each offer */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* R10 to R12: territories, their policies, and the calendar of all. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What is said in advance: a family's wishes (R31), and its twins, which a clerk writes (R35). */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/internal.h"
 
 /* R31. Returns: whether a number stands behind a 0, or twice. */
 static bool is_no_list(const uint32_t kindergartens[static KZ_WISHES_MAX])

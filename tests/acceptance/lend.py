@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Lends a town (tests/gateway/portal.py) to the program that started this one.
+"""Lends a town (tests/client/gateway/portal.py) to the program that started this one.
 
     lend.py INSTANT|STORY OPTION…
 
-STORY is one of tests/rules/model/stories.py, and the town begins a minute after its end.
+STORY is one of tests/statemachine/rules/model/stories.py, and the town begins a minute after its end.
 
 Each line of standard input is a call, ["write", "withdraw", 7]: a method of the town and its arguments. Each line of
 standard output is the answer: {"value": …} or {"error": "…"}. The first line tells the address. The end of the input
@@ -16,7 +16,7 @@ import pathlib
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "gateway"), str(TESTS / "rules")]
+sys.path[:0] = [str(TESTS / "client/gateway"), str(TESTS / "statemachine/rules")]
 
 import portal  # noqa: E402
 from model import stories  # noqa: E402

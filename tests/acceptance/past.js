@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/* Why a number changed, and how long it may take, by ledgers that were brought in (tests/rules/model/stories.py). */
+/* Why a number changed, and how long it may take, by ledgers that were brought in (tests/statemachine/rules/model/stories.py). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { LANGUAGES } from "../portal/matrix.js";
+import { LANGUAGES } from "../client/portal/matrix.js";
 import { ask, fill, goTo, inTown, onPhone, reloadUntil, settle, town, WORDS } from "./story.js";
 
 /** After so long at the latest a page asks that is told nothing by itself. */

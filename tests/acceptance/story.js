@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { after, before } from "node:test";
 
-import * as chromium from "../portal/chromium.js";
+import * as chromium from "../client/portal/chromium.js";
 import { openTown } from "./town.js";
 
 export const { settle } = chromium;
@@ -17,7 +17,7 @@ export const WORDS = Object.fromEntries(
   ["kk", "ru", "en"].map((name) => [
     name,
     Object.assign({}, ...["", "families/", "staff/"].map((folder) =>
-      JSON.parse(readFileSync(new URL(`../../client/words/${folder}${name}.json`, import.meta.url))))),
+      JSON.parse(readFileSync(new URL(`../../client/common/i18n/${folder}${name}.json`, import.meta.url))))),
   ]),
 );
 /** Who has joined so far: {application, code}. */

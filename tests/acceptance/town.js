@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-/** Starts a town at that local time. Its methods are those of tests/gateway/portal.py; each returns a promise. */
+/** Starts a town at that local time. Its methods are those of tests/client/gateway/portal.py; each returns a promise. */
 export async function openTown(instant, ...options) {
   const program = fileURLToPath(new URL("lend.py", import.meta.url));
   const keeper = spawn("python3", [program, instant, ...options], { stdio: ["pipe", "pipe", "inherit"] });

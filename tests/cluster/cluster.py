@@ -95,7 +95,7 @@ def free_ports(count: int) -> list[int]:
     return list(ports)
 
 
-# ---- Frames (client/wire/frame.h) ----
+# ---- Frames (client/common/protocol/frame.h) ----
 
 def seal(kind: int, tag: int = 0, body: bytes = b"", version: int = 1) -> bytes:
     start = struct.pack("<IBBHQ", HEADER_SIZE + len(body), version, kind, 0, tag)

@@ -30,7 +30,7 @@ TIMES = 10
 TIMEOUTS = ("--election-timeout", "1000", "--heartbeat", "100")  # nodes, load and whoever else is here share the cores
 NOT_LEADER, UNAVAILABLE, UNKNOWN = 4, 6, 7
 ACCEPTED_LEAST = 20
-PENDING_MAX = 2 * CONNECTIONS * OUTSTANDING  # node/core/bounds.h
+PENDING_MAX = 2 * CONNECTIONS * OUTSTANDING  # node/core/limits.h
 
 
 class Figures:

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Addresses of the messages process, as its file has them: what is read is written in the same way.
  */
-#include "client/gateway/messages/address.h"
+#include "client/gateway/notify/subscription.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

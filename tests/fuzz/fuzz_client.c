@@ -3,7 +3,7 @@
  * type and tag, a u16 of the body's size and the body; the type's upper four bits let time pass.
  * Two commands, every question, a change and a watch wait for it. However it goes on, everything is
  * answered exactly once and the watch has no gap. */
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
 #include "statemachine/base/assert.h"
 
 #include <kezek/kezek_client.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A cluster file as anybody may have written it. What was read is written, and that is read and
  * written alike. */
-#include "client/known/cluster_file.h"
+#include "client/lib/trust/cluster_file.h"
 #include "statemachine/base/assert.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A stream of frames: every frame that is taken is sealed again to the same bytes, also by way of
  * another tag. */
-#include "client/wire/frame.h"
+#include "client/common/protocol/frame.h"
 #include "statemachine/base/assert.h"
 
 #include <stdbool.h>

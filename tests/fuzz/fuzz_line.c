@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What parses as a line has a record, and its own line parses to the same entry and formats to the
  * same bytes. */
-#include "client/lines/lines.h"
+#include "client/common/json/json_lines.h"
 #include "statemachine/base/assert.h"
 
 #include <string.h>

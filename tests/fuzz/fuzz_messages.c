@@ -2,8 +2,8 @@
 /* Every client message: byte 0 is the frame's type, the rest its body. What a decoder takes is
  * encoded again to the same bytes: decoding is strict. Greetings alone may have more behind them.
  */
-#include "client/wire/items.h"
-#include "client/wire/members.h"
+#include "client/common/protocol/membership_messages.h"
+#include "client/common/protocol/result_fields.h"
 #include "statemachine/base/assert.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

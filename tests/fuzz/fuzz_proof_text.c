@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A proof as anybody may send it. What was read has one spelling, up to its signatures. What is
- * right leads to the one root that the keys of tests/proof/golden signed. */
-#include "client/proof/proof_text.h"
+ * right leads to the one root that the keys of tests/client/replay/proof/golden signed. */
+#include "client/replay/proof/proof_text.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/hex.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keys and signatures of whatever form: the first byte is the key's size, then come the key, the
  * signature and the text. No fuzzer finds a right one; only the corpus has some. */
-#include "client/tls/signature.h"
+#include "client/common/crypto/signature.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

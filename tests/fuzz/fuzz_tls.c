@@ -7,7 +7,7 @@
  *
  * Whatever happens, a side reads what the other wrote or nothing, and an error ends its session. */
 #include "statemachine/base/assert.h"
-#include "tests/tls/pair.h"
+#include "tests/client/common/crypto/pair.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* client/tls/tls.h without TLS: what goes in comes out. A target that is linked with it fuzzes what
- * lies above TLS, without a handshake in each run. */
-#include "client/tls/tls.h"
+/* client/common/crypto/tls.h without TLS: what goes in comes out. A target that is linked with it
+ * fuzzes what lies above TLS, without a handshake in each run. */
+#include "client/common/crypto/tls.h"
 
 #include <stdlib.h>
 #include <string.h>

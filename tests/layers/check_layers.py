@@ -20,71 +20,74 @@ FS = ["log/files/atomic_file.h", "log/files/directory.h", "log/files/file_io.h"]
 ALLOWED = {
     "statemachine/base": ["statemachine/base"],
     "statemachine/record": ["statemachine/base", "statemachine/record"],
-    "statemachine/queue": ["statemachine/base", "statemachine/queue", "statemachine/image"],
+    "statemachine/containers": ["statemachine/base", "statemachine/containers", "statemachine/image"],
     "statemachine/image": ["statemachine/base", "statemachine/image"],
     "statemachine/rules": ["statemachine"],
     "statemachine/positions": ["statemachine", "log/merkle"],
     "log/merkle": ["statemachine/base", "log/merkle"],
     "log/store": ["statemachine/base", "log/store"],
     "log": ["statemachine/base", "statemachine/image", "statemachine/record", "log"],
-    "node/core": ["statemachine", "log", "client/replies", "client/tls", "client/wire", "node/core"],
-    "node/shell": ["statemachine", "log", "client/tls", "client/wire", "node/core", "node/shell"],
-    "client/tls": ["statemachine/base", "log/merkle", *FS, "client/tls"],
-    "client/wire": ["statemachine/base", "statemachine/record", "client/wire"],
-    "client/replies": ["statemachine", "client/wire", "client/replies"],
-    "client/lines": ["statemachine/base", "statemachine/record", "client/lines"],
-    "client/words": ["statemachine/base", "client/words"],
-    "client/explain": ["statemachine", "client/explain"],
-    "client/report": ["statemachine", "client/words", "client/report"],
-    "client/known": ["statemachine/base", "statemachine/record", *FS, "client/lines", "client/tls", "client/known"],
-    "client/proof": ["statemachine", "log", "client/known", "client/tls", "client/proof"],
-    "client/lib": ["statemachine/base", "statemachine/record", "log/merkle", "client/known", "client/lines", "client/tls",
-                   "client/wire", "client/lib"],
+    "log/backup": ["statemachine/base", "statemachine/record", "log", "log/backup"],
+    "node/core": ["statemachine", "log", "client/common/replies", "client/common/crypto", "client/common/protocol", "node/core"],
+    "node/shell": ["statemachine", "log", "client/common/crypto", "client/common/protocol", "node/core", "node/shell"],
+    "client/common/crypto": ["statemachine/base", "log/merkle", *FS, "client/common/crypto"],
+    "client/common/protocol": ["statemachine/base", "statemachine/record", "client/common/protocol"],
+    "client/common/replies": ["statemachine", "client/common/protocol", "client/common/replies"],
+    "client/common/json": ["statemachine/base", "statemachine/record", "client/common/json"],
+    "client/common/i18n": ["statemachine/base", "client/common/i18n"],
     "client/include": [],
     "client/examples": [],
-    "client/past": ["statemachine", "log", "client/explain", "client/lib", "client/proof", "client/replies", "client/wire",
-                    "client/past"],
-    "client/trial": ["statemachine", "log", "client/past", "client/report", "client/trial"],
-    "client/follower": ["statemachine", "log", "client/explain", "client/lines", "client/past", "client/proof",
-                        "client/follower"],
-    "client/gateway": ["statemachine", "log", "client/explain", "client/follower", "client/lines", "client/tls",
-                       "client/report", "client/trial", "client/words", "client/gateway"],
-    "client/snapshot": ["statemachine/base", "statemachine/record", "log", "client/snapshot"],
-    "client/cli": ["statemachine/base", "statemachine/record", "log", "client/known", "client/lines", "client/proof",
-                   "client/snapshot", "client/wire", "client/cli"],
-    "client/audit": ["statemachine", "log", "client/cli", "client/explain", "client/follower", "client/known", "client/lib",
-                     "client/lines", "client/past", "client/proof", "client/report", "client/snapshot", "client/tls",
-                     "client/words", "client/audit"],
-    "ops/demo": ["statemachine", "client/lines", "ops/demo"],
+    "client/lib/trust": ["statemachine/base", "statemachine/record", *FS, "client/common/json", "client/common/crypto",
+                         "client/lib/trust"],
+    "client/lib": ["statemachine/base", "statemachine/record", "log/merkle", "client/common/json", "client/common/crypto",
+                   "client/common/protocol", "client/lib", "client/lib/trust"],
+    "client/replay/explain": ["statemachine", "client/replay/explain"],
+    "client/replay/report": ["statemachine", "client/common/i18n", "client/replay/report"],
+    "client/replay/proof": ["statemachine", "log", "client/lib/trust", "client/common/crypto", "client/replay/proof"],
+    "client/replay/history": ["statemachine", "log", "client/common/replies", "client/common/protocol", "client/lib",
+                              "client/replay/explain", "client/replay/proof", "client/replay/history"],
+    "client/replay/mirror": ["statemachine", "log", "client/common/json", "client/replay/explain", "client/replay/history",
+                             "client/replay/proof", "client/replay/mirror"],
+    "client/gateway": ["statemachine", "log", "client/common/json", "client/common/crypto", "client/common/i18n",
+                       "client/replay/explain", "client/replay/history", "client/replay/mirror", "client/replay/report",
+                       "client/gateway"],
+    "client/cli": ["statemachine/base", "statemachine/record", "log", "log/backup", "client/common/json",
+                   "client/common/protocol", "client/lib/trust", "client/replay/proof", "client/cli"],
+    "client/audit": ["statemachine", "log", "log/backup", "client/common/json", "client/common/crypto", "client/common/i18n",
+                     "client/lib", "client/lib/trust", "client/replay", "client/cli", "client/audit"],
+    "ops/demo": ["statemachine", "client/common/json", "ops/demo"],
     "ops/bench": ["statemachine", "log", "ops/bench"],
 }
+
+# A folder that lies inside a lower layer, but is above it. Only folders that name it may include it.
+ABOVE_PARENT = ["log/backup"]
 
 TOPS = ["statemachine", "log", "node", "client", "ops"]
 
 # Folder → its floors, the lowest first. A file includes and calls its own floor and those below it. A floor is a folder
 # or a file, with its header unless it says .c. Headers that stand beside the floors belong to all of them.
 FLOORS = {
-    "statemachine/rules": ["version", "memory", "numbers", "directory", "digest", "calendar", "requests", "prefetch", "queues",
-                           "places", "plans", "turns", "applications", "bulletins", "wishes", "claims", "actors", "permission",
-                           "territories", "kindergartens", "clockwork", "machine.c", "questions"],
-    "node/core": ["notices", "raft", "peers", "ledger", "repair", "clients", "step"],
-    "client/gateway": ["journal", "http", "sockets", "identity", "options", "pages", "trials", "views", "calls", "messages", "serving",
-                       "main"],
-    "node/shell": ["base", "options", "disk", "images", "sockets", "admin", "checker", "loop", "main"],
+    "statemachine/rules": ["version", "machine_memory", "application_numbers", "lookup", "digest", "calendar", "deduplication",
+                           "prefetch", "queues", "places", "preferences", "calling_order", "applications", "bulletins", "wishes",
+                           "claims", "actors", "permission", "territories", "kindergartens", "schedule", "machine.c", "queries"],
+    "node/core": ["log_events", "raft", "peers", "ledger", "repair", "clients", "step"],
+    "client/gateway": ["journal", "http", "ipc", "pseudonyms", "options", "static_files", "whatif", "views", "api", "notify",
+                       "service", "main"],
+    "node/shell": ["base", "options", "disk", "state_images", "sockets", "admin", "signature_pool", "loop", "main"],
 }
 
 # A library's header → the only folders or files that may include it.
 LIBRARIES = {
-    "uv.h": ["node/shell", "client/examples", "client/lib/uv.c", "client/follower", "client/gateway",
-             "client/audit/follow.c", "ops"],
+    "uv.h": ["node/shell", "client/examples", "client/lib/uv.c", "client/replay/mirror", "client/gateway",
+             "client/audit/commands/follow.c", "ops"],
     "lmdb.h": ["log/store"],
     "raft.h": ["node/core/raft"],
-    "openssl/": ["log/merkle", "client/tls"],
-    "jansson.h": ["client/lines", "client/known", "client/words", "client/cli", "client/audit/explain.c",
+    "openssl/": ["log/merkle", "client/common/crypto"],
+    "jansson.h": ["client/common/json", "client/lib/trust", "client/common/i18n", "client/cli", "client/audit/commands/explain.c",
                   "client/gateway", "ops/bench"],
-    "ini.h": ["node/shell/options/options.c", "client/gateway/options", "client/snapshot/configuration.c"],
+    "ini.h": ["node/shell/options/options.c", "client/gateway/options.c", "client/cli/node_config.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
-    "curl/": ["client/gateway/messages"],
+    "curl/": ["client/gateway/notify"],
     "xxhash.h": ["statemachine/base/checksum.c"],
 }
 
@@ -128,6 +131,8 @@ def check_include(path: str, quote: str, target: str) -> str | None:
     allowed = ALLOWED[folder_of(path)]
     if rises(path, target):
         return f'"{target}" is on a higher floor'
+    if folder_of(target) in ABOVE_PARENT and folder_of(target) not in allowed:
+        return f'"{target}": {folder_of(path)} may not include {folder_of(target)}'
     if target in allowed or any(target.startswith(folder + "/") for folder in allowed):
         return None
     return f'"{target}": {folder_of(path)} may include {", ".join(allowed) or "nothing of the project"}'

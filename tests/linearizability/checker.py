@@ -2,7 +2,7 @@
 """Is a recorded history linearizable under the rules? The ledger says in which order; the clients say what they saw.
 
 Every answer of Kezek names the ledger index that it reflects, so the order need not be searched for: it is the ledger's,
-and this checks that no client saw anything else. The naive model (tests/rules/model) executes the ledger again.
+and this checks that no client saw anything else. The naive model (tests/statemachine/rules/model) executes the ledger again.
 
 Claims that are checked, each by one function:
 
@@ -31,7 +31,7 @@ import pathlib
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "rules"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "statemachine/rules"))
 
 from model.invariants import assert_invariants  # noqa: E402
 from model.model import Model  # noqa: E402

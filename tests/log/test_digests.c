@@ -3,7 +3,7 @@
 #include "log/digests.h"
 
 #include "log/merkle/sha256.h"
-#include "tests/image/support.h"
+#include "tests/statemachine/image/support.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

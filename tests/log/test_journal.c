@@ -3,9 +3,9 @@
 #include "tests/log/failing.h"
 #include "tests/log/fixture.h"
 
-#include "log/files/progress.h"
-#include "log/ledger/journal.h"
-#include "log/log_state.h"
+#include "log/files/append_files.h"
+#include "log/ledger/wal.h"
+#include "log/log_internal.h"
 
 #include <dlfcn.h>
 #include <errno.h>

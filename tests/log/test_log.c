@@ -2,7 +2,7 @@
 #include "tests/log/fixture.h"
 
 #include "log/merkle/hash.h"
-#include "log/published.h"
+#include "log/tlog_tiles.h"
 
 #include <string.h>
 

@@ -11,7 +11,7 @@ import unittest
 
 from released import BUILDS, IS_FIRST_RELEASE, ROOT, cluster
 
-sys.path.append(str(ROOT / "tests/gateway"))
+sys.path.append(str(ROOT / "tests/client/gateway"))
 
 import portal  # noqa: E402
 from test_messages import QUEUE, Messenger  # noqa: E402

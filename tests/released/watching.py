@@ -20,7 +20,7 @@ from released import BUILDS, IS_FIRST_RELEASE, ROOT, cluster
 
 for name in "kezek", "kezek-audit", "kezek-gateway":
     os.environ[name.upper().replace("-", "_")] = str(BUILDS["now"] / "bin" / name)
-sys.path.append(str(ROOT / "tests/gateway"))
+sys.path.append(str(ROOT / "tests/client/gateway"))
 
 import portal  # noqa: E402
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/attack.h"
 
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "node/core/state.h"
 #include "statemachine/base/memory.h"
 #include "tests/simulation/beyond.h"

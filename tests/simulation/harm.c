@@ -2,7 +2,7 @@
 #include "tests/simulation/harm.h"
 
 #include "node/core/state.h"
-#include "node/core/step/hellos.h"
+#include "node/core/step/peer_admission.h"
 #include "statemachine/base/memory.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim.h"
 
-#include "node/core/ledger/hashing.h"
-#include "node/core/ledger/image.h"
+#include "node/core/ledger/checkpoint_hashing.h"
+#include "node/core/ledger/state_image.h"
 #include "node/core/state.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/base/memory.h"

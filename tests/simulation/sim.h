@@ -7,8 +7,8 @@
 #ifndef KZ_TEST_SIM_H
 #define KZ_TEST_SIM_H
 
-#include "client/wire/members.h"
-#include "client/wire/messages.h"
+#include "client/common/protocol/membership_messages.h"
+#include "client/common/protocol/messages.h"
 #include "log/merkle/tree.h"
 #include "node/core/core.h"
 

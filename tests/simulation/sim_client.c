@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "client/tls/key.h"
+#include "client/common/crypto/key.h"
 #include "statemachine/base/memory.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"

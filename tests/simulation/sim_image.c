@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_image.h"
 
-#include "node/core/ledger/image.h"
+#include "node/core/ledger/state_image.h"
 #include "statemachine/base/memory.h"
 #include "tests/simulation/sim_disk.h"
 #include "tests/simulation/sim_network.h"

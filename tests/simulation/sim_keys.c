@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/simulation/sim_keys.h"
 
-#include "client/tls/key.h"
+#include "client/common/crypto/key.h"
 #include "log/merkle/sha256.h"
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/memory.h"

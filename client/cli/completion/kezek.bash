@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Completion for bash: kezek itself says what may come next (client/cli/complete.c).
+# Completion for bash: kezek itself says what may come next (client/cli/arguments/completion.c).
 _kezek()
 {
     local word meaning

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Completion for fish: kezek itself says what may come next (client/cli/complete.c).
+# Completion for fish: kezek itself says what may come next (client/cli/arguments/completion.c).
 function __kezek_offered
     set -l words (commandline -opc)
     set -l offered ($words[1] complete -- $words[2..] (commandline -ct) 2>/dev/null)

@@ -9,7 +9,7 @@
 #ifndef KZ_HTTP_REQUEST_H
 #define KZ_HTTP_REQUEST_H
 
-#include "client/gateway/http/bounds.h"
+#include "client/gateway/http/limits.h"
 
 #include <llhttp.h>
 #include <stdbool.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/http/server.h"
 
-#include "client/gateway/http/origins.h"
-#include "client/gateway/http/visitors.h"
+#include "client/gateway/http/address_limits.h"
+#include "client/gateway/http/cors.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 

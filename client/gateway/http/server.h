@@ -10,8 +10,8 @@
 #ifndef KZ_HTTP_SERVER_H
 #define KZ_HTTP_SERVER_H
 
-#include "client/gateway/http/answer.h"
 #include "client/gateway/http/request.h"
+#include "client/gateway/http/response.h"
 
 #include <stdint.h>
 #include <uv.h>
@@ -21,7 +21,7 @@ struct kz_exchange;
 
 struct kz_http_options {
     uv_loop_t *loop;
-    const char *origins; /* sites whose pages may call: origins.h */
+    const char *origins; /* sites whose pages may call: cors.h */
     void *context;
     void (*on_request)(void *context, struct kz_exchange *exchange);
     /* Answers a request that is refused with STATUS, before anybody looked at it. */

@@ -2,7 +2,7 @@
 /* Where a child stands, and what is next for it. */
 #include "client/gateway/views/view.h"
 
-#include "client/lines/put.h"
+#include "client/common/json/json_writer.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"
 

@@ -3,8 +3,8 @@
 #ifndef KZ_FORECAST_H
 #define KZ_FORECAST_H
 
-#include "client/explain/steps.h"
 #include "client/gateway/views/view.h"
+#include "client/replay/explain/queue_steps.h"
 
 /* STEPS are the COUNT steps of the application's queue, in the order of the ledger. The application
  * waits. Returns: the schema Forecast. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Queues: who waits, in the order of calling. */
 #include "client/gateway/views/view.h"
-#include "client/report/sheet.h"
+#include "client/replay/report/csv.h"
 #include "statemachine/record/date.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
  * applied at their indexes. */
 #include "node/core/clients/answers.h"
 
-#include "node/core/clients/askers.h"
+#include "node/core/clients/authorization.h"
 #include "node/core/clients/inflight.h"
 #include "node/core/peers/links.h"
 #include "node/core/state.h"

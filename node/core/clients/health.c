@@ -3,12 +3,12 @@
  * in kz_core_health() explains what follows, so the first reason is told. */
 #include "node/core/clients/health.h"
 
-#include "node/core/ledger/storing.h"
-#include "node/core/notices.h"
-#include "node/core/peers/clock.h"
-#include "node/core/peers/distance.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/clock_skew.h"
 #include "node/core/peers/members.h"
 #include "node/core/peers/peers.h"
+#include "node/core/peers/round_trip.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/record/date.h"
@@ -54,7 +54,7 @@ struct kz_gate kz_gate_of(struct kz_core *core)
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
         return closed(KZ_REASON_NO_LEADER); /* a majority has not followed it yet */
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
-        return closed(KZ_REASON_NO_LEADER); /* it begins with them (changes.h) */
+        return closed(KZ_REASON_NO_LEADER); /* it begins with them (membership_changes.h) */
 
     notice_ledger_size(core, kz_driver_last_index(core->driver));
     return gate_of_cluster(core);

@@ -18,9 +18,9 @@
 #ifndef KZ_INFLIGHT_H
 #define KZ_INFLIGHT_H
 
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
 #include "node/core/core.h"
-#include "statemachine/queue/index.h"
+#include "statemachine/containers/hash_index.h"
 
 struct kz_submission {
     kz_link link;
@@ -53,7 +53,7 @@ struct kz_waiter {
 struct kz_deferred {
     struct kz_deferred *next;
     struct kz_submitted submitted;
-    uint64_t round;  /* reads.h: that confirms it */
+    uint64_t round;  /* read_requests.h: that confirms it */
     uint64_t index;  /* to be applied before it is answered */
     bool repeats;    /* a command in flight, which may come to be applied */
     uint8_t bytes[]; /* the command's code and record */

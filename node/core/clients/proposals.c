@@ -5,7 +5,8 @@
  *   3. a repeat of an applied entry (R29)                                 REPEATED, or REFUSED
  *   4. a repeat of a command in flight                                    waits for the first
  *   5. it needs rules that do not hold yet                                UNAVAILABLE
- *   6. who asks may not (askers.h)                                        REFUSED, after a round
+ *   6. who asks may not (authorization.h)                                        REFUSED, after a
+ * round
  *   7. independent, and the rules refuse it                               REFUSED, after a round
  *   8. an `actor` entry about its actor is in flight                      waits for that one
  *   9. the memory is used up, first that for applications                 UNAVAILABLE
@@ -17,18 +18,18 @@
  * and is appended if nothing stands in its way now. */
 #include "node/core/clients/proposals.h"
 
-#include "node/core/bounds.h"
 #include "node/core/clients/answers.h"
-#include "node/core/clients/askers.h"
+#include "node/core/clients/authorization.h"
 #include "node/core/clients/health.h"
 #include "node/core/clients/inflight.h"
-#include "node/core/clients/reads.h"
+#include "node/core/clients/read_requests.h"
 #include "node/core/clients/sessions.h"
-#include "node/core/ledger/agreement.h"
-#include "node/core/ledger/applying.h"
-#include "node/core/ledger/clockwork.h"
-#include "node/core/ledger/stamping.h"
-#include "node/core/ledger/storing.h"
+#include "node/core/ledger/apply.h"
+#include "node/core/ledger/scheduled_entries.h"
+#include "node/core/ledger/state_comparison.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/ledger/timestamps.h"
+#include "node/core/limits.h"
 #include "node/core/peers/links.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
@@ -57,7 +58,7 @@ struct proposal {
     uint64_t last_index;    /* of the ledger with what was added */
     uint64_t term;
     int64_t time;
-    uint64_t confirmed; /* the last round of reads.h that a majority confirmed */
+    uint64_t confirmed; /* the last round of read_requests.h that a majority confirmed */
     bool lacks_memory;  /* for new applications */
     bool lacks_reserve; /* for everything else */
     uint32_t count_max; /* upper bounds, for the batch's one allocation */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The answer to a query, from the machine as it is now. reads.h says when it may be asked. */
+/* The answer to a query, from the machine as it is now. read_requests.h says when it may be asked.
+ */
 #ifndef KZ_QUERIES_H
 #define KZ_QUERIES_H
 
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
 #include "node/core/core.h"
 
 struct kz_link_state;

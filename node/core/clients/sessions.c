@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/clients/sessions.h"
 
-#include "node/core/clients/askers.h"
+#include "node/core/clients/authorization.h"
 #include "node/core/clients/health.h"
+#include "node/core/peers/identity_pins.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
-#include "node/core/peers/pins.h"
 #include "node/core/state.h"
 
 #include <string.h>

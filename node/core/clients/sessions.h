@@ -3,7 +3,7 @@
 #ifndef KZ_SESSIONS_H
 #define KZ_SESSIONS_H
 
-#include "client/wire/frame.h"
+#include "client/common/protocol/frame.h"
 #include "node/core/core.h"
 
 struct kz_link_state;

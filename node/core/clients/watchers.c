@@ -11,10 +11,10 @@
 #include "node/core/clients/watchers.h"
 
 #include "log/merkle/hash.h"
-#include "node/core/bounds.h"
-#include "node/core/clients/reads.h"
+#include "node/core/clients/read_requests.h"
 #include "node/core/clients/sessions.h"
-#include "node/core/ledger/storing.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/limits.h"
 #include "node/core/peers/links.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"

@@ -3,8 +3,8 @@
 #ifndef KZ_WATCHERS_H
 #define KZ_WATCHERS_H
 
-#include "client/wire/frame.h"
-#include "node/core/ledger/storing.h"
+#include "client/common/protocol/frame.h"
+#include "node/core/ledger/storage_requests.h"
 
 struct kz_link_state;
 

@@ -12,16 +12,16 @@
  *      membership first, so the node does not vote before its own ledger says that it is a voter.
  *
  * A start without a ledger, or without term and vote, is refused when this directory had them
- * (pins.h). A ledger without its term is always a loss: a failed write can leave entries and no
- * mark. */
+ * (identity_pins.h). A ledger without its term is always a loss: a failed write can leave entries
+ * and no mark. */
 #include "node/core/ledger/bootstrap.h"
 
-#include "node/core/ledger/storing.h"
-#include "node/core/notices.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/identity_pins.h"
 #include "node/core/peers/members.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
-#include "node/core/peers/pins.h"
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
@@ -101,7 +101,7 @@ static void sink_vote(void *context, const struct kz_vote *vote)
     struct kz_core *core = context;
     core->vote = *vote;
     core->vote_changed = true;
-    core->greeted_ms = 0; /* the peers remember it (pins.h) */
+    core->greeted_ms = 0; /* the peers remember it (identity_pins.h) */
 }
 
 static void sink_write(void *context, uint64_t drop_from, struct kz_batch *batch)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a checkpoint needs beyond a digest: a barrier to be about, the ledger's Merkle root and that
- * of all positions, and the voters' signatures. agreement.h has the rest, since both are agreed on
- * in the same way. */
+ * of all positions, and the voters' signatures. state_comparison.h has the rest, since both are
+ * agreed on in the same way. */
 #ifndef KZ_CHECKPOINTS_H
 #define KZ_CHECKPOINTS_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/peers/links.h"
 
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "statemachine/base/checksum.h"
 #include "statemachine/base/memory.h"
 

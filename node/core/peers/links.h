@@ -10,7 +10,7 @@
 
 #include "node/core/core.h"
 #include "statemachine/base/bytes.h"
-#include "statemachine/queue/index.h"
+#include "statemachine/containers/hash_index.h"
 
 enum kz_link_kind {
     KZ_LINK_CLIENT,
@@ -28,11 +28,13 @@ struct kz_watch {
     /* The client has entry `next`, whose leaf hash is `last`. It is compared once it is here. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    bool is_asked; /* whether that entry is still to come: a read waits for it (clients/reads.h) */
+    bool is_asked; /* whether that entry is still to come: a read waits for it
+                      (clients/read_requests.h) */
     bool is_sure;  /* it is not: all that was ever shown to anybody is here */
 };
 
-/* Who is at the other end of a client's link: the actors that have its key (clients/askers.h). */
+/* Who is at the other end of a client's link: the actors that have its key
+ * (clients/authorization.h). */
 struct kz_asker {
     uint64_t as_of;           /* the `actor` entry that this reflects */
     uint32_t actor;           /* the lowest number; 0: nobody */

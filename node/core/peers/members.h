@@ -16,7 +16,7 @@
 #define KZ_MEMBERS_H
 
 #include "node/core/core.h"
-#include "node/core/peers/lost.h"
+#include "node/core/peers/replacement_hint.h"
 #include "node/core/raft/member.h"
 #include "statemachine/record/record.h"
 
@@ -52,7 +52,7 @@ struct kz_members_hint {
     char text[KZ_LOST_HINT_SIZE];
 };
 
-/* Returns: what to type to replace node ID, at PEER and CLIENT (lost.h). */
+/* Returns: what to type to replace node ID, at PEER and CLIENT (replacement_hint.h). */
 struct kz_members_hint kz_members_hint(const struct kz_core *core, uint64_t id, struct kz_text peer,
                                        struct kz_text client);
 /* The same for this node. */

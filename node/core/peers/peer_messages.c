@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/peers/peer_messages.h"
 
-#include "client/wire/parts.h"
+#include "client/common/protocol/common_fields.h"
 
 /* A small field is read and written as one number together with the reserved bytes behind it. */
 

@@ -72,11 +72,11 @@
 #ifndef KZ_PEER_MESSAGES_H
 #define KZ_PEER_MESSAGES_H
 
-#include "client/wire/frame.h"
+#include "client/common/protocol/frame.h"
 #include "log/batch.h"
 #include "log/digests.h"
 #include "node/core/core.h"
-#include "node/core/peers/pins.h"
+#include "node/core/peers/identity_pins.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 

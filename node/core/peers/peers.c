@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/peers/peers.h"
 
-#include "node/core/notices.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/identity_pins.h"
 #include "node/core/peers/links.h"
 #include "node/core/peers/members.h"
-#include "node/core/peers/pins.h"
 #include "node/core/state.h"
 
 #include <stdarg.h>

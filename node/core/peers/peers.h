@@ -6,11 +6,11 @@
 #ifndef KZ_PEERS_H
 #define KZ_PEERS_H
 
-#include "client/wire/members.h"
+#include "client/common/protocol/membership_messages.h"
 #include "log/digests.h"
 #include "node/core/core.h"
-#include "node/core/peers/distance.h"
 #include "node/core/peers/peer_messages.h"
+#include "node/core/peers/round_trip.h"
 
 #define KZ_PEERS_MAX (2 * KZ_MEMBERS_MAX)
 

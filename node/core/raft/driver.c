@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/core/raft/driver.h"
 
-#include "node/core/raft/driver_state.h"
+#include "node/core/raft/driver_internal.h"
 
 /* libraft's deadline can stay in the past, since it counts members that it sends nothing to. Then
  * it is looked at again after this part of a heartbeat. */

@@ -15,7 +15,7 @@
 #ifndef KZ_DRIVER_H
 #define KZ_DRIVER_H
 
-#include "client/wire/frame.h"
+#include "client/common/protocol/frame.h"
 #include "log/batch.h"
 #include "log/files/node_files.h"
 #include "log/log.h"
@@ -126,8 +126,8 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
 
 /* Proposes BATCH. Its first index is kz_driver_last_index() + 1, and its terms are
  * kz_driver_term(). A membership is the only entry of its batch, comes from an established leader,
- * and follows the present one as clients/verdicts.h says. Returns: false when nothing was appended:
- * this node does not lead, hands over, or has a change in progress. */
+ * and follows the present one as clients/membership_checks.h says. Returns: false when nothing was
+ * appended: this node does not lead, hands over, or has a change in progress. */
 bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *batch);
 
 /* BATCH, which sink.write was given, is durable, and so is all that was given before it. */

@@ -2,7 +2,7 @@
 /* Frames of peers. raft_messages.h checks their form. This file checks them against the state, so
  * that no peer can bring libraft into a state that its asserts exclude. Debian's build has these
  * asserts compiled out. */
-#include "node/core/raft/driver_state.h"
+#include "node/core/raft/driver_internal.h"
 
 #include "node/core/raft/raft_messages.h"
 #include "statemachine/base/bytes.h"

@@ -5,7 +5,7 @@
  *   applied + 1 … last        as entries
  *   1 … last                  the terms of all, put into libraft's record right after the step, so
  *                             that a follower behind `applied` is sent entries too */
-#include "node/core/raft/driver_state.h"
+#include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/memory.h"
 

@@ -2,7 +2,7 @@
 /* One raft_step() and everything that has to follow it, in the order that safety needs: term and
  * vote, entries to the writer, messages. Then comes what libraft leaves to its driver: a commit
  * index that never falls, committed configurations, and the barrier of a new leader. */
-#include "node/core/raft/driver_state.h"
+#include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/memory.h"
 

@@ -33,7 +33,7 @@
 #ifndef KZ_RAFT_MESSAGES_H
 #define KZ_RAFT_MESSAGES_H
 
-#include "client/wire/frame.h"
+#include "client/common/protocol/frame.h"
 #include "log/batch.h"
 
 #include <raft.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/admin/admin.h"
 
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "node/shell/admin/admin_request.h"
 #include "node/shell/sockets/sockets.h"
 #include "statemachine/base/memory.h"

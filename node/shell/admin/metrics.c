@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/admin/metrics.h"
 
-#include "node/shell/base/system.h"
+#include "node/shell/base/system_info.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -3,9 +3,9 @@
 #ifndef KZ_METRICS_H
 #define KZ_METRICS_H
 
-#include "node/shell/disk/figures.h"
-#include "node/shell/images/images.h"
+#include "node/shell/disk/metrics.h"
 #include "node/shell/sockets/sockets.h"
+#include "node/shell/state_images.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/admin/systemd.h"
 
-#include "node/shell/base/journal.h"
+#include "node/shell/base/logger.h"
 
 #include <errno.h>
 #include <stddef.h>

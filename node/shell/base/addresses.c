@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/addresses.h"
 
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "statemachine/base/hex.h"
 
 #include <netinet/in.h>

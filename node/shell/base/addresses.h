@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Addresses as operators write them: 127.0.0.1:7001, [::1]:7001, node1:7001. A host name is looked
- * up for each connection (sockets/dialing.c), but for localhost, which is 127.0.0.1. Pure. */
+ * up for each connection (sockets/dial.c), but for localhost, which is 127.0.0.1. Pure. */
 #ifndef KZ_ADDRESSES_H
 #define KZ_ADDRESSES_H
 

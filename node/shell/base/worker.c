@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/worker.h"
 
-#include "node/shell/base/system.h"
+#include "node/shell/base/system_info.h"
 #include "statemachine/base/assert.h"
 
 #include <pthread.h>

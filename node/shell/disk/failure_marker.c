@@ -3,7 +3,7 @@
 #include "node/shell/disk/failure_marker.h"
 
 #include "log/files/directory.h"
-#include "node/shell/base/journal.h"
+#include "node/shell/base/logger.h"
 
 #include <errno.h>
 #include <sys/stat.h>

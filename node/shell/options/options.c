@@ -2,7 +2,7 @@
 #include "node/shell/options/options.h"
 
 #include "log/files/directory.h"
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/base/ini_lines.h"
 

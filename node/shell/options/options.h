@@ -74,7 +74,8 @@ enum kz_status kz_options_check_cluster(const struct kz_options *options, struct
 
 void kz_options_print_help(FILE *out);
 
-/* checks.c: all but the cluster's nodes; and those. Errors: KZ_USAGE, "option: what is wrong". */
+/* validation.c: all but the cluster's nodes; and those. Errors: KZ_USAGE, "option: what is wrong".
+ */
 enum kz_status kz_checks_all(const struct kz_options *options, struct kz_error *error);
 enum kz_status kz_checks_cluster(const struct kz_options *options, struct kz_error *error);
 

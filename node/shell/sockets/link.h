@@ -7,8 +7,8 @@
 #ifndef KZ_LINK_H
 #define KZ_LINK_H
 
-#include "client/tls/tls.h"
-#include "node/core/bounds.h"
+#include "client/common/crypto/tls.h"
+#include "node/core/limits.h"
 #include "node/shell/base/worker.h"
 #include "node/shell/sockets/sockets.h"
 
@@ -123,7 +123,7 @@ struct kz_sockets {
 
 /* Each of these files calls only those above it. */
 
-/* origins.c */
+/* address_limits.c */
 /* Returns: where LINK comes from, as `origin` has it; never 0. */
 uint64_t kz_origins_of(const struct link *link);
 /* Returns: whether the other side is on this machine: its address is the one it connected to. */
@@ -148,12 +148,12 @@ const char *kz_link_overdue(const struct link *link, uint64_t now);
  * Pure. */
 void kz_link_drained(struct link *link, uint64_t now);
 
-/* reading.c */
+/* receive.c */
 void kz_link_read_start(struct link *link);
 /* Takes SIZE bytes as they came. */
 void kz_link_take(struct link *link, const uint8_t *bytes, size_t size);
 
-/* sending.c */
+/* send.c */
 /* Encrypts BYTES, and sends them. */
 void kz_link_send(struct link *link, const uint8_t *bytes, size_t size);
 /* Sends BYTES as they are: what TLS made of them, or a sentence to who speaks no TLS. */
@@ -163,16 +163,16 @@ void kz_link_end(struct link *link);
 /* Says GOODBYE with SENTENCE, in plaintext before LINK's handshake is done. */
 void kz_link_say(struct link *link, const char *sentence);
 
-/* greeting.c */
+/* tls_handshakes.c */
 /* LINK stands, and counts from now on: begins its handshake. */
 void kz_greeting_begin(struct link *link);
 /* Goes on by what has arrived, unless it is given up. `status` and `error` say what is wrong. */
 void kz_greeting_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
 
-/* listening.c */
+/* accept.c */
 void kz_listening_catch_up(struct kz_sockets *sockets);
 
-/* dialing.c */
+/* dial.c */
 void kz_dialing_start(struct kz_sockets *sockets);
 
 static inline bool kz_link_is_peer(const struct link *link)

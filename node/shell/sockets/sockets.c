@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/journal.h"
+#include "node/shell/base/logger.h"
 #include "statemachine/base/memory.h"
 
 #include <assert.h>

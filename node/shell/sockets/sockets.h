@@ -12,7 +12,7 @@
 #define KZ_SOCKETS_H
 
 #include "node/shell/base/addresses.h"
-#include "node/shell/base/inbox.h"
+#include "node/shell/base/event_inbox.h"
 
 #include <uv.h>
 

@@ -5,7 +5,7 @@
  * Everything in it is made up from the seed: who applies, which places become free, which families
  * choose one in time. The rules decide the rest, as in a cluster. So the demonstration begins with
  * children whose numbers have moved for months. Another village gives its places by wishes. */
-#include "client/lines/lines.h"
+#include "client/common/json/json_lines.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/record/date.h"

@@ -2,7 +2,7 @@
 /* CHANGE: what is refused, what waits, what a change of the leader leaves, what is told. */
 #include "tests/node/core/changing.h"
 
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "node/core/state.h"
 
 #include <stdio.h>

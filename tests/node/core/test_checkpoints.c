@@ -2,7 +2,7 @@
 /* Checkpoints come when they are due, are those of a replay, and are signed by a majority, whatever
  * happens to leaders and processes. A node whose memory lies about a hash stops. The simulator
  * itself asserts that no node signs two texts of one entry. */
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/serving.h"
 #include "tests/simulation/notary.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SUBMIT: what is appended, what is answered without an entry, what a lost leader says. */
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/serving.h"
 
 static int begin(void **state)

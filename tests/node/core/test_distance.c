@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How far the other nodes are. */
-#include "node/core/peers/distance.h"
+#include "node/core/peers/round_trip.h"
 
 #include "node/core/state.h"
 #include "tests/simulation/sim.h"

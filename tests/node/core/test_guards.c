@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The quota of refusals and the clock's guard, as functions of the time that they are given. */
-#include "node/core/clients/askers.h"
-#include "node/core/peers/clock.h"
+#include "node/core/clients/authorization.h"
+#include "node/core/peers/clock_skew.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Images: what a node starts from instead of its first entry, and what it never starts from. */
-#include "node/core/ledger/image.h"
+#include "node/core/ledger/state_image.h"
 #include "node/core/state.h"
 #include "statemachine/image/image.h"
 #include "tests/simulation/sim.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Stories of nodes that join, are promoted, removed, lost, replaced; all that under faults. */
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/changing.h"
 
 #include <stdio.h>

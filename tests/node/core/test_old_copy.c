@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An older copy of a node's whole directory is put back: its peers heard more of it. */
+#include "node/core/peers/identity_pins.h"
 #include "node/core/peers/peer_messages.h"
 #include "node/core/peers/peers.h"
-#include "node/core/peers/pins.h"
 #include "node/core/state.h"
 #include "tests/simulation/sim.h"
 #include "tests/simulation/sim_disk.h"

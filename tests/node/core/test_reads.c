@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads: linearizable unless local; a leader that is cut off answers none. */
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/serving.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Every role × every command × how it is asked for: nobody acts for somebody else. */
 #include "log/merkle/sha256.h"
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/serving.h"
 #include "tests/simulation/sim_keys.h"
 #include "tests/simulation/sim_network.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Clients whose keys no actor has can not take the room of those who are known. */
-#include "node/core/bounds.h"
+#include "node/core/limits.h"
 #include "tests/node/core/serving.h"
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))

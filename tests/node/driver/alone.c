@@ -2,8 +2,8 @@
 #include "tests/node/driver/alone.h"
 
 #include "statemachine/base/bytes.h"
-#include "tests/base/testing.h"
 #include "tests/node/driver/records.h"
+#include "tests/statemachine/base/testing.h"
 
 #include <stdlib.h>
 

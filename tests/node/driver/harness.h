@@ -86,7 +86,7 @@ struct kz_node *kz_cluster_node(struct kz_cluster *cluster, uint64_t id);
 bool kz_cluster_submit(struct kz_cluster *cluster, uint64_t id, uint32_t count);
 
 /* The same with a membership: one letter for each member from id 1 on, `v`oter, `s`tandby, s`p`are,
- * `-` for none. It has to be a step that clients/verdicts.h allows. */
+ * `-` for none. It has to be a step that clients/membership_checks.h allows. */
 bool kz_cluster_change(struct kz_cluster *cluster, uint64_t id, const char *roles);
 
 void kz_cluster_crash(struct kz_cluster *cluster, uint64_t id);

@@ -14,9 +14,9 @@
  *
  * A bad frame is answered with a GOODBYE that names the status. To each peer it says frame 110 with
  * its id, and shows in `leader` the last id that it heard. */
-#include "client/wire/messages.h"
+#include "client/common/protocol/messages.h"
 #include "node/core/core.h"
-#include "node/core/ledger/image.h"
+#include "node/core/ledger/state_image.h"
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>

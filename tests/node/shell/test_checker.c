@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a signed command is worth, and the threads that say so. */
-#include "node/shell/checker.h"
+#include "node/shell/signature_pool.h"
 
-#include "client/tls/key.h"
-#include "client/wire/messages.h"
-#include "node/core/bounds.h"
-#include "node/shell/base/system.h"
+#include "client/common/crypto/key.h"
+#include "client/common/protocol/messages.h"
+#include "node/core/limits.h"
+#include "node/shell/base/system_info.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """What a connection takes of a real node's memory, by the growth of its resident size: next to nothing while it is idle, and
-no more than its own bytes while it asks. The figures are printed (node/core/bounds.h has the budget)."""
+no more than its own bytes while it asks. The figures are printed (node/core/limits.h has the budget)."""
 import os
 import resource
 import struct

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "log/log.h"
-#include "node/core/bounds.h"
-#include "node/shell/disk/writer.h"
+#include "node/core/limits.h"
+#include "node/shell/disk/ledger_writer.h"
 #include "statemachine/base/assert.h"
 #include "tests/log/failing.h"
 

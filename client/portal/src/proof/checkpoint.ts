@@ -87,7 +87,7 @@ async function isSigned(checkpoint: Checkpoint, key: Bytes): Promise<boolean> {
 }
 
 /** Returns how many nodes there are now, and how many of SIGNERS signed CHECKPOINT: none if a signature was changed. A
- * node that was replaced since counts too, as for kezek-audit (client/proof/signed_checkpoint.c). */
+ * node that was replaced since counts too, as for kezek-audit (client/replay/proof/signed_checkpoint.c). */
 export async function countSigners(checkpoint: Checkpoint, signers: Signer[]): Promise<{ signed: number; of: number }> {
   const of = signers.filter(({ until }) => !until).length;
   const nodes = new Set<number>();

@@ -16,7 +16,7 @@ test("the tables are those of the format", () => {
 });
 
 test("every golden record is encoded alike", () => {
-  const lines = readFileSync(`${root}/tests/record/golden/records.txt`, "utf8").trim().split("\n");
+  const lines = readFileSync(`${root}/tests/statemachine/record/golden/records.txt`, "utf8").trim().split("\n");
   const seen = new Set<string>();
 
   for (const line of lines) {

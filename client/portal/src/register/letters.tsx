@@ -3,8 +3,8 @@
 import { generate } from "lean-qr";
 import { render } from "preact";
 
-import { letter as kazakh } from "../../../words/register/kk.json";
-import { letter as russian } from "../../../words/register/ru.json";
+import { letter as kazakh } from "../../../common/i18n/register/kk.json";
+import { letter as russian } from "../../../common/i18n/register/ru.json";
 import type { Contacts } from "../data/answers";
 import { CodeDigits } from "../parts/code";
 import { Qr } from "../parts/qr";

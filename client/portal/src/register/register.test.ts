@@ -4,10 +4,10 @@ import { test } from "node:test";
 
 import { zipSync } from "fflate";
 
-import { makeIin, makeRegister, to1251, toCsv, toXlsx, withTitles } from "../../../../tests/portal/registers.js";
-import english from "../../../words/register/en.json";
-import kazakh from "../../../words/register/kk.json";
-import russian from "../../../words/register/ru.json";
+import { makeIin, makeRegister, to1251, toCsv, toXlsx, withTitles } from "../../../../tests/client/portal/registers.js";
+import english from "../../../common/i18n/register/en.json";
+import kazakh from "../../../common/i18n/register/kk.json";
+import russian from "../../../common/i18n/register/ru.json";
 import { type Answers, check, type Checked } from "./check";
 import { letterOf, readTable, ROLES } from "./columns";
 import { listOf } from "./faults";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Fills the sentences of client/words. Import their groups by name: `import { state } from "words"`. */
+/** Fills the sentences of client/common/i18n. Import their groups by name: `import { state } from "words"`. */
 import { language, separator } from "calendar";
 import type { ComponentChildren } from "preact";
 

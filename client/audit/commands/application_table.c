@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit table: every application as CSV for a spreadsheet, in words, with dates and names. */
+#include "client/audit/audit.h"
+#include "client/audit/replay.h"
+#include "client/audit/when_option.h"
+#include "client/replay/report/action_text.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define AUTHOR_SIZE 200
+
+/* Who entered the applications, and whether a paper was shown for the category that each has. */
+struct origins {
+    struct kz_deeds deeds;
+    struct kz_deed *list; /* by application number */
+    size_t count;
+    size_t capacity;
+};
+
+/* Returns: how APPLICATION came in; NULL for another number. */
+static struct kz_deed *find(const struct origins *origins, uint64_t application)
+{
+    size_t first = 0;
+    size_t end = origins->count;
+    while (first < end) {
+        size_t middle = first + (end - first) / 2;
+        if (origins->list[middle].application < application)
+            first = middle + 1;
+        else
+            end = middle;
+    }
+    bool is_found = first < origins->count && origins->list[first].application == application;
+    return is_found ? &origins->list[first] : NULL;
+}
+
+/* Makes room for one more. Returns: false without memory. */
+static bool grow(struct origins *origins)
+{
+    if (origins->count < origins->capacity) return true;
+    size_t capacity = origins->capacity == 0 ? 1024 : 2 * origins->capacity;
+    struct kz_deed *list = realloc(origins->list, capacity * sizeof *list);
+    if (list == NULL) return false;
+    origins->list = list;
+    origins->capacity = capacity;
+    return true;
+}
+
+static enum kz_status note(void *context, const struct kz_replay_step *step, struct kz_error *error)
+{
+    struct kz_deed deed;
+    struct origins *origins = context;
+    bool has_memory = grow(origins) && kz_deeds_read(&origins->deeds, step->machine, step->entry,
+                                                     step->result, step->writer, &deed);
+    if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the table");
+    if (step->result != KZ_RESULT_OK) return KZ_OK;
+    if (deed.type == KZ_APPLICATION) origins->list[origins->count++] = deed;
+    struct kz_deed *origin = find(origins, deed.application);
+    if (deed.type == KZ_RECLASSIFY && origin != NULL) origin->paper = deed.paper;
+    return KZ_OK;
+}
+
+static void write_columns(struct kz_sheet *sheet)
+{
+    static const char *const columns[] = {"application",  "territory", "birth_year", "kind",
+                                          "category",     "applied",   "state",      "position",
+                                          "kindergarten", "last_day"};
+    static const char *const more[] = {"entered", "entered_by", "paper", "child"};
+    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
+        kz_sheet_word(sheet, "table", columns[i]);
+    for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
+        kz_sheet_word(sheet, "journal", more[i]);
+    kz_sheet_end_row(sheet);
+}
+
+/* Writes how the application came into the ledger, and the child's pseudonym, by which a department
+ * joins the table with its own. */
+static void write_origin(struct kz_sheet *sheet, const struct kz_deed *origin,
+                         const struct kz_application_view *view)
+{
+    char author[AUTHOR_SIZE];
+    char child[2 * KZ_ID_SIZE + 1];
+    kz_tell_author(sheet->catalogue, origin, author, sizeof author);
+    kz_sheet_time(sheet, origin->time, origin->utc_offset_minutes);
+    kz_sheet_text(sheet, author, strlen(author));
+    kz_tell_paper(sheet, origin);
+    kz_hex_write(view->child, KZ_ID_SIZE, child);
+    kz_sheet_text(sheet, child, strlen(child));
+}
+
+/* Writes the name of the kindergarten NUMBER; nothing for 0. */
+static void write_kindergarten(struct kz_sheet *sheet, const struct kz_machine *machine,
+                               uint32_t number)
+{
+    struct kz_kindergarten_fields fields;
+    if (number != 0 && kz_deeds_kindergarten(machine, number, &fields))
+        kz_sheet_text(sheet, fields.name.bytes, fields.name.size);
+    else
+        kz_sheet_nothing(sheet);
+}
+
+static void write_row(struct kz_sheet *sheet, const struct kz_machine *machine,
+                      const struct origins *origins, const struct kz_application_view *view)
+{
+    int32_t minutes = 0;
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    if (!kz_machine_territory(machine, view->queue.territory, &territory, &policy)) return;
+
+    kz_sheet_number(sheet, view->number);
+    kz_sheet_text(sheet, territory.name.bytes, territory.name.size);
+    kz_sheet_number(sheet, view->queue.birth_year);
+    kz_sheet_word(sheet, "kind", kz_word(&kz_kind_words, view->queue.kind));
+    kz_sheet_word(sheet, "category", kz_word(&kz_category_words, view->category));
+    kz_sheet_date(sheet, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
+    kz_sheet_word(sheet, "listed", kz_word(&kz_application_state_words, view->state));
+    if (view->position != 0)
+        kz_sheet_number(sheet, view->position);
+    else
+        kz_sheet_nothing(sheet);
+    write_kindergarten(sheet, machine, view->kindergarten);
+    if (view->last_day != 0)
+        kz_sheet_date(sheet, view->last_day);
+    else
+        kz_sheet_nothing(sheet);
+    write_origin(sheet, find(origins, view->number), view);
+    kz_sheet_end_row(sheet);
+}
+
+/* Writes the applications of TERRITORY, 0 for all. */
+static void write_table(struct kz_sheet *sheet, const struct kz_machine *machine,
+                        const struct origins *origins, uint64_t territory)
+{
+    uint64_t number = 0;
+    write_columns(sheet);
+    while ((number = kz_machine_next_application(machine, number)) != 0) {
+        struct kz_application_view view;
+        if (kz_machine_application(machine, number, &view) &&
+            (territory == 0 || territory == view.queue.territory))
+            write_row(sheet, machine, origins, &view);
+    }
+}
+
+int kz_audit_table(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *data = NULL;
+    const char *language = "en";
+    struct kz_point at = {0};
+    uint64_t territory = 0;
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
+        {"--at", KZ_OPTION_POINT, false, &at, 0, 0},
+        {"--territory", KZ_OPTION_NUMBER, false, &territory, 1, UINT32_MAX},
+        {"--lang", KZ_OPTION_TEXT, false, &language, 0, 0},
+    };
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+        return exit_code;
+
+    struct kz_catalogue *catalogue = kz_options_language(&language);
+    if (catalogue == NULL) return KZ_EXIT_USAGE;
+    struct kz_machine *machine = NULL;
+    struct origins origins = {0};
+    exit_code = kz_replay_to(data, &at, (uint32_t)territory, note, &origins, &machine);
+    if (exit_code == KZ_EXIT_OK) {
+        struct kz_sheet sheet;
+        kz_sheet_begin(&sheet, stdout, catalogue);
+        write_table(&sheet, machine, &origins, territory);
+        kz_machine_destroy(machine);
+    }
+    kz_deeds_finish(&origins.deeds);
+    free(origins.list);
+    kz_catalogue_close(catalogue);
+    return exit_code;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit check: whether a proof is right. It needs a cluster file and no ledger. */
+#include "client/audit/audit.h"
+#include "client/audit/saved_proof.h"
+#include "client/common/json/json_lines.h"
+#include "statemachine/base/hex.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Prints the entry as an export does, without its result, which a proof says nothing of. */
+static enum kz_status print_entry(const struct kz_entry_proof *proof, struct kz_error *error)
+{
+    struct kz_entry entry;
+    char line[KZ_LINE_SIZE_MAX];
+    enum kz_status status = kz_record_decode(proof->record, proof->record_size, &entry);
+    if (status == KZ_NEWER)
+        return kz_error_set(error, status,
+                            "the proof is right, and its entry is of a later version: use a later "
+                            "kezek-audit to read it");
+    if (status != KZ_OK)
+        return kz_error_set(error, KZ_CORRUPT, "what the proof is about is no entry of a ledger");
+    (void)kz_line_format(proof->index, 0, &entry, KZ_RESULT_NONE, line);
+    (void)printf("right: the ledger has this entry\n%s\n", line);
+    return KZ_OK;
+}
+
+static enum kz_status print_position(const struct kz_position_proof *proof, uint64_t at,
+                                     struct kz_error *error)
+{
+    struct kz_positions_queue queue;
+    if (!kz_position_proof_queue(proof, &queue) || queue.kind >= KZ_KIND_END)
+        return kz_error_set(error, KZ_CORRUPT, "what the proof is about is no queue");
+    (void)printf("right: after entry %" PRIu64 ", application %" PRIu64 " was number %" PRIu64
+                 " of %" PRIu64 " waiting in territory %" PRIu32 ", birth year %u, %s\n",
+                 at, proof->application, proof->position, queue.count, queue.territory,
+                 queue.birth_year, kz_word(&kz_kind_words, queue.kind));
+    return KZ_OK;
+}
+
+static enum kz_status print(const struct kz_proof_text *proof, const struct kz_signers *signers,
+                            struct kz_error *error)
+{
+    const struct kz_checkpoint_fields *checkpoint = &proof->checkpoint.fields;
+    char root[2 * KZ_HASH_SIZE + 1];
+    char cluster[2 * KZ_ID_SIZE + 1];
+    enum kz_status status = KZ_OK;
+
+    kz_hex_write(checkpoint->root, KZ_HASH_SIZE, root);
+    if (proof->kind == KZ_PROOF_OF_ENTRY) status = print_entry(&proof->entry, error);
+    if (proof->kind == KZ_PROOF_OF_POSITION)
+        status = print_position(&proof->position, checkpoint->at, error);
+    if (proof->kind == KZ_PROOF_OF_CHECKPOINT)
+        (void)printf("right: the ledger's first %" PRIu64 " entries have the Merkle root %s\n",
+                     checkpoint->at, root);
+    if (status == KZ_OK)
+        (void)printf("signed by %u of %u nodes of the cluster %s, at entry %" PRIu64 "\n",
+                     signers->signers, signers->nodes,
+                     kz_hex_write(proof->checkpoint.cluster, KZ_ID_SIZE, cluster), checkpoint->at);
+    return status;
+}
+
+int kz_audit_check(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *path = NULL;
+    const char *cluster_file = NULL;
+    struct kz_known_cluster known;
+    struct kz_proof_text proof;
+    struct kz_signers signers;
+    struct kz_error error = {.text = ""};
+    const struct kz_option options[] = {
+        {"FILE", KZ_OPTION_TEXT, true, &path, 0, 0},
+        {"--cluster-file", KZ_OPTION_TEXT, true, &cluster_file, 0, 0},
+    };
+    if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
+
+    enum kz_status status = kz_kept_read_cluster(cluster_file, &known, &error);
+    if (status == KZ_OK) status = kz_kept_read(path, &proof, &error);
+    if (status == KZ_OK) status = kz_proof_text_check(&proof, &known, &signers, &error);
+    if (status == KZ_MISMATCH) error.status = KZ_CORRUPT; /* another cluster's proves nothing */
+    if (status == KZ_OK) status = print(&proof, &signers, &error);
+    return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
+}

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit journal: every entry as a row for a spreadsheet, in words. */
+#include "client/audit/audit.h"
+#include "client/audit/replay.h"
+#include "client/audit/when_option.h"
+#include "client/replay/report/action_text.h"
+#include "client/replay/report/findings.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define SHEET_ROWS 1048576 /* that Excel and LibreOffice open, with the heads of the columns */
+
+struct request {
+    const char *data;
+    const char *language;
+    struct kz_point from;
+    struct kz_point to;
+    uint64_t territory; /* 0: all */
+};
+
+struct journal {
+    struct kz_sheet sheet;
+    struct kz_notices notices;
+    uint64_t from;
+    uint64_t territory;
+    uint64_t rows;
+};
+
+static enum kz_status write_step(void *context, const struct kz_replay_step *step,
+                                 struct kz_error *error)
+{
+    struct journal *journal = context;
+    struct kz_deed deed;
+    uint32_t kinds = 0;
+    if (!kz_notices_take(&journal->notices, step->machine, step->entry, step->result, step->writer,
+                         &deed, &kinds))
+        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the journal");
+    if (step->index < journal->from) return KZ_OK;
+    if (journal->territory != 0 && journal->territory != deed.territory) return KZ_OK;
+    kz_tell_row(&journal->sheet, step->machine, &deed, kinds);
+    journal->rows++;
+    return KZ_OK;
+}
+
+static int write(const struct kz_source *source, const struct request *request,
+                 struct journal *journal)
+{
+    uint64_t to = 0;
+    struct kz_machine *machine = NULL;
+    struct kz_error error = {.text = ""};
+    uint32_t territory = (uint32_t)request->territory;
+    int exit_code = kz_point_find_first(source, &request->from, territory, &journal->from);
+    if (exit_code == KZ_EXIT_OK)
+        exit_code = kz_point_find_last(source, &request->to, territory, &to);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    kz_tell_columns(&journal->sheet);
+    const struct kz_replay replay = {
+        .log = source->log, .to = to, .verb = "read", .on_step = write_step, .context = journal};
+    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+    kz_machine_destroy(machine);
+    if (journal->rows >= SHEET_ROWS)
+        kz_report("these are %" PRIu64
+                  " rows, and a spreadsheet opens %d: take a part of them with "
+                  "--from and --to, or --territory",
+                  journal->rows, SHEET_ROWS);
+    return KZ_EXIT_OK;
+}
+
+int kz_audit_journal(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    struct request request = {.language = "en"};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
+        {"--from", KZ_OPTION_POINT, false, &request.from, 0, 0},
+        {"--to", KZ_OPTION_POINT, false, &request.to, 0, 0},
+        {"--territory", KZ_OPTION_NUMBER, false, &request.territory, 1, UINT32_MAX},
+        {"--lang", KZ_OPTION_TEXT, false, &request.language, 0, 0},
+    };
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+        return exit_code;
+
+    struct kz_catalogue *catalogue = kz_options_language(&request.language);
+    if (catalogue == NULL) return KZ_EXIT_USAGE;
+    struct kz_source source;
+    exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
+    if (exit_code == KZ_EXIT_OK) {
+        struct journal journal = {.territory = request.territory};
+        kz_sheet_begin(&journal.sheet, stdout, catalogue);
+        exit_code = write(&source, &request, &journal);
+        kz_notices_finish(&journal.notices);
+        kz_source_close(&source);
+    }
+    kz_catalogue_close(catalogue);
+    return exit_code;
+}

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit explain: why the position of an application changed, entry by entry or day by day, in
+ * words. */
+#include "client/audit/audit.h"
+#include "client/audit/change_index.h"
+#include "client/audit/passed_by.h"
+#include "client/audit/when_option.h"
+#include "client/common/i18n/catalogue.h"
+#include "client/replay/explain/daily_summary.h"
+#include "client/replay/history/application_history.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TEXT_SIZE   512
+#define NUMBER_SIZE 24
+#define MANY_LINES  200 /* more than people read */
+
+struct request {
+    const char *data;
+    uint64_t application;
+    uint64_t passed_by; /* 0: nobody; explain the application alone */
+    struct kz_point from;
+    struct kz_point to;
+    const char *language;
+    const char *format;
+    const char *by; /* NULL: entry by entry */
+};
+
+struct explanation {
+    const struct kz_catalogue *catalogue;
+    uint64_t from; /* the first entry that is wanted */
+    bool is_json;
+    uint64_t lines; /* printed */
+    bool by_day;
+    struct kz_days days;
+};
+
+/* ---- Words ---- */
+
+static void write_ratio(char out[static NUMBER_SIZE], uint32_t first_priority, uint32_t general)
+{
+    (void)snprintf(out, NUMBER_SIZE, "%" PRIu32 ":%" PRIu32, first_priority, general);
+}
+
+static void say(const struct kz_catalogue *catalogue, const struct kz_move *move, bool has_between,
+                char out[static TEXT_SIZE])
+{
+    char count[NUMBER_SIZE];
+    char old[NUMBER_SIZE];
+    char ratio[NUMBER_SIZE];
+    char category[TEXT_SIZE];
+    (void)snprintf(count, sizeof count, "%" PRIu32, move->count);
+    write_ratio(old, move->old_first_priority, move->old_general);
+    write_ratio(ratio, move->first_priority, move->general);
+    kz_catalogue_say(catalogue, "category", kz_word(&kz_category_words, move->category), NULL, 0,
+                     category, sizeof category);
+    const struct kz_filling fillings[] = {
+        {"n", count}, {"old", old}, {"new", ratio}, {"ratio", ratio}, {"category", category}};
+    kz_catalogue_say(catalogue, "cause", kz_cause_name(move->cause), fillings,
+                     sizeof fillings / sizeof fillings[0], out, TEXT_SIZE);
+    if (!has_between) return;
+
+    size_t size = strlen(out);
+    (void)snprintf(out + size, TEXT_SIZE - size, ". ");
+    size = strlen(out);
+    kz_catalogue_say(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
+}
+
+/* ---- Printing ---- */
+
+/* Prints the sentence NAME: the heads of the columns, say. */
+static void print_explained(const struct kz_catalogue *catalogue, const char *name)
+{
+    char text[TEXT_SIZE];
+    kz_catalogue_say(catalogue, "explained", name, NULL, 0, text, sizeof text);
+    (void)puts(text);
+}
+
+static void print_json(const struct kz_step *step, const struct kz_move *move, const char *text)
+{
+    json_t *object =
+        json_pack("{sI sI ss si si ss}", "index", (json_int_t)step->index, "time",
+                  (json_int_t)step->time, "cause", kz_cause_name(move->cause), "before",
+                  (int)move->before, "after", (int)move->after, "text", text);
+    (void)json_dumpf(object, stdout, JSON_COMPACT);
+    (void)fputc('\n', stdout);
+    json_decref(object);
+}
+
+/* Writes a position as people read it: who does not wait has none. */
+static void write_position(uint32_t position, char out[static NUMBER_SIZE])
+{
+    (void)snprintf(out, NUMBER_SIZE, "%" PRIu32, position);
+    if (position == 0) (void)snprintf(out, NUMBER_SIZE, "-");
+}
+
+static void print_row(const struct kz_step *step, const struct kz_move *move, const char *text)
+{
+    char date[KZ_DATE_TEXT_SIZE];
+    char hour[KZ_HOUR_TEXT_SIZE];
+    char before[NUMBER_SIZE];
+    char after[NUMBER_SIZE];
+    int32_t minutes = 0;
+    kz_date_format(kz_date_at(step->time, step->utc_offset_minutes, &minutes), date);
+    kz_hour_format(minutes, hour);
+    write_position(move->before, before);
+    write_position(move->after, after);
+    (void)printf("%10" PRIu32 "  %s %s  %6s  %6s  %s\n", step->index, date, hour, before, after,
+                 text);
+}
+
+/* Prints a move in the entry of STEP. */
+static void print_move(struct explanation *explanation, const struct kz_step *step,
+                       const struct kz_move *move)
+{
+    char text[TEXT_SIZE];
+    say(explanation->catalogue, move, kz_move_has_between(move), text);
+    if (explanation->is_json) {
+        print_json(step, move, text);
+        return;
+    }
+    if (explanation->lines++ == 0) print_explained(explanation->catalogue, "entries");
+    print_row(step, move, text);
+}
+
+/* Prints a day, which has COUNT causes. */
+static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_cause *causes,
+                      size_t count)
+{
+    char date[KZ_DATE_TEXT_SIZE];
+    char before[NUMBER_SIZE];
+    char after[NUMBER_SIZE];
+    kz_date_format(causes->date, date);
+    write_position((uint32_t)causes->before, before);
+    write_position((uint32_t)causes[count - 1].after, after);
+    for (size_t i = 0; i < count; i++) {
+        char by[NUMBER_SIZE] = "";
+        char text[TEXT_SIZE];
+        if (causes[i].by != 0) (void)snprintf(by, sizeof by, "%+" PRId32, causes[i].by);
+        say(catalogue, &causes[i].move, causes[i].has_between, text);
+        if (i == 0) (void)printf("%s  %6s  %6s  %6s  %s\n", date, before, after, by, text);
+        if (i > 0) (void)printf("%34s  %s\n", by, text);
+    }
+}
+
+static void print_days(struct explanation *explanation)
+{
+    const struct kz_days *days = &explanation->days;
+    size_t end = 0;
+    if (days->count > 0) print_explained(explanation->catalogue, "days");
+    for (size_t begin = 0; begin < days->count; begin = end) {
+        while (end < days->count && days->causes[end].date == days->causes[begin].date)
+            end++;
+        print_day(explanation->catalogue, &days->causes[begin], end - begin);
+    }
+    explanation->lines = days->count;
+}
+
+/* ---- The command ---- */
+
+static void on_move(void *context, const struct kz_step *step, const struct kz_move *move)
+{
+    struct explanation *explanation = context;
+    if (step->index < explanation->from) return;
+    if (explanation->by_day)
+        kz_days_take(&explanation->days, step, move);
+    else
+        print_move(explanation, step, move);
+}
+
+/* Says what the lines do not. */
+static void finish(struct explanation *explanation)
+{
+    if (explanation->by_day) print_days(explanation);
+    if (explanation->is_json) return;
+    if (explanation->lines == 0) print_explained(explanation->catalogue, "nothing");
+    if (explanation->lines > MANY_LINES && !explanation->by_day)
+        kz_report("these were %" PRIu64 " lines. For a short list, by day and cause, add: --by day",
+                  explanation->lines);
+}
+
+static int explain(const struct kz_source *source, const struct request *request,
+                   struct explanation *explanation)
+{
+    uint64_t to = 0;
+    uint32_t territory = 0;
+    struct kz_trail trail;
+    struct kz_error error = {.text = ""};
+    enum kz_status status =
+        kz_point_territory_of(source->log, request->application, &territory, &error);
+    if (status != KZ_OK) {
+        int failed = kz_report_error(&error);
+        return status == KZ_NOT_FOUND ? KZ_EXIT_NOT_FOUND : failed;
+    }
+
+    int exit_code = kz_point_find_first(source, &request->from, territory, &explanation->from);
+    if (exit_code == KZ_EXIT_OK)
+        exit_code = kz_point_find_last(source, &request->to, territory, &to);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    if (explanation->from > to + 1) {
+        kz_report("nothing to explain: it would begin at entry %" PRIu64 " and end at %" PRIu64,
+                  explanation->from, to);
+        return KZ_EXIT_USAGE;
+    }
+    if (kz_audit_open_trail(request->data, source->log, to, &trail, &error) != KZ_OK)
+        return kz_report_error(&error);
+    if (request->passed_by != 0) {
+        exit_code = kz_passing_explain(source->log, &trail, request->application,
+                                       request->passed_by, to, explanation->catalogue);
+        kz_trail_close(&trail);
+        return exit_code;
+    }
+    bool is_told = kz_story_tell(&trail, request->application, to, on_move, explanation);
+    kz_trail_close(&trail);
+    if (!is_told && to >= request->application) {
+        kz_report("application %" PRIu64 " was refused", request->application);
+        return KZ_EXIT_NOT_FOUND;
+    }
+    finish(explanation);
+    return KZ_EXIT_OK;
+}
+
+static int run(const struct request *request, const struct kz_catalogue *catalogue)
+{
+    struct kz_source directory;
+    int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &directory);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    struct explanation explanation = {.catalogue = catalogue,
+                                      .is_json = strcmp(request->format, "json") == 0,
+                                      .by_day = request->by != NULL};
+    exit_code = explain(&directory, request, &explanation);
+    kz_days_finish(&explanation.days);
+    kz_source_close(&directory);
+    return exit_code;
+}
+
+int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    struct request request = {.language = "en", .format = "table"};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
+        {"--application", KZ_OPTION_NUMBER, true, &request.application, 1, UINT64_MAX},
+        {"--passed-by", KZ_OPTION_NUMBER, false, &request.passed_by, 1, UINT64_MAX},
+        {"--from", KZ_OPTION_POINT, false, &request.from, 0, 0},
+        {"--to", KZ_OPTION_POINT, false, &request.to, 0, 0},
+        {"--lang", KZ_OPTION_TEXT, false, &request.language, 0, 0},
+        {"-o", KZ_OPTION_TEXT, false, &request.format, 0, 0},
+        {"--by", KZ_OPTION_TEXT, false, &request.by, 0, 0},
+    };
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code)) {
+        return exit_code;
+    }
+    if (strcmp(request.format, "json") != 0 && strcmp(request.format, "table") != 0) {
+        kz_report("-o is table or json, not \"%s\"", request.format);
+        return KZ_EXIT_USAGE;
+    }
+    if (request.by != NULL && strcmp(request.by, "day") != 0) {
+        kz_report("--by is day, not \"%s\"", request.by);
+        return KZ_EXIT_USAGE;
+    }
+    if (request.by != NULL && strcmp(request.format, "json") == 0) {
+        kz_report("--by day makes a table; -o json has every entry");
+        return KZ_EXIT_USAGE;
+    }
+    struct kz_catalogue *catalogue = kz_options_language(&request.language);
+    if (catalogue == NULL) return KZ_EXIT_USAGE;
+    exit_code = run(&request, catalogue);
+    kz_catalogue_close(catalogue);
+    return exit_code;
+}

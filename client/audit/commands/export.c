@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit export: the ledger as lines of JSON. Entries that the rules judge have a result; what
+ * the cluster writes for itself has none. A node that was killed may lack the results of its last
+ * entries. They are worked out again, so that the exports of all nodes are equal.
+ *
+ * Where stored results are damaged, no line has one: an import works them out again. So a ledger
+ * whose entries are whole is never lost. */
+#include "client/audit/audit.h"
+#include "client/audit/read_ahead.h"
+#include "client/audit/replay.h"
+#include "client/audit/when_option.h"
+#include "client/common/json/json_lines.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define BUFFER_SIZE ((size_t)1 << 20)
+
+/* The results of the entries after `applied`, worked out again. */
+struct tail {
+    uint64_t applied;
+    uint8_t *results; /* of entry applied + 1 and so on; NULL: none is needed */
+};
+
+/* Lines on their way to FILE. */
+struct writer {
+    int file;
+    struct tail tail;
+    size_t size;
+    char bytes[BUFFER_SIZE];
+};
+
+static enum kz_status keep_result(void *context, const struct kz_replay_step *step,
+                                  struct kz_error *error)
+{
+    struct tail *tail = context;
+    (void)error;
+    if (step->index > tail->applied) {
+        tail->results[step->index - tail->applied - 1] = (uint8_t)step->result;
+    }
+    return KZ_OK;
+}
+
+/* Fills TAIL for an export of entries up to TO. */
+static enum kz_status work_out_tail(struct kz_log *log, uint64_t to, struct tail *tail,
+                                    struct kz_error *error)
+{
+    *tail = (struct tail){.applied = kz_log_applied_index(log)};
+    if (to <= tail->applied) return KZ_OK;
+
+    struct kz_machine *machine = NULL;
+    const struct kz_replay replay = {
+        .log = log, .to = to, .verb = "replayed", .on_step = keep_result, .context = tail};
+    tail->results = malloc(to - tail->applied);
+    if (tail->results == NULL) {
+        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the last entries' results");
+    }
+    enum kz_status status = kz_replay_run(&replay, &machine, error);
+    if (status == KZ_OK) kz_machine_destroy(machine);
+    return status;
+}
+
+/* Returns: whether the result of every applied entry can be read. */
+static bool has_results(struct kz_log *log, struct kz_error *error)
+{
+    uint8_t results[4096];
+    uint64_t applied = kz_log_applied_index(log);
+    for (uint64_t first = 1; first <= applied; first += sizeof results) {
+        uint64_t left = applied - first + 1;
+        uint32_t count = left < sizeof results ? (uint32_t)left : sizeof results;
+        if (kz_log_read_results(log, first, count, results, error) != KZ_OK) return false;
+    }
+    return true;
+}
+
+static enum kz_result result_of(const struct writer *writer, const struct kz_feed_piece *piece,
+                                uint32_t i, const struct kz_entry *entry)
+{
+    uint64_t index = piece->batch->first_index + i;
+    if (kz_type_is_cluster(entry->type)) return KZ_RESULT_NONE;
+    if (writer->tail.results != NULL && index > writer->tail.applied)
+        return writer->tail.results[index - writer->tail.applied - 1];
+    return piece->results[i];
+}
+
+static bool flush_lines(struct writer *writer)
+{
+    size_t done = 0;
+    while (done < writer->size) {
+        ssize_t written = write(writer->file, writer->bytes + done, writer->size - done);
+        if (written < 0 && errno == EINTR) continue;
+        if (written < 0) return false;
+        done += (size_t)written;
+    }
+    writer->size = 0;
+    return true;
+}
+
+static enum kz_status write_entry(struct writer *writer, const struct kz_feed_piece *piece,
+                                  uint32_t i, struct kz_error *error)
+{
+    struct kz_entry entry;
+    enum kz_status status = kz_feed_entry(piece->batch, i, &entry, error);
+    if (status != KZ_OK) return status;
+    if (BUFFER_SIZE - writer->size <= KZ_LINE_SIZE_MAX && !flush_lines(writer)) {
+        return kz_error_set(error, KZ_IO, "cannot write the lines: %s", strerror(errno));
+    }
+    writer->size +=
+        kz_line_format(piece->batch->first_index + i, kz_batch_term(piece->batch, i), &entry,
+                       result_of(writer, piece, i, &entry), writer->bytes + writer->size);
+    writer->bytes[writer->size++] = '\n';
+    return KZ_OK;
+}
+
+static enum kz_status write_all(struct writer *writer, struct kz_feed *feed, uint64_t total,
+                                struct kz_error *error)
+{
+    struct kz_feed_piece piece;
+    struct kz_progress progress = kz_progress_start("exported", total);
+    uint64_t done = 0;
+    enum kz_status status = KZ_OK;
+    while ((status = kz_feed_next(feed, &piece, error)) == KZ_OK) {
+        for (uint32_t i = 0; i < piece.batch->count && status == KZ_OK; i++) {
+            status = write_entry(writer, &piece, i, error);
+        }
+        done += piece.batch->count;
+        kz_feed_piece_finish(&piece);
+        kz_progress_show(&progress, done);
+        if (status != KZ_OK) break;
+    }
+    kz_progress_end(&progress);
+    if (!flush_lines(writer) && status == KZ_NOT_FOUND) {
+        return kz_error_set(error, KZ_IO, "cannot write the lines: %s", strerror(errno));
+    }
+    return status == KZ_NOT_FOUND ? KZ_OK : status;
+}
+
+static int export_to(int file, const struct kz_source *directory, uint64_t from, uint64_t to)
+{
+    struct kz_error error = {.text = ""};
+    struct kz_feed *feed = NULL;
+    struct writer *writer = malloc(sizeof *writer);
+    if (writer == NULL) {
+        kz_report("no memory for the lines");
+        return KZ_EXIT_FAILED;
+    }
+    writer->file = file;
+    writer->size = 0;
+    writer->tail = (struct tail){0};
+    enum kz_status status = KZ_OK;
+    enum kz_feed_kind kind = KZ_FEED_RESULTS;
+    if (has_results(directory->log, &error)) {
+        status = work_out_tail(directory->log, to, &writer->tail, &error);
+    } else {
+        kz_report("%s: the lines have none, and `kezek-audit import` works them out again",
+                  error.text);
+        kind = KZ_FEED_RECORDS;
+    }
+    if (status == KZ_OK) status = kz_feed_start(directory->log, from, to, kind, &feed, &error);
+    if (status == KZ_OK) {
+        status = write_all(writer, feed, to < from ? 0 : to - from + 1, &error);
+        kz_feed_stop(feed);
+    }
+    free(writer->tail.results);
+    free(writer);
+    if (status != KZ_OK) return kz_report_error(&error);
+    return kind == KZ_FEED_RESULTS ? KZ_EXIT_OK : KZ_EXIT_NOT_VERIFIED;
+}
+
+/* Writes to OUT, which is made or emptied, or to standard output. */
+static int export_directory(const struct kz_source *directory, uint64_t from, uint64_t to,
+                            const char *out)
+{
+    if (out == NULL) return export_to(STDOUT_FILENO, directory, from, to);
+    int file = open(out, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    if (file < 0) {
+        kz_report("cannot write %s: %s", out, strerror(errno));
+        return KZ_EXIT_FAILED;
+    }
+    int exit_code = export_to(file, directory, from, to);
+    bool written =
+        fdatasync(file) == 0 || errno == EINVAL; /* pipes and devices can not be synced */
+    if ((close(file) != 0 || !written) && exit_code == KZ_EXIT_OK) {
+        kz_report("cannot write %s: %s", out, strerror(errno));
+        exit_code = KZ_EXIT_FAILED;
+    }
+    return exit_code;
+}
+
+static int export_range(const struct kz_source *directory, const struct kz_point *first,
+                        const struct kz_point *last, const char *out)
+{
+    uint64_t from = 0;
+    uint64_t to = 0;
+    int exit_code = kz_point_find_first(directory, first, 0, &from);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(directory, last, 0, &to);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    if (from <= to + 1) return export_directory(directory, from, to, out);
+
+    /* FROM may be the entry that comes next, and none later. */
+    kz_report("nothing to export: it would begin at entry %" PRIu64 " and end at %" PRIu64, from,
+              to);
+    return KZ_EXIT_USAGE;
+}
+
+int kz_audit_export(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *data = NULL;
+    const char *out = NULL;
+    struct kz_point first = {0};
+    struct kz_point last = {0};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
+        {"--from", KZ_OPTION_POINT, false, &first, 0, 0},
+        {"--to", KZ_OPTION_POINT, false, &last, 0, 0},
+        {"--out", KZ_OPTION_TEXT, false, &out, 0, 0},
+    };
+    if (!kz_options_read(self, options, 4, count, arguments, &exit_code)) return exit_code;
+
+    struct kz_source directory;
+    exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    exit_code = export_range(&directory, &first, &last, out);
+    kz_source_close(&directory);
+    return exit_code;
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit findings: what an auditor should look at, each with its entries and their authors. */
+#include "client/replay/report/findings.h"
+#include "client/audit/audit.h"
+#include "client/audit/replay.h"
+#include "client/audit/when_option.h"
+#include "client/replay/report/action_text.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define HEAD_SIZE 200
+
+struct finding {
+    struct kz_notices notices;
+    uint64_t from;
+};
+
+static enum kz_status take_step(void *context, const struct kz_replay_step *step,
+                                struct kz_error *error)
+{
+    struct finding *finding = context;
+    struct kz_deed deed;
+    uint32_t kinds = 0;
+    if (step->index == finding->from) kz_notices_begin(&finding->notices);
+    if (kz_notices_take(&finding->notices, step->machine, step->entry, step->result, step->writer,
+                        &deed, &kinds))
+        return KZ_OK;
+    return kz_error_set(error, KZ_NO_MEMORY, "no memory for the findings");
+}
+
+static void print_notice(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                         const struct kz_notice *notice)
+{
+    char text[HEAD_SIZE];
+    for (uint64_t i = 0; i < notice->count && i < KZ_NOTICE_DEEDS; i++)
+        kz_tell_line(catalogue, machine, &notice->deeds[i], stdout);
+    if (notice->count <= KZ_NOTICE_DEEDS) return;
+
+    char number[24];
+    (void)snprintf(number, sizeof number, "%" PRIu64, notice->count - KZ_NOTICE_DEEDS);
+    const struct kz_filling filling = {"n", number};
+    kz_catalogue_say(catalogue, "notice", "more", &filling, 1, text, sizeof text);
+    (void)printf("            %s\n", text);
+}
+
+/* Prints all notices of KIND below one head. */
+static void print_kind(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                       const struct kz_notices *notices, enum kz_notice_kind kind)
+{
+    uint64_t count = 0;
+    char text[HEAD_SIZE];
+    for (size_t i = 0; i < notices->count; i++)
+        if (notices->list[i].kind == kind) count += notices->list[i].count;
+    if (count == 0) return;
+
+    kz_catalogue_say(catalogue, "notice", kz_notice_name(kind), NULL, 0, text, sizeof text);
+    (void)printf("%s: %" PRIu64 "\n", text, count);
+    for (size_t i = 0; i < notices->count; i++)
+        if (notices->list[i].kind == kind) print_notice(catalogue, machine, &notices->list[i]);
+    (void)printf("\n");
+}
+
+static int find(const struct kz_source *source, const struct kz_catalogue *catalogue,
+                const struct kz_point *from, const struct kz_point *to, struct finding *finding)
+{
+    uint64_t last = 0;
+    uint32_t territory = finding->notices.territory;
+    char text[HEAD_SIZE];
+    struct kz_machine *machine = NULL;
+    struct kz_error error = {.text = ""};
+    int exit_code = kz_point_find_first(source, from, territory, &finding->from);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(source, to, territory, &last);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    const struct kz_replay replay = {
+        .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = finding};
+    if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
+
+    const char *end = finding->notices.count == 0 ? "nothing" : "note";
+    for (enum kz_notice_kind kind = 0; kind < KZ_NOTICE_END; kind++)
+        print_kind(catalogue, machine, &finding->notices, kind);
+    kz_catalogue_say(catalogue, "notice", end, NULL, 0, text, sizeof text);
+    (void)puts(text);
+    kz_machine_destroy(machine);
+    return KZ_EXIT_OK;
+}
+
+int kz_audit_findings(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *data = NULL;
+    const char *language = "en";
+    struct kz_point from = {0};
+    struct kz_point to = {0};
+    uint64_t territory = 0;
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
+        {"--from", KZ_OPTION_POINT, false, &from, 0, 0},
+        {"--to", KZ_OPTION_POINT, false, &to, 0, 0},
+        {"--territory", KZ_OPTION_NUMBER, false, &territory, 1, UINT32_MAX},
+        {"--lang", KZ_OPTION_TEXT, false, &language, 0, 0},
+    };
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+        return exit_code;
+
+    struct kz_catalogue *catalogue = kz_options_language(&language);
+    if (catalogue == NULL) return KZ_EXIT_USAGE;
+    struct kz_source source;
+    exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
+    if (exit_code == KZ_EXIT_OK) {
+        struct finding finding = {.notices.territory = (uint32_t)territory};
+        exit_code = find(&source, catalogue, &from, &to, &finding);
+        kz_notices_finish(&finding.notices);
+        kz_source_close(&source);
+    }
+    kz_catalogue_close(catalogue);
+    return exit_code;
+}

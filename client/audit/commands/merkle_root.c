@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit root: the Merkle root (RFC 6962) of the first entries, as one line of hex. It hashes
+ * the records themselves, and believes no hash that is stored beside them. */
+#include "client/audit/audit.h"
+#include "client/audit/read_ahead.h"
+#include "client/audit/when_option.h"
+#include "log/merkle/tree.h"
+#include "statemachine/base/hex.h"
+
+#include <stdio.h>
+
+static void add_piece(struct kz_tree *tree, const struct kz_batch *batch)
+{
+    for (uint32_t i = 0; i < batch->count; i++) {
+        uint32_t size = 0;
+        uint8_t leaf[KZ_LEAF_HASH_SIZE];
+        const uint8_t *record = kz_batch_record(batch, i, &size);
+        kz_hash_leaf(record, size, leaf);
+        kz_tree_add(tree, leaf);
+    }
+}
+
+static enum kz_status work_out(struct kz_log *log, uint64_t at,
+                               uint8_t out_root[static KZ_LEAF_HASH_SIZE], struct kz_error *error)
+{
+    struct kz_feed *feed = NULL;
+    enum kz_status status = kz_feed_start(log, 1, at, KZ_FEED_RECORDS, &feed, error);
+    if (status != KZ_OK) return status;
+
+    struct kz_tree tree = {0};
+    struct kz_feed_piece piece;
+    struct kz_progress progress = kz_progress_start("hashed", at);
+    while ((status = kz_feed_next(feed, &piece, error)) == KZ_OK) {
+        add_piece(&tree, piece.batch);
+        kz_feed_piece_finish(&piece);
+        kz_progress_show(&progress, tree.size);
+    }
+    kz_progress_end(&progress);
+    kz_feed_stop(feed);
+    if (status != KZ_NOT_FOUND) return status;
+    kz_tree_root(&tree, out_root);
+    return KZ_OK;
+}
+
+static int print_root(const struct kz_source *source, const struct kz_point *point)
+{
+    uint64_t at = 0;
+    int exit_code = kz_point_find_last(source, point, 0, &at);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    struct kz_error error = {.text = ""};
+    if (work_out(source->log, at, root, &error) == KZ_OK) {
+        char text[2 * KZ_LEAF_HASH_SIZE + 1];
+        (void)puts(kz_hex_write(root, sizeof root, text));
+    } else {
+        exit_code = kz_report_error(&error);
+    }
+    return exit_code;
+}
+
+int kz_audit_root(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *data = NULL;
+    struct kz_point point = {0};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
+        {"--at", KZ_OPTION_POINT, false, &point, 0, 0},
+    };
+    if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
+
+    struct kz_source directory;
+    exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    exit_code = print_root(&directory, &point);
+    kz_source_close(&directory);
+    return exit_code;
+}

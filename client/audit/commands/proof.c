@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit proof: a text that proves an entry, or the position of an application, to whoever has
+ * the cluster file. It leads to a checkpoint of the ledger: for an entry to the last one, for a
+ * position to the last one with positions, which the first one after each evening and morning has.
+ */
+#include "client/audit/audit.h"
+#include "client/audit/replay.h"
+#include "client/replay/proof/prove.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define AT_ONCE 4096
+
+struct request {
+    const char *data;
+    uint64_t application; /* 0: an entry is asked for */
+    uint64_t index;
+    struct kz_point at;
+};
+
+struct found {
+    uint64_t entry; /* the checkpoint's own index */
+    uint8_t cluster[KZ_ID_SIZE];
+    struct kz_checkpoint_fields checkpoint;
+};
+
+/* Looks for the last checkpoint in BATCH that is about an entry up to AT. Leaves in OUT_LATER the
+ * entry of the first one that it passed by. */
+static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
+                    struct found *out_found, uint64_t *out_later)
+{
+    for (uint32_t i = batch->count; i-- > 0;) {
+        uint32_t size = 0;
+        struct kz_entry entry;
+        const uint8_t *record = kz_batch_record(batch, i, &size);
+        if (kz_record_decode(record, size, &entry) != KZ_OK || entry.type != KZ_CHECKPOINT)
+            continue;
+        if (with_positions && entry.checkpoint.queues == 0) continue;
+        if (entry.checkpoint.at > at) {
+            *out_later = entry.checkpoint.at;
+            continue;
+        }
+        out_found->entry = batch->first_index + i;
+        out_found->checkpoint = entry.checkpoint;
+        return true;
+    }
+    return false;
+}
+
+/* The id that the checkpoint names is that of the last membership before it that has one. */
+static enum kz_status find_cluster(struct kz_log *log, struct found *found, struct kz_error *error)
+{
+    static const uint8_t none[KZ_ID_SIZE];
+    uint32_t count = 0;
+    const uint64_t *memberships = kz_log_memberships(log, &count);
+
+    for (uint32_t i = count; i-- > 0;) {
+        struct kz_batch *batch = NULL;
+        struct kz_entry entry = {.type = KZ_BARRIER};
+        uint32_t size = 0;
+        if (memberships[i] > found->entry) continue;
+        enum kz_status status = kz_log_read(log, memberships[i], 1, 0, &batch, error);
+        if (status != KZ_OK) return status;
+        const uint8_t *record = kz_batch_record(batch, 0, &size);
+        bool is_named = kz_record_decode(record, size, &entry) == KZ_OK &&
+                        entry.type == KZ_MEMBERSHIP &&
+                        memcmp(entry.membership.cluster, none, KZ_ID_SIZE) != 0;
+        if (is_named) memcpy(found->cluster, entry.membership.cluster, KZ_ID_SIZE);
+        kz_batch_release(batch);
+        if (is_named) return KZ_OK;
+    }
+    return kz_error_set(error, KZ_CORRUPT,
+                        "entry %" PRIu64 " is bad: a checkpoint, and the ledger names no cluster",
+                        found->entry);
+}
+
+/* Finds the last checkpoint about an entry up to AT. Errors: KZ_NOT_FOUND, with a sentence. */
+static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with_positions,
+                                      struct found *out_found, struct kz_error *error)
+{
+    uint64_t later = 0;
+    uint64_t end = kz_log_last_index(log) + 1;
+
+    while (end > 1) {
+        uint64_t first = end > AT_ONCE ? end - AT_ONCE : 1;
+        for (uint64_t next = first; next < end;) {
+            struct kz_batch *batch = NULL;
+            enum kz_status status =
+                kz_log_read(log, next, (uint32_t)(end - next), SIZE_MAX, &batch, error);
+            if (status != KZ_OK) return status;
+            next = kz_batch_end(batch);
+            bool is_found = find_in(batch, at, with_positions, out_found, &later);
+            kz_batch_release(batch);
+            if (is_found) return find_cluster(log, out_found, error);
+        }
+        end = first;
+    }
+    if (later != 0)
+        return kz_error_set(error, KZ_NOT_FOUND,
+                            "positions can be proved from entry %" PRIu64 " on: use --at %" PRIu64
+                            " or later",
+                            later, later);
+    return kz_error_set(error, KZ_NOT_FOUND,
+                        "the ledger has no checkpoint%s, so nothing can be proved by it yet",
+                        with_positions ? " with positions" : "");
+}
+
+/* ---- The two proofs ---- */
+
+static enum kz_status prove_entry(struct kz_log *log, const struct request *request,
+                                  char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
+{
+    struct found found = {.entry = 0};
+    struct kz_tiles *tiles = NULL;
+    enum kz_status status = find_checkpoint(log, kz_log_last_index(log), false, &found, error);
+    if (status == KZ_OK) status = kz_published_tiles(log, found.checkpoint.at, &tiles, error);
+    if (status != KZ_OK) return status;
+
+    status = kz_prove_entry(log, tiles, found.cluster, &found.checkpoint, request->index, out_text,
+                            error);
+    kz_tiles_destroy(tiles);
+    return status;
+}
+
+static enum kz_status prove_in(const struct kz_machine *machine, const struct found *found,
+                               uint64_t application, char out_text[static KZ_PROOF_TEXT_SIZE],
+                               struct kz_error *error)
+{
+    struct kz_waiting_copy waiting;
+    struct kz_proved_positions *positions = NULL;
+
+    kz_waiting_take(machine, &kz_allocator_system, &waiting);
+    enum kz_status status = kz_proved_positions_create(found->cluster, &found->checkpoint, &waiting,
+                                                       &kz_allocator_system, &positions, error);
+    if (status == KZ_OK) {
+        struct kz_error reason = {.text = ""};
+        status = kz_prove_position(positions, application, out_text, &reason);
+        if (status != KZ_OK)
+            (void)kz_error_set(error, status, "%s: name a day on which it waited, with --at",
+                               reason.text);
+    }
+    kz_proved_positions_destroy(positions);
+    kz_waiting_release(&waiting, &kz_allocator_system);
+    return status;
+}
+
+static enum kz_status prove_position(struct kz_log *log, uint64_t at, const struct request *request,
+                                     char out_text[static KZ_PROOF_TEXT_SIZE],
+                                     struct kz_error *error)
+{
+    struct found found = {.entry = 0};
+    struct kz_machine *machine = NULL;
+    enum kz_status status = find_checkpoint(log, at, true, &found, error);
+    const struct kz_replay replay = {.log = log, .to = found.checkpoint.at, .verb = "replayed"};
+    if (status == KZ_OK) status = kz_replay_run(&replay, &machine, error);
+    if (status != KZ_OK) return status;
+
+    status = prove_in(machine, &found, request->application, out_text, error);
+    kz_machine_destroy(machine);
+    return status;
+}
+
+static int print_proof(const struct kz_source *source, const struct request *request)
+{
+    uint64_t at = 0;
+    char text[KZ_PROOF_TEXT_SIZE];
+    struct kz_error error = {.text = ""};
+    int exit_code = kz_point_find_last(source, &request->at, 0, &at);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    enum kz_status status = request->application == 0
+                                ? prove_entry(source->log, request, text, &error)
+                                : prove_position(source->log, at, request, text, &error);
+    if (status != KZ_OK) return kz_report_error(&error);
+    (void)fputs(text, stdout);
+    return KZ_EXIT_OK;
+}
+
+int kz_audit_proof(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    struct request request = {.data = NULL};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
+        {"--application", KZ_OPTION_NUMBER, false, &request.application, 1, INT64_MAX},
+        {"--index", KZ_OPTION_NUMBER, false, &request.index, 1, INT64_MAX},
+        {"--at", KZ_OPTION_POINT, false, &request.at, 0, 0},
+    };
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+        return exit_code;
+    if ((request.application == 0) == (request.index == 0)) {
+        kz_report("proof wants either --application N or --index I");
+        return KZ_EXIT_USAGE;
+    }
+
+    struct kz_source source;
+    exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    exit_code = print_proof(&source, &request);
+    kz_source_close(&source);
+    return exit_code;
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/audit/commands/query.h"
+
+#include "client/audit/audit.h"
+#include "client/audit/when_option.h"
+#include "client/cli/cli.h"
+#include "client/lib/queries.h"
+#include "client/replay/history/state_at_entry.h"
+#include "client/replay/history/state_query.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define USAGE_SIZE 120
+
+static const char *const names[] = {
+    "show",           "position",          "queue",      "bulletins", "places", "territory show",
+    "territory list", "kindergarten list", "actor list", "request",
+};
+#define NAME_COUNT (sizeof names / sizeof names[0])
+
+/* Finds the question that WORDS begin with, which has OUT_USED of them. */
+static const struct subcommand *find(int count, const char *const *words, int *out_used)
+{
+    const struct subcommand *found = kz_cli_find(words, count, out_used);
+    for (size_t i = 0; found != NULL && i < NAME_COUNT; i++) {
+        if (strcmp(found->name, names[i]) == 0) return found;
+    }
+    return NULL;
+}
+
+bool kz_audit_is_question(int count, char **words)
+{
+    int used = 0;
+    return find(count, (const char *const *)words, &used) != NULL;
+}
+
+size_t kz_audit_question_names(const char *out_names[static KZ_QUESTIONS_MAX])
+{
+    static_assert(NAME_COUNT <= KZ_QUESTIONS_MAX, "there is room for all names");
+    for (size_t i = 0; i < NAME_COUNT; i++)
+        out_names[i] = names[i];
+    return NAME_COUNT;
+}
+
+void kz_audit_print_questions(FILE *out)
+{
+    for (size_t i = 0; i < NAME_COUNT; i++) {
+        for (int j = 0; j < kz_subcommand_count; j++) {
+            if (strcmp(kz_subcommands[j].name, names[i]) == 0)
+                (void)fprintf(out, "  %-17s  %s\n", names[i], kz_subcommands[j].help);
+        }
+    }
+}
+
+/* ---- Asking ---- */
+
+/* Returns: the territory that the question is about; 0 when it is about none. */
+static uint32_t territory_of(const struct cli *cli, const struct kz_source *source)
+{
+    uint32_t territory = 0;
+    struct kz_error error;
+    const char *named = kz_cli_value(cli, "territory");
+    const char *application = kz_cli_value(cli, "application");
+    if (application == NULL && cli->word_count > 0) application = cli->words[0];
+    if (named != NULL) return (uint32_t)strtoul(named, NULL, 10);
+    if (application != NULL)
+        (void)kz_point_territory_of(source->log, strtoull(application, NULL, 10), &territory,
+                                    &error);
+    return territory;
+}
+
+static struct kezek_connection *connect_past(void *data)
+{
+    return kz_answering_connect(kz_asking_answer, data);
+}
+
+static int ask(const struct cli *given, const struct subcommand *question,
+               const struct kz_source *source)
+{
+    uint64_t at = 0;
+    struct cli cli = *given;
+    struct kz_point point = {0};
+    struct kz_past_state state;
+    struct kz_asking asking;
+    struct kz_error error = {.text = ""};
+    const char *text = kz_cli_value(given, "at");
+    if (text != NULL && !kz_point_parse(text, &point)) {
+        kz_report("--at is " KZ_POINT_FORMS ", not \"%s\"", text);
+        return KZ_EXIT_USAGE;
+    }
+    int exit_code = kz_point_find_last(source, &point, territory_of(given, source), &at);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    if (kz_past_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
+        return kz_report_error(&error);
+
+    kz_asking_init(&asking, state.machine);
+    cli.connect = connect_past;
+    cli.data_of_connect = &asking;
+    exit_code = question->run(&cli, question);
+    kz_asking_finish(&asking);
+    kz_past_state_close(&state);
+    return exit_code;
+}
+
+int kz_audit_question(int count, char **words)
+{
+    struct cli cli;
+    int used = 0;
+    char usage[USAGE_SIZE];
+    if (!kz_cli_read(&cli, count, words)) return KZ_EXIT_USAGE;
+
+    struct subcommand question = *find(cli.word_count, cli.words, &used);
+    (void)snprintf(usage, sizeof usage, "%s%s--data DIR [--at WHEN]", question.usage,
+                   question.usage[0] == '\0' ? "" : " ");
+    question.usage = usage;
+    question.options = "data at";
+    if (cli.help) {
+        kz_cli_print_subcommand_help(&question);
+        return KZ_EXIT_OK;
+    }
+    if (!kz_cli_bind(&cli, &question, used)) return KZ_EXIT_USAGE;
+    const char *data = kz_cli_value(&cli, "data");
+    if (data == NULL) return kz_cli_fail_usage(&question);
+
+    struct kz_source source;
+    int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+    exit_code = ask(&cli, &question, &source);
+    kz_source_close(&source);
+    return exit_code;
+}

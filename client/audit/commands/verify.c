@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kezek-audit verify: checks every byte that counts, and applies the rules again.
+ *
+ * 1. Every stored entry agrees with its checksum, and has the term that the table of terms gives.
+ * 2. The memberships are those of the table; entry 1 is one.
+ * 3. Every stored result is what the rules give.
+ * 4. Every signature is that of the entry's content, by the key that its actor had then.
+ * 5. Every checkpoint is signed by a majority, and by what it says the ledger is what it was then
+ *    (client/replay/proof/checkpoint_verifier.h). What somebody's proof has is in the ledger.
+ * 6. The identity file, if there is one, is whole. */
+#include "client/audit/audit.h"
+#include "client/audit/author_counts.h"
+#include "client/audit/checkpoint_checks.h"
+#include "client/audit/replay.h"
+#include "client/audit/saved_proof.h"
+#include "client/audit/signatures.h"
+#include "client/audit/verification_statement.h"
+#include "log/files/node_files.h"
+#include "log/merkle/sha256.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+struct request {
+    const char *data;
+    const char *cluster_file; /* NULL: none */
+    bool by_actor;
+};
+
+struct verification {
+    struct kz_examination *examination;
+    const struct kz_examiner *examiner; /* its own */
+    struct kz_kept kept;
+    uint8_t root[KZ_HASH_SIZE]; /* of all entries */
+    const uint64_t *memberships;
+    uint32_t memberships_left;
+    struct kz_signatures *signatures;
+    struct kz_authors authors;
+};
+
+static enum kz_status bad(struct kz_error *error, uint64_t index, const char *what)
+{
+    return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: %s", index, what);
+}
+
+/* Checks the key now, and the signature later, with others. An unknown actor has no key to
+ * compare: the rules refuse its entry, or there was no actor yet. */
+static enum kz_status check_signature(struct verification *verification,
+                                      const struct kz_replay_step *step, struct kz_error *error)
+{
+    const struct kz_signature *signature = &step->entry->signature;
+    uint8_t hash[KZ_SHA256_SIZE];
+    kz_sha256(signature->key, signature->key_size, hash);
+    if (step->writer != NULL && memcmp(hash, step->writer->key_hash, KZ_SHA256_SIZE) != 0)
+        return bad(error, step->index, "it is not signed with the key that its actor had");
+    return kz_signatures_add(verification->signatures, step->index, step->entry,
+                             kz_examiner_cluster(verification->examiner), error);
+}
+
+static enum kz_status examine(struct verification *verification, const struct kz_replay_step *step,
+                              struct kz_error *error)
+{
+    kz_kept_take(&verification->kept, step, kz_examiner_vouched(verification->examiner));
+    if (step->root != NULL) memcpy(verification->root, step->root, KZ_HASH_SIZE);
+    return kz_examination_take(verification->examination, step, error);
+}
+
+static enum kz_status check_step(void *context, const struct kz_replay_step *step,
+                                 struct kz_error *error)
+{
+    struct verification *verification = context;
+    bool is_membership = step->entry->type == KZ_MEMBERSHIP;
+    if (step->index == 1 && !is_membership) {
+        return bad(error, 1, "the first entry is not a membership");
+    }
+    bool is_listed =
+        verification->memberships_left > 0 && *verification->memberships == step->index;
+    if (is_membership != is_listed) {
+        return bad(error, step->index, "the table of memberships differs");
+    }
+    if (is_listed) {
+        verification->memberships++;
+        verification->memberships_left--;
+    }
+    enum kz_status status = kz_authors_count(&verification->authors, step, error);
+    if (status == KZ_OK && step->entry->signature.key_size > 0)
+        status = check_signature(verification, step, error);
+    return status == KZ_OK ? examine(verification, step, error) : status;
+}
+
+/* Replays the ledger. What is left of the signatures and positions is checked last; an entry with a
+ * wrong one is before whatever stopped the replay. */
+static enum kz_status replay_all(struct kz_log *log, struct verification *verification,
+                                 struct kz_error *error)
+{
+    struct kz_machine *machine = NULL;
+    struct kz_replay replay = {.log = log,
+                               .to = kz_log_last_index(log),
+                               .hash = true,
+                               .verb = "verified",
+                               .on_step = check_step,
+                               .context = verification};
+    enum kz_status status = kz_replay_run(&replay, &machine, error);
+    kz_machine_destroy(machine);
+    enum kz_status of_positions = kz_examination_finish(verification->examination, error);
+    enum kz_status of_signatures = kz_signatures_finish(verification->signatures, error);
+    if (of_signatures != KZ_OK) return of_signatures;
+    return of_positions == KZ_OK ? status : of_positions;
+}
+
+/* Compares the entry that somebody kept. So an edit is named where the ledger alone shows only a
+ * range. FOUND is what the replay gave. */
+static enum kz_status compare_kept(struct kz_log *log, const struct kz_kept *kept,
+                                   enum kz_status found, struct kz_error *error)
+{
+    struct kz_error before = *error;
+    struct kz_error named;
+    if (found != KZ_OK && found != KZ_CORRUPT) return found;
+    enum kz_status status = kz_kept_compare(kept, log, &named);
+    if (status == KZ_OK) return found;
+    if (found == KZ_OK) return kz_error_set(error, status, "%s", named.text);
+    return kz_error_set(error, found, "%s; %s", before.text, named.text);
+}
+
+/* Checks all of the ledger, and what others know of it. */
+static enum kz_status check_ledger(struct kz_log *log, struct verification *verification,
+                                   const struct request *request, struct kz_error *error)
+{
+    verification->memberships = kz_log_memberships(log, &verification->memberships_left);
+    enum kz_status status = replay_all(log, verification, error);
+    status = compare_kept(log, &verification->kept, status, error);
+    if (status != KZ_OK) return status;
+
+    const struct kz_vouched *vouched = kz_examiner_vouched(verification->examiner);
+    status = kz_kept_judge(&verification->kept, kz_log_last_index(log), vouched, error);
+    return status == KZ_OK
+               ? kz_examination_judge(verification->examination, request->cluster_file, error)
+               : status;
+}
+
+static enum kz_status check_files(const char *data, struct kz_error *error)
+{
+    struct kz_identity identity;
+    struct kz_vote vote;
+    enum kz_status status = kz_identity_read(data, &identity, &vote, error);
+    return status == KZ_NOT_FOUND ? KZ_OK : status;
+}
+
+static void print_counts(struct kz_log *log, const struct verification *verification,
+                         const struct request *request)
+{
+    uint64_t last = kz_log_last_index(log);
+    uint64_t applied = kz_log_applied_index(log);
+    (void)printf("%" PRIu64 " entries verified", last);
+    if (applied < last) (void)printf(", those past %" PRIu64 " without a result", applied);
+    (void)printf("\n");
+    kz_authors_print(&verification->authors, request->by_actor, stdout);
+}
+
+/* Prints what was found, or FINDING, which is wrong. */
+static enum kz_status print_findings(struct kz_log *log, const struct verification *verification,
+                                     const struct request *request, const char *finding,
+                                     struct kz_error *error)
+{
+    const struct kz_statement statement = {.log = log,
+                                           .finding = finding,
+                                           .cluster = kz_examiner_cluster(verification->examiner),
+                                           .root = verification->root,
+                                           .cluster_file = request->cluster_file,
+                                           .vouched = kz_examiner_vouched(verification->examiner)};
+    if (finding == NULL)
+        print_counts(log, verification, request);
+    else
+        (void)printf("NOT VERIFIED\n");
+    return kz_statement_print(&statement, error);
+}
+
+static int verify(const struct request *request, struct verification *verification)
+{
+    struct kz_error error = {.text = ""};
+    struct kz_error unread;
+    struct kz_source directory;
+    int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &directory);
+    if (exit_code != KZ_EXIT_OK) return exit_code;
+
+    enum kz_status status = check_ledger(directory.log, verification, request, &error);
+    if (status == KZ_OK) status = check_files(request->data, &error);
+    if (status == KZ_OK)
+        status = print_findings(directory.log, verification, request, NULL, &error);
+    else if (status == KZ_CORRUPT)
+        (void)print_findings(directory.log, verification, request, error.text, &unread);
+    if (status != KZ_OK) exit_code = kz_report_error(&error);
+    kz_source_close(&directory);
+    return exit_code;
+}
+
+/* Verifies with the keys of KNOWN, NULL for those that the ledger names. */
+static int run(const struct request *request, const struct kz_known_cluster *known,
+               const struct kz_kept *kept)
+{
+    int exit_code = KZ_EXIT_FAILED;
+    struct verification verification = {.examination = kz_examination_create(known),
+                                        .signatures = kz_signatures_create(),
+                                        .kept = *kept};
+    if (verification.examination != NULL && verification.signatures != NULL) {
+        verification.examiner = kz_examination_examiner(verification.examination);
+        exit_code = verify(request, &verification);
+    } else {
+        kz_report("no memory");
+    }
+    kz_authors_finish(&verification.authors);
+    kz_signatures_destroy(verification.signatures);
+    kz_examination_destroy(verification.examination);
+    return exit_code;
+}
+
+/* Reads the proof that somebody kept, and checks who signed it. */
+static enum kz_status read_kept(const char *path, const struct kz_known_cluster *known,
+                                struct kz_proof_text *out_proof, struct kz_error *error)
+{
+    struct kz_signers signers;
+    struct kz_error reason = {.text = ""};
+    enum kz_status status = kz_kept_read(path, out_proof, error);
+    if (status == KZ_OK && kz_proof_text_check(out_proof, known, &signers, &reason) != KZ_OK)
+        status = kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
+    return status;
+}
+
+int kz_audit_verify(const struct kz_audit_command *self, int count, char **arguments)
+{
+    int exit_code = KZ_EXIT_OK;
+    const char *by = "role";
+    struct request request = {.data = NULL};
+    struct kz_known_cluster known;
+    struct kz_proof_text proof;
+    struct kz_kept kept = {.proof = &proof};
+    struct kz_error error = {.text = ""};
+    const struct kz_option options[] = {
+        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
+        {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},
+        {"--checkpoint", KZ_OPTION_TEXT, false, &kept.path, 0, 0},
+        {"--by", KZ_OPTION_TEXT, false, &by, 0, 0}};
+    size_t option_count = sizeof options / sizeof options[0];
+    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+        return exit_code;
+
+    request.by_actor = strcmp(by, "actor") == 0;
+    if (!request.by_actor && strcmp(by, "role") != 0) {
+        kz_report("--by is role or actor, not \"%s\"", by);
+        return KZ_EXIT_USAGE;
+    }
+    bool is_known = request.cluster_file != NULL;
+    if (kept.path != NULL && !is_known) {
+        kz_report("--checkpoint needs --cluster-file, which says who may have signed it");
+        return KZ_EXIT_USAGE;
+    }
+    enum kz_status status = KZ_OK;
+    if (is_known) status = kz_kept_read_cluster(request.cluster_file, &known, &error);
+    if (status == KZ_OK && kept.path != NULL) status = read_kept(kept.path, &known, &proof, &error);
+    if (status != KZ_OK) return kz_report_error(&error);
+    return run(&request, is_known ? &known : NULL, &kept);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/audit/audit.h"
+#include "client/replay/history/change_index.h"
+
+/* The ledger of a running follower is read beside it: nothing in it ever changes. */
+int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source)
+{
+    struct kz_error error = {.text = ""};
+    enum kz_status status = kz_source_open(path, mode, out_source, &error);
+    if (status == KZ_LOCKED && mode == KZ_LOG_READ_ONLY && kz_trail_is_open(path))
+        status = kz_source_open_growing(path, out_source, &error);
+    if (status == KZ_OK) return KZ_EXIT_OK;
+    return kz_report_error(&error);
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/audit/saved_proof.h"
+
+#include "client/common/json/text_encoding.h"
+#include "log/files/directory.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+static bool is_space(char letter)
+{
+    return letter == ' ' || letter == '\t' || letter == '\r' || letter == '\n';
+}
+
+/* Makes TEXT what it was before an editor or a mail program kept it, but for its last newline: no
+ * space ends a line or the text. Returns: the new size. */
+static size_t mend(char *text, size_t size)
+{
+    size_t kept = 0;
+    for (size_t i = kz_saved_mark_size(text, size); i < size; i++) {
+        if (text[i] != '\n') {
+            text[kept++] = text[i];
+            continue;
+        }
+        while (kept > 0 && text[kept - 1] != '\n' && is_space(text[kept - 1]))
+            kept--;
+        text[kept++] = '\n';
+    }
+    while (kept > 0 && is_space(text[kept - 1]))
+        kept--;
+    return kept;
+}
+
+enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
+                            struct kz_error *error)
+{
+    char text[KZ_PROOF_TEXT_SIZE + 1];
+    struct kz_error reason = {.text = ""};
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return kz_error_set(error, kz_file_classify(errno), "cannot open %s: %s", path,
+                            strerror(errno));
+
+    size_t size = fread(text, 1, KZ_PROOF_TEXT_SIZE, file);
+    bool failed = ferror(file) != 0;
+    int code = errno;
+    (void)fclose(file);
+    if (failed)
+        return kz_error_set(error, kz_file_classify(code), "cannot read %s: %s", path,
+                            strerror(code));
+    const char *fault = kz_saved_fault(text, size);
+    if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
+    size = mend(text, size);
+    if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
+    text[size] = '\n';
+    if (kz_proof_text_parse(text, size + 1, out_proof, &reason) == KZ_OK) return KZ_OK;
+    (void)kz_proof_text_parse(text, size, out_proof, &reason); /* where it ends */
+    return kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
+}
+
+enum kz_status kz_kept_read_cluster(const char *path, struct kz_known_cluster *out_cluster,
+                                    struct kz_error *error)
+{
+    enum kz_status status = kz_cluster_file_read(path, out_cluster, error);
+    if (status != KZ_OK) error->status = status == KZ_IO ? kz_file_classify(errno) : KZ_USAGE;
+    return status;
+}
+
+enum kz_status kz_kept_compare(const struct kz_kept *kept, struct kz_log *log,
+                               struct kz_error *error)
+{
+    if (kept->path == NULL || kept->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
+    const struct kz_entry_proof *proved = &kept->proof->entry;
+    if (proved->index > kz_log_last_index(log)) return KZ_OK; /* kz_kept_judge() says so */
+
+    uint32_t size = 0;
+    struct kz_batch *batch = NULL;
+    enum kz_status status = kz_log_read(log, proved->index, 1, 0, &batch, error);
+    if (status != KZ_OK) return status;
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    if (size != proved->record_size || memcmp(record, proved->record, size) != 0)
+        status = kz_error_set(error, KZ_CORRUPT,
+                              "entry %" PRIu64 " is bad: %s proves that the nodes signed another",
+                              proved->index, kept->path);
+    kz_batch_release(batch);
+    return status;
+}
+
+void kz_kept_take(struct kz_kept *kept, const struct kz_replay_step *step,
+                  const struct kz_vouched *vouched)
+{
+    if (kept->path == NULL || step->index != kept->proof->checkpoint.fields.at) return;
+    kept->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
+    kept->differs = step->root == NULL ||
+                    memcmp(step->root, kept->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
+}
+
+enum kz_status kz_kept_judge(const struct kz_kept *kept, uint64_t last,
+                             const struct kz_vouched *vouched, struct kz_error *error)
+{
+    if (kept->path == NULL) return KZ_OK;
+    uint64_t at = kept->proof->checkpoint.fields.at;
+    if (last < at)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "the ledger ends with entry %" PRIu64 ", and the nodes signed %" PRIu64
+                            " entries (%s): the last ones are missing",
+                            last, at, kept->path);
+    if (!kept->differs) return KZ_OK;
+    if (vouched->entry > 0 && vouched->checkpoint.at >= at)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "two checkpoints disagree about the first %" PRIu64
+                            " entries: %s, and the one in entry %" PRIu64
+                            ". The nodes signed two histories: keep both, they prove it",
+                            at, kept->path, vouched->entry);
+    return kz_error_set(error, KZ_CORRUPT,
+                        "an entry from %" PRIu64 " to %" PRIu64
+                        " is bad: one was changed, added or removed after the nodes signed %s",
+                        kept->vouched + 1, at, kept->path);
+}

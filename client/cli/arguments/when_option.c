@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/cli/arguments/when_option.h"
+
+#include "statemachine/record/date.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define MINUTE_MS INT64_C(60000)
+#define DAY_MS    (1440 * MINUTE_MS)
+#define DATE_SIZE 10 /* of "2024-05-14" */
+#define HOUR_SIZE 5  /* of "07:00" */
+
+static bool parse_index(const char *text, struct kz_point *out_point)
+{
+    char *end = NULL;
+    errno = 0;
+    uint64_t index = strtoull(text, &end, 10);
+    if (text[0] < '0' || text[0] > '9' || *end != 0 || errno != 0 || index == 0) return false;
+    *out_point = (struct kz_point){.index = index};
+    return true;
+}
+
+static bool parse_offset(const char *text, struct kz_point *point)
+{
+    int32_t minutes = 0;
+    if (*text == 0) return true;
+
+    point->has_offset = true;
+    if (strcmp(text, "Z") == 0) return true;
+    if (*text != '+' && *text != '-') return false;
+    if (!kz_hour_parse(text + 1, strlen(text + 1), &minutes) || minutes >= 1440) return false;
+    point->utc_offset_minutes = *text == '-' ? -minutes : minutes;
+    return true;
+}
+
+/* Reads what follows the date: "T07:00", "T07:00:30", each with or without an offset. */
+static bool parse_time(const char *text, struct kz_point *point)
+{
+    int32_t minutes = 0;
+    if (strnlen(text, 1 + HOUR_SIZE) < 1 + HOUR_SIZE || text[0] != 'T') return false;
+    if (!kz_hour_parse(text + 1, HOUR_SIZE, &minutes) || minutes >= 1440) return false;
+    point->begin += minutes * MINUTE_MS;
+    point->end = point->begin + MINUTE_MS;
+    text += 1 + HOUR_SIZE;
+    if (*text == ':') {
+        if (text[1] < '0' || text[1] > '5' || text[2] < '0' || text[2] > '9') return false;
+        point->begin += ((text[1] - '0') * 10 + text[2] - '0') * INT64_C(1000);
+        point->end = point->begin + 1000;
+        text += 3;
+    }
+    return parse_offset(text, point);
+}
+
+/* Reads "2024-05-14", or "14.05.2024", as people here write it. With dots the day is first. */
+static bool parse_date(const char *text, int32_t *out_date)
+{
+    char date[DATE_SIZE + 1];
+    if (strnlen(text, DATE_SIZE) < DATE_SIZE) return false;
+    if (text[2] != '.' || text[5] != '.') return kz_date_parse(text, DATE_SIZE, out_date);
+    (void)snprintf(date, sizeof date, "%.4s-%.2s-%.2s", text + 6, text + 3, text);
+    return kz_date_parse(date, DATE_SIZE, out_date);
+}
+
+bool kz_point_parse(const char *text, struct kz_point *out_point)
+{
+    int32_t date = 0;
+    if (parse_index(text, out_point)) return true;
+    if (!parse_date(text, &date)) return false;
+
+    struct kz_point point = {.is_time = true, .begin = date * DAY_MS, .end = (date + 1) * DAY_MS};
+    if (text[DATE_SIZE] != 0 && !parse_time(text + DATE_SIZE, &point)) return false;
+    *out_point = point;
+    return true;
+}
+
+bool kz_point_is_day(const struct kz_point *point)
+{
+    return point->is_time && point->end - point->begin == DAY_MS;
+}

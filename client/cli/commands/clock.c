@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* clock show, clock accept. */
+#include "client/cli/commands/member_common.h"
+
+#include <stdio.h>
+
+#define APART_MS     5000
+#define SPAN_SIZE    32
+#define TROUBLE_SIZE 1024
+
+/* A node's clock as people read it. */
+static json_t *clock_text(const struct cli *cli, const struct kezek_member *member)
+{
+    if (member->clock_ms == 0) return json_string("not connected");
+    json_t *time = kz_cli_time(cli, member->clock_ms, 0);
+    json_t *text = json_sprintf("%s, %s", json_is_string(time) ? json_string_value(time) : "?",
+                                member->synchronized ? "synchronized" : "not synchronized");
+    json_decref(time);
+    return text;
+}
+
+static json_t *clock_object(const struct kezek_member *member)
+{
+    json_t *object = json_object();
+    kz_cli_add(object, "id", json_integer((json_int_t)member->id));
+    kz_cli_add(object, "clock",
+               member->clock_ms == 0 ? json_null() : json_integer(member->clock_ms));
+    kz_cli_add(object, "synchronized", json_boolean(member->synchronized));
+    return object;
+}
+
+/* Writes how long MS is, in one unit. */
+static const char *write_span(int64_t ms, char out[static SPAN_SIZE])
+{
+    static const struct {
+        int64_t ms;
+        const char *name;
+    } units[] = {{86400000, "days"}, {3600000, "h"}, {60000, "min"}, {1000, "s"}};
+    unsigned i = 0;
+
+    while (i < 3 && ms < 2 * units[i].ms)
+        i++;
+    int64_t count = (ms + units[i].ms / 2) / units[i].ms;
+    (void)snprintf(out, SPAN_SIZE, "%lld %s", (long long)count, units[i].name);
+    return out;
+}
+
+/* Returns: what the clocks of most nodes show: the middle one of those that are known; 0: none is.
+ */
+static int64_t find_most(const struct kezek_members *members)
+{
+    int64_t sorted[MEMBERS_MAX];
+    unsigned known = 0;
+
+    for (uint32_t i = 0; i < members->count && known < MEMBERS_MAX; i++) {
+        int64_t clock_ms = members->members[i].clock_ms;
+        unsigned at = known;
+        if (clock_ms == 0) continue; /* not connected */
+        for (known++; at > 0 && sorted[at - 1] > clock_ms; at--)
+            sorted[at] = sorted[at - 1];
+        sorted[at] = clock_ms;
+    }
+    return known == 0 ? 0 : sorted[known / 2];
+}
+
+/* Names the nodes whose clocks differ from most: they stop nothing until one of them leads, or most
+ * of the others are the wrong ones. */
+static void name_wrong(const struct kezek_members *members, int64_t most_ms, FILE *out)
+{
+    bool is_first = true;
+
+    for (uint32_t i = 0; i < members->count; i++) {
+        const struct kezek_member *member = &members->members[i];
+        int64_t ahead_ms = member->clock_ms - most_ms;
+        int64_t apart_ms = ahead_ms < 0 ? -ahead_ms : ahead_ms;
+        char span[SPAN_SIZE];
+        if (member->clock_ms == 0 || apart_ms <= APART_MS) continue;
+        fprintf(out, "%snode %llu's clock is %s %s most", is_first ? "" : ", ",
+                (unsigned long long)member->id, write_span(apart_ms, span),
+                ahead_ms > 0 ? "ahead of" : "behind");
+        is_first = false;
+    }
+    if (!is_first) fputs(": see which clocks are right, and set the others", out);
+}
+
+/* The time of a ledger never goes back, so a ledger that went ahead waits for the clocks. */
+static void tell_ahead(int64_t ahead_ms, FILE *out)
+{
+    char span[SPAN_SIZE];
+
+    if (ahead_ms <= APART_MS) return;
+    if (ftell(out) > 0) fputs("; ", out);
+    write_span(ahead_ms, span);
+    fprintf(
+        out,
+        "the last entry is %s ahead of the clocks: if these are right, wait %s; until then each "
+        "new entry gets the same time, and no evening or morning comes",
+        span, span);
+}
+
+/* Returns: what is wrong with the clocks, or with the ledger beside them; null: nothing. */
+static json_t *find_trouble(const struct kezek_answer *answer)
+{
+    const struct kezek_members *members = answer->members;
+    int64_t most_ms = find_most(members);
+    char text[TROUBLE_SIZE] = "";
+    FILE *out = fmemopen(text, sizeof text, "w");
+
+    if (out == NULL) return json_null();
+    if (members->clock_trouble != NULL)
+        fputs(members->clock_trouble, out);
+    else if (most_ms != 0)
+        name_wrong(members, most_ms, out);
+    if (most_ms != 0) tell_ahead(answer->time - most_ms, out);
+    fclose(out);
+    return text[0] == '\0' ? json_null() : json_string(text);
+}
+
+/* Returns: one row. */
+static json_t *row_of(const struct cli *cli, const struct kezek_answer *answer)
+{
+    const struct kezek_members *members = answer->members;
+    json_t *row = json_object();
+    json_t *nodes = json_array();
+    kz_cli_add(row, "last_entry", kz_cli_time(cli, answer->time, 0));
+    for (uint32_t i = 0; i < members->count; i++) {
+        const struct kezek_member *member = &members->members[i];
+        char name[32];
+        (void)snprintf(name, sizeof name, "node %llu", (unsigned long long)member->id);
+        if (kz_cli_is_json(cli))
+            (void)json_array_append_new(nodes, clock_object(member));
+        else
+            kz_cli_add(row, name, clock_text(cli, member));
+    }
+    if (kz_cli_is_json(cli)) kz_cli_add(row, "members", json_incref(nodes));
+    json_decref(nodes);
+    kz_cli_add(row, "trouble", find_trouble(answer));
+    return row;
+}
+
+/* Any node answers, also while nobody leads. */
+int kz_cli_clock_show(const struct cli *cli, const struct subcommand *self)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,
+                                            .freshness = KEZEK_LOCAL};
+    (void)self;
+    struct kezek_connection *connection = kz_cli_connect(cli, true, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    int code = answer->code == KEZEK_OK ? kz_cli_print_one(cli, row_of(cli, answer))
+                                        : kz_cli_fail_answer(answer);
+    kezek_disconnect(connection);
+    return code;
+}
+
+int kz_cli_clock_accept(const struct cli *cli, const struct subcommand *self)
+{
+    struct kezek_change change = {sizeof change, .what = KEZEK_CLOCK_ACCEPT};
+    struct kezek_changed changed;
+    (void)self;
+    struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = kz_member_change(connection, &change, &changed);
+    kezek_disconnect(connection);
+    if (code != EXIT_OK) return code;
+
+    json_t *row = json_object();
+    kz_cli_add(row, "accepted", json_true());
+    kz_cli_add(row, "index", kz_cli_number_or_null(changed.index));
+    return kz_cli_print_one(cli, row);
+}

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* endpoint health and status: each endpoint is asked by itself, whoever leads. Health is what the
+ * node says at /readyz too, and is waited for. */
+#include "client/cli/cli.h"
+#include "client/lib/trust/cluster_file.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#define TIMEOUT_MS   3000
+#define LOOK_MS      100 /* between two questions to a node that is not healthy */
+#define DIGITS_SHOWN 8   /* of a digest, in a table */
+#define LIST_SIZE    (KZ_KNOWN_NODES_MAX * (KZ_ADDRESS_SIZE_MAX + 1) + 1)
+
+struct probe {
+    bool answered;
+    bool healthy;
+    uint64_t took_ms;
+    struct kezek_status status;
+    char trouble[1024];
+};
+
+static void ask(struct kezek_connection *connection, enum kezek_freshness freshness,
+                struct probe *probe)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
+                                            .freshness = freshness};
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+
+    probe->answered = answer->code == KEZEK_OK;
+    if (probe->answered) probe->status = *answer->status;
+    const char *trouble = probe->answered ? answer->status->health : answer->text;
+    (void)snprintf(probe->trouble, sizeof probe->trouble, "%s", trouble == NULL ? "" : trouble);
+}
+
+/* A node that is too old to say how it is has to prove that it is in touch with a majority. */
+static void await_health(struct kezek_connection *connection, uint32_t timeout_ms,
+                         struct probe *probe)
+{
+    const struct timespec pause = {.tv_nsec = LOOK_MS * 1000000L};
+    uint64_t deadline_ms = kezek_now_ms() + timeout_ms;
+
+    for (;;) {
+        ask(connection, KEZEK_LOCAL, probe);
+        bool says = probe->answered && probe->status.health != NULL;
+        if (probe->answered && !says) ask(connection, KEZEK_LINEARIZABLE, probe);
+        probe->healthy = says ? probe->status.ready : probe->answered;
+        if (!says || probe->healthy || kezek_now_ms() >= deadline_ms) return;
+        (void)nanosleep(&pause, NULL);
+    }
+}
+
+/* Returns: false after it has said that ENDPOINT is no address. */
+static bool ask_endpoint(const struct cli *cli, const char *endpoint, bool for_health,
+                         struct probe *probe)
+{
+    const struct kezek_options options = {
+        sizeof options,
+        .endpoints = endpoint,
+        .cluster_file = cli->cluster_file,
+        .key_file = cli->key_file,
+        .timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : TIMEOUT_MS,
+        .any_node = true,
+    };
+    struct kezek_error error;
+    *probe = (struct probe){.answered = false};
+    struct kezek_connection *connection = kezek_connect(&options, &error);
+    if (connection == NULL) {
+        (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
+        return false;
+    }
+    uint64_t begun = kezek_now_ms();
+    if (for_health)
+        await_health(connection, options.timeout_ms, probe);
+    else
+        ask(connection, KEZEK_LOCAL, probe);
+    probe->took_ms = kezek_now_ms() - begun;
+    kezek_disconnect(connection);
+    return true;
+}
+
+/* A table has 80 columns, so it leaves out what can be seen from the other rows. */
+static void shorten(json_t *row)
+{
+    static const char *const left_out[] = {"leader", "last_index", "commit_index", "bytes"};
+    const char *digest = json_string_value(json_object_get(row, "digest"));
+
+    for (unsigned i = 0; i < sizeof left_out / sizeof left_out[0]; i++)
+        (void)json_object_del(row, left_out[i]);
+    if (digest != NULL) kz_cli_add(row, "digest", json_stringn(digest, DIGITS_SHOWN));
+}
+
+static json_t *status_row(const struct cli *cli, const char *endpoint, const struct probe *probe)
+{
+    json_t *row = json_object();
+    json_t *value;
+    const char *key;
+
+    kz_cli_add(row, "endpoint", json_null());
+    kz_cli_add_fields(cli, row, KZ_ITEM_STATUS, &probe->status,
+                      "node role term leader last_index commit_index applied_index "
+                      "waiting used_bytes:bytes digest",
+                      0);
+    if (!probe->answered) {
+        json_object_foreach(row, key, value)(void)
+            json_object_iter_set_new(row, json_object_key_to_iter(key), json_null());
+        kz_cli_add(row, "role", json_string("unreachable"));
+    }
+    kz_cli_add(row, "endpoint", json_string(endpoint));
+    if (cli->format == FORMAT_TABLE) shorten(row);
+    return row;
+}
+
+static json_t *health_row(const struct cli *cli, const char *endpoint, const struct probe *probe)
+{
+    json_t *row = json_object();
+    (void)cli;
+
+    kz_cli_add(row, "endpoint", json_string(endpoint));
+    kz_cli_add(row, "healthy", json_boolean(probe->healthy));
+    kz_cli_add(row, "took_ms", json_integer((json_int_t)probe->took_ms));
+    kz_cli_add(row, "trouble", probe->healthy ? json_null() : json_string(probe->trouble));
+    return row;
+}
+
+/* Writes the addresses of the cluster file's present nodes. Returns: false after it has said what
+ * is wrong with the file. */
+static bool list_known(const struct cli *cli, char out[static LIST_SIZE])
+{
+    struct kz_known_cluster cluster;
+    struct kz_error error;
+    size_t size = 0;
+
+    if (kz_cluster_file_read(cli->cluster_file, &cluster, &error) != KZ_OK) {
+        (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
+        return false;
+    }
+    for (unsigned i = 0; i < cluster.count; i++) {
+        if (cluster.nodes[i].until > 0) continue;
+        size += (size_t)sprintf(out + size, "%s%s", size == 0 ? "" : ",", cluster.nodes[i].client);
+    }
+    return true;
+}
+
+/* The cluster file may be older than the members, so the cluster is asked first. The library learns
+ * their keys meanwhile. Returns: false when no list came. */
+static bool list_members(struct kezek_connection *connection, char out[static LIST_SIZE])
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS};
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    size_t size = 0;
+
+    for (unsigned i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
+        const char *address = answer->members->members[i].client;
+        if (address[0] == '\0') return false; /* never heard from */
+        size += (size_t)sprintf(out + size, "%s%s", size == 0 ? "" : ",", address);
+    }
+    return size > 0;
+}
+
+static int each_endpoint(const struct cli *cli, bool for_health,
+                         json_t *(*make_row)(const struct cli *cli, const char *endpoint,
+                                             const struct probe *probe))
+{
+    char known[LIST_SIZE] = "";
+    struct kezek_connection *connection = kz_cli_connect(cli, true, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    bool is_listed = cli->cluster_file != NULL && list_members(connection, known);
+    kezek_disconnect(connection);
+
+    if (cli->endpoints == NULL && !is_listed && !list_known(cli, known)) return EXIT_USAGE;
+    json_t *rows = json_array();
+    bool all = true;
+    bool lacks_leader = false;
+    for (const char *next = cli->endpoints == NULL ? known : cli->endpoints; *next != '\0';) {
+        char endpoint[KEZEK_ADDRESS_SIZE];
+        struct probe probe;
+        size_t size = strcspn(next, ",");
+        (void)snprintf(endpoint, sizeof endpoint, "%.*s", (int)size, next);
+        if (!ask_endpoint(cli, endpoint, for_health, &probe)) {
+            json_decref(rows);
+            return EXIT_USAGE;
+        }
+        all = all && (for_health ? probe.healthy : probe.answered);
+        lacks_leader |= for_health && !probe.healthy && probe.answered && probe.status.leader == 0;
+        (void)json_array_append_new(rows, make_row(cli, endpoint, &probe));
+        next += size + (next[size] == ',');
+    }
+    (void)kz_cli_print(cli, rows, false);
+    if (lacks_leader) (void)fputs(WAY_BACK "\n", stderr);
+    return all ? EXIT_OK : EXIT_UNAVAILABLE;
+}
+
+int kz_cli_endpoint_health(const struct cli *cli, const struct subcommand *self)
+{
+    (void)self;
+    return each_endpoint(cli, true, health_row);
+}
+
+int kz_cli_endpoint_status(const struct cli *cli, const struct subcommand *self)
+{
+    (void)self;
+    return each_endpoint(cli, false, status_row);
+}

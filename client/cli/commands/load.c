@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* load: appends the commands of a file of JSON lines, in the file's order, with many in flight.
+ *
+ * A file is checked first: nothing is sent of one with a line that is no command. Of standard input
+ * all before such a line was sent. It stops too when the cluster does not answer. Lines that the
+ * rules refuse are reported, and it goes on.
+ *
+ * A file whose lines have request ids may be loaded again: what is in the ledger comes back as
+ * repeated. Lines without one would count twice, and a load that stops early says so. */
+#include "client/cli/commands/load.h"
+
+#include "client/cli/line_input.h"
+#include "client/common/json/date_checks.h"
+#include "client/common/json/json_lines.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* Less than a node takes from one connection. So it never refuses a part of a frame as too busy,
+ * and the ledger keeps the file's order. */
+#define IN_FLIGHT_MAX 4096
+#define TIMEOUT_MS    120000 /* longer than an actor's budget of refusals is spent for */
+#define LINES_A_TURN  256
+#define TURN_MS       20
+#define PROGRESS_MS   200
+
+static void on_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    struct loaded_line *line = data;
+    kz_load_report_outcome(line, outcome);
+    free(line);
+}
+
+/* Reads a line's record into OUT, and whether its request id was drawn. Returns: its size, 0 after
+ * it has said what is wrong. */
+static size_t read_record(struct load *load, const char *text, size_t size,
+                          uint8_t out[static KZ_RECORD_SIZE_MAX], bool *out_drawn)
+{
+    static struct kz_line line;
+    struct kz_error why;
+    char sentence[128];
+
+    if (kz_line_parse(text, size, KZ_LINE_COMMAND, &line, &why) != KZ_OK ||
+        kz_applied_check_entry(&line.entry, &why) != KZ_OK) {
+        kz_load_report_malformed(load, why.text);
+        return 0;
+    }
+    if (kz_type_is_clock(line.entry.type) || kz_type_is_cluster(line.entry.type)) {
+        (void)snprintf(sentence, sizeof sentence, "a \"%s\" is written by the cluster alone",
+                       kz_word(&kz_entry_type_words, line.entry.type));
+        kz_load_report_malformed(load, sentence);
+        return 0;
+    }
+    if (line.entry.type == KZ_ACTOR && kz_actor_lacks_key(&line.entry.actor_entry)) {
+        kz_load_report_malformed(load, "missing: \"key_hash\"; every role but none needs a key");
+        return 0;
+    }
+    if (line.entry.type == KZ_APPLICATION && load->territory == 0)
+        load->territory = line.entry.application.territory;
+    line.entry.time = 0;
+    line.entry.signature.key_size = 0; /* of an exported line: whoever loads it asks anew */
+    if (load->cli->actor != 0) line.entry.actor = load->cli->actor;
+    *out_drawn = !kz_has_request(line.entry.request);
+    struct kezek_error error;
+    if (*out_drawn && kezek_draw_request(line.entry.request, &error) != KEZEK_OK) {
+        kz_load_report_malformed(load, error.text);
+        return 0;
+    }
+    return kz_record_encode(&line.entry, out, KZ_RECORD_SIZE_MAX);
+}
+
+/* Waits for more of a pipe; a file is always ready. Commands in flight go on meanwhile. */
+static void wait_for_input(struct load *load, const struct input *input)
+{
+    while (!kz_input_ready(input, 0)) {
+        bool busy = kezek_client_waiting(kezek_connection_client(load->connection)) > 0;
+        if (!busy && kz_input_ready(input, TURN_MS)) return;
+        kezek_connection_turn(load->connection, busy ? TURN_MS : 0);
+        kz_load_report_progress(load, false);
+    }
+}
+
+/* Takes the next line that is not blank. Returns: false at the end, and after it has said that the
+ * next one can not be read. */
+static bool next_line(struct load *load, struct input *input, const char **out_text,
+                      size_t *out_size)
+{
+    for (;;) {
+        if (kz_input_take(input, out_text, out_size)) {
+            load->lines++;
+            load->bytes += *out_size;
+            bool is_part = *out_size > KZ_LINE_INPUT_SIZE_MAX; /* of a line that is too long */
+            if (is_part || !kz_line_is_blank(*out_text, *out_size)) return true;
+        } else if (!input->ended) {
+            wait_for_input(load, input);
+            kz_input_read(input);
+        } else {
+            break;
+        }
+    }
+    if (input->error != 0) {
+        load->lines++; /* the one that could not be read */
+        kz_load_report_malformed(load, strerror(input->error));
+    }
+    return false;
+}
+
+/* Reads all lines of a file, and begins anew. Returns: false after it has said which one is no
+ * command. */
+static bool check_file(struct load *load, struct input *input)
+{
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    const char *text;
+    size_t size;
+    bool drawn;
+
+    while (!load->malformed && next_line(load, input, &text, &size))
+        (void)read_record(load, text, size, record, &drawn);
+    load->lines = load->bytes = 0;
+    input->start = input->end = 0;
+    input->ended = false;
+    if (load->malformed) return false;
+    if (lseek(input->file, 0, SEEK_SET) == 0) return true;
+    (void)kz_cli_fail(EXIT_REFUSED, "cannot rewind %s: %s", load->path, strerror(errno));
+    return false;
+}
+
+/* Reads one line and sends it, or says what is wrong. */
+static void send_line(struct load *load, const char *text, size_t text_size)
+{
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    struct kezek_error error = {.text = "out of memory"};
+    bool drawn = false;
+
+    size_t size = read_record(load, text, text_size, record, &drawn);
+    if (size == 0) return;
+    struct loaded_line *line = malloc(sizeof *line);
+    if (line != NULL) *line = (struct loaded_line){load, load->lines, drawn};
+    if (line == NULL ||
+        kezek_client_submit_record(kezek_connection_client(load->connection), record, size,
+                                   on_outcome, line, &error) != KEZEK_OK) {
+        kz_load_report_malformed(load, error.text);
+        free(line);
+    }
+}
+
+/* Sends and receives between lines, and waits while too much is in flight. */
+static void keep_pace(struct load *load)
+{
+    if (load->lines % LINES_A_TURN != 0) return;
+
+    kezek_connection_turn(load->connection, 0);
+    (void)kezek_connection_run(load->connection, IN_FLIGHT_MAX, 0);
+    kz_load_report_progress(load, false);
+}
+
+static void send_all(struct load *load, struct input *input)
+{
+    const char *text;
+    size_t size;
+
+    while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size)) {
+        send_line(load, text, size);
+        keep_pace(load);
+    }
+    while (kezek_connection_run(load->connection, 0, PROGRESS_MS) > 0)
+        kz_load_report_progress(load, false);
+    kz_load_report_progress(load, true);
+}
+
+/* Asks for the clock by which the file's dates are told. */
+static void ask_clock(struct load *load)
+{
+    struct kezek_error error;
+    struct kezek_territory territory;
+    if (load->territory != 0 && kz_cli_ask_territory(load->connection, load->cli, load->territory,
+                                                     &territory, &error) == KEZEK_OK)
+        load->utc_offset_minutes = territory.utc_offset_minutes;
+}
+
+static int exit_code_of(const struct load *load)
+{
+    if (load->unanswered > 0) return EXIT_UNAVAILABLE;
+    return load->malformed || load->refused > 0 ? EXIT_REFUSED : EXIT_OK;
+}
+
+int kz_cli_load(const struct cli *cli, const struct subcommand *self)
+{
+    struct stat status;
+    struct load load = {
+        .cli = cli,
+        .path = kz_cli_value(cli, "file"),
+        .progress = isatty(STDERR_FILENO) != 0,
+        .begun_ms = kezek_now_ms(),
+    };
+    if (load.path == NULL) {
+        return kz_cli_fail_usage(self);
+    }
+    bool is_stdin = strcmp(load.path, "-") == 0;
+    static struct input input;
+    input.file = is_stdin ? STDIN_FILENO : open(load.path, O_RDONLY | O_CLOEXEC);
+    if (input.file < 0 || fstat(input.file, &status) != 0)
+        return kz_cli_fail(EXIT_USAGE, "%s: %s", load.path, strerror(errno));
+
+    if (is_stdin) load.path = "<stdin>";
+    if (S_ISREG(status.st_mode)) {
+        load.bytes_in_all = (uint64_t)status.st_size;
+        if (!check_file(&load, &input)) {
+            (void)close(input.file);
+            return EXIT_REFUSED;
+        }
+    }
+    load.connection = kz_cli_connect(cli, false, TIMEOUT_MS);
+    if (load.connection != NULL) {
+        ask_clock(&load);
+        send_all(&load, &input);
+        kz_load_report_summary(&load);
+        kz_load_forget_children(&load);
+        kezek_disconnect(load.connection);
+    }
+    (void)close(input.file);
+    return load.connection == NULL ? EXIT_USAGE : exit_code_of(&load);
+}

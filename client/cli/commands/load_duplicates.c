@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The children that a load brought in: a child that comes again is refused, and the two dates are
+ * told. The earlier one is often right, and only an open register can take it. */
+#include "client/cli/commands/load.h"
+
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* What R14 looks for, and where it came from. */
+struct loaded_child {
+    uint8_t child[KZ_ID_SIZE];
+    uint32_t territory;
+    uint8_t kind;
+    uint64_t line;
+    uint64_t application;
+    int64_t applied_at;
+};
+
+static int compare(const void *a, const void *b)
+{
+    const struct loaded_child *first = a;
+    const struct loaded_child *second = b;
+    int order = memcmp(first->child, second->child, KZ_ID_SIZE);
+    if (order != 0) return order;
+    if (first->territory != second->territory) return first->territory < second->territory ? -1 : 1;
+    return first->kind - second->kind;
+}
+
+/* Returns: whether OUTCOME is that of an older register's application. */
+static bool read_child(const struct kezek_outcome *outcome, struct loaded_child *out)
+{
+    struct kz_entry entry;
+    if (kz_record_decode(outcome->record, outcome->record_size, &entry) != KZ_OK ||
+        entry.type != KZ_APPLICATION || !entry.application.has_applied_at)
+        return false;
+    *out = (struct loaded_child){.territory = entry.application.territory,
+                                 .kind = entry.application.kind,
+                                 .application = outcome->index,
+                                 .applied_at = entry.application.applied_at};
+    memcpy(out->child, entry.application.child, KZ_ID_SIZE);
+    return true;
+}
+
+void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_outcome *outcome)
+{
+    struct loaded_child child;
+    if (!read_child(outcome, &child)) return;
+    child.line = line;
+    struct loaded_child *kept = malloc(sizeof *kept);
+    if (kept == NULL) return; /* the load goes on: a reason may be shorter */
+    *kept = child;
+    void *const *found = tsearch(kept, &load->children, compare);
+    if (found == NULL || *found != kept) free(kept);
+}
+
+static const char *date_of(const struct load *load, int64_t time,
+                           char out[static KZ_DATE_TEXT_SIZE])
+{
+    int32_t minutes = 0;
+    kz_date_format(kz_date_at(time, load->utc_offset_minutes, &minutes), out);
+    return out;
+}
+
+bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outcome *outcome,
+                               char out[static LOAD_REASON_SIZE])
+{
+    char now[KZ_DATE_TEXT_SIZE];
+    char before[KZ_DATE_TEXT_SIZE];
+    struct loaded_child child;
+    if (!read_child(outcome, &child)) return false;
+    void *const *found = tfind(&child, &load->children, compare);
+    if (found == NULL) {
+        (void)snprintf(
+            out, LOAD_REASON_SIZE,
+            "the child has a live application of this kind in the territory, and here its "
+            "date is %s. To compare, find the child's pseudonym in what `kezek-audit "
+            "table` writes",
+            date_of(load, child.applied_at, now));
+        return true;
+    }
+    const struct loaded_child *first = *found;
+    int size = snprintf(
+        out, LOAD_REASON_SIZE,
+        "line %" PRIu64 " brought in this child with the date %s, and here it is %s", first->line,
+        date_of(load, first->applied_at, before), date_of(load, child.applied_at, now));
+    if (child.applied_at < first->applied_at)
+        (void)snprintf(out + size, LOAD_REASON_SIZE - (size_t)size,
+                       ". If the earlier date is right, type `kezek withdraw %" PRIu64
+                       "` and load this line again, before the register is closed",
+                       first->application);
+    return true;
+}
+
+void kz_load_forget_children(struct load *load)
+{
+    while (load->children != NULL) {
+        struct loaded_child *child = *(struct loaded_child **)load->children;
+        (void)tdelete(child, &load->children, compare);
+        free(child);
+    }
+}

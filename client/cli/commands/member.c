@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* member list, add, update, promote, remove; leader move. */
+#include "client/cli/commands/member_common.h"
+
+#include "statemachine/base/hex.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define MEET_TIMES 12
+#define MEET_MS    250
+
+/* ---- list ---- */
+
+static json_t *key_of(const struct kezek_member *member)
+{
+    static const uint8_t none[sizeof member->key];
+    bool is_known = memcmp(member->key, none, sizeof none) != 0;
+    return is_known ? kz_cli_hex(member->key, sizeof member->key) : json_null();
+}
+
+static json_t *member_row(const struct kezek_members *members, const struct kezek_member *member,
+                          bool is_table)
+{
+    bool leader_answers = members->node == members->leader;
+    uint64_t behind = members->last_index > member->match ? members->last_index - member->match : 0;
+    json_t *row = json_object();
+
+    kz_cli_add(row, "id", json_integer((json_int_t)member->id));
+    kz_cli_add(row, "role", json_string(member->role));
+    kz_cli_add(row, "leader", json_boolean(member->id == members->leader));
+    kz_cli_add(row, "connected", json_boolean(member->connected));
+    if (!is_table) { /* which has 80 columns */
+        kz_cli_add(row, "match",
+                   leader_answers ? json_integer((json_int_t)member->match) : json_null());
+    }
+    kz_cli_add(row, "behind", leader_answers ? json_integer((json_int_t)behind) : json_null());
+    kz_cli_add(row, "peer", json_string(member->peer));
+    kz_cli_add(row, "client", json_string(member->client));
+    if (!is_table) kz_cli_add(row, "key", key_of(member));
+    bool is_near = member->round_trip_ms > 0;
+    kz_cli_add(row, "rtt_ms",
+               is_near ? json_integer((json_int_t)member->round_trip_ms) : json_null());
+    return row;
+}
+
+int kz_cli_member_list(const struct cli *cli, const struct subcommand *self)
+{
+    struct member_list list;
+    struct kezek_connection *connection = kz_cli_connect(cli, cli->local, MEMBER_TIMEOUT_MS);
+    (void)self;
+    if (connection == NULL) return EXIT_USAGE;
+
+    int code = kz_member_finish(connection, cli, kz_member_ask(connection, cli, &list));
+    if (code != EXIT_OK) return code;
+
+    json_t *rows = json_array();
+    for (uint32_t i = 0; i < list.members.count; i++)
+        (void)json_array_append_new(
+            rows, member_row(&list.members, &list.items[i], cli->format == FORMAT_TABLE));
+    return kz_cli_print(cli, rows, false);
+}
+
+/* ---- promote, remove ---- */
+
+/* A node takes the removal of a number that is no member for one that was done before. Returns:
+ * EXIT_OK when ID is a member; else an exit code, after it has said what is wrong. */
+static int check_member(struct kezek_connection *connection, const struct cli *cli, uint64_t id)
+{
+    struct member_list list;
+    int code = kz_member_ask(connection, cli, &list);
+    if (code != EXIT_OK || kz_member_find(&list, id) != NULL) return code;
+    return kz_cli_fail(EXIT_NOT_FOUND, "the cluster has no member %llu", (unsigned long long)id);
+}
+
+/* An even number of voters survives the loss of no more than the odd one below it. */
+static void warn_of_even_voters(struct kezek_connection *connection, const struct cli *cli)
+{
+    struct member_list list;
+    unsigned voters = 0;
+    if (kz_member_ask(connection, cli, &list) != EXIT_OK) return;
+    for (uint32_t i = 0; i < list.members.count; i++)
+        voters += strcmp(list.items[i].role, "voter") == 0;
+    if (voters == 0 || voters % 2 == 1) return;
+    (void)fprintf(stderr,
+                  "%u nodes vote now, and %u of them may be lost, as with %u. An odd number is "
+                  "better: promote one more, or remove one\n",
+                  voters, voters / 2 - 1, voters - 1);
+}
+
+static int change_one(const struct cli *cli, const struct subcommand *self,
+                      struct kezek_change change, const char *role)
+{
+    struct kezek_changed changed = {.index = 0};
+    if (!kz_member_number(cli, self, "node", &change.node)) return EXIT_USAGE;
+
+    struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = EXIT_OK;
+    if (change.what == KEZEK_MEMBER_REMOVE) code = check_member(connection, cli, change.node);
+    if (code == EXIT_OK) code = kz_member_change(connection, &change, &changed);
+    if (code == EXIT_OK) warn_of_even_voters(connection, cli);
+    code = kz_member_finish(connection, cli, code);
+    return code == EXIT_OK ? kz_member_print(cli, change.node, role, changed.index) : code;
+}
+
+int kz_cli_member_promote(const struct cli *cli, const struct subcommand *self)
+{
+    return change_one(
+        cli, self, (struct kezek_change){sizeof(struct kezek_change), .what = KEZEK_MEMBER_PROMOTE},
+        "voter");
+}
+
+int kz_cli_member_remove(const struct cli *cli, const struct subcommand *self)
+{
+    return change_one(
+        cli, self, (struct kezek_change){sizeof(struct kezek_change), .what = KEZEK_MEMBER_REMOVE},
+        "removed");
+}
+
+/* ---- add, update ---- */
+
+/* Reads "4=127.0.0.1:7004" or "4=127.0.0.1:7004#KEY", and --client. The peer address is kept in
+ * PEER. Returns: false after it has said what is wrong. */
+static bool read_place(const struct cli *cli, const struct subcommand *self,
+                       enum kezek_change_what what, struct kezek_change *out,
+                       char peer[static KEZEK_ADDRESS_SIZE])
+{
+    char number[24];
+    const char *node = kz_cli_value(cli, "node");
+    const char *equals = node == NULL ? NULL : strchr(node, '=');
+
+    *out = (struct kezek_change){
+        sizeof(struct kezek_change),
+        .what = what,
+        .peer = peer,
+        .client = kz_cli_value(cli, "client"),
+    };
+    if (equals == NULL || out->client == NULL) {
+        (void)kz_cli_fail_usage(self);
+        return false;
+    }
+    const char *key = strchr(equals, '#');
+    if (key != NULL && what == KEZEK_MEMBER_UPDATE) {
+        (void)kz_cli_fail(EXIT_USAGE, "a member keeps its key: leave out the # and what follows");
+        return false;
+    }
+    if (key != NULL && !kz_hex_read(key + 1, out->key, sizeof out->key)) {
+        (void)kz_cli_fail(EXIT_USAGE, "behind the # is no key of 64 hex digits; on that machine "
+                                      "`kezekd key --data DIR` prints it");
+        return false;
+    }
+    size_t size = strcspn(equals + 1, "#");
+    if (size >= KEZEK_ADDRESS_SIZE) {
+        (void)kz_cli_fail(EXIT_USAGE, "the peer address has more than %d bytes",
+                          KEZEK_ADDRESS_SIZE - 1);
+        return false;
+    }
+    (void)snprintf(peer, KEZEK_ADDRESS_SIZE, "%.*s", (int)size, equals + 1);
+    (void)snprintf(number, sizeof number, "%.*s", (int)(equals - node), node);
+    return kz_cli_number(number, "node", 1, INT64_MAX, &out->node);
+}
+
+/* Waits until node ID, which is a member, is connected. If it is not, that is told, with WHY.
+ * Returns: its role; it may have been a member before it was added. */
+static const char *meet(struct kezek_connection *connection, const struct cli *cli, uint64_t id,
+                        const char *why)
+{
+    struct member_list list;
+    const struct kezek_member *member = NULL;
+    for (unsigned i = 0; i < MEET_TIMES; i++) {
+        if (i > 0) kz_member_pass(connection, MEET_MS);
+        if (kz_member_ask(connection, cli, &list) != EXIT_OK) return "standby";
+        member = kz_member_find(&list, id);
+        if (member == NULL || member->connected) break;
+    }
+    if (member != NULL && !member->connected) {
+        (void)fprintf(stderr, "node %llu is %s\n", (unsigned long long)id, why);
+    }
+    return member != NULL && strcmp(member->role, "voter") == 0 ? "voter" : "standby";
+}
+
+int kz_cli_member_add(const struct cli *cli, const struct subcommand *self)
+{
+    struct kezek_change change;
+    struct kezek_changed changed;
+    char peer[KEZEK_ADDRESS_SIZE];
+    uint64_t old = 0;
+    if (!read_place(cli, self, KEZEK_MEMBER_ADD, &change, peer)) return EXIT_USAGE;
+    if (!kz_cli_number_value(cli, "replaces", 1, INT64_MAX, &old)) return EXIT_USAGE;
+    if (old == change.node) {
+        return kz_cli_fail(EXIT_USAGE, "a node is replaced by one with another number");
+    }
+    struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code;
+    if (old != 0) {
+        code = kz_member_replace(connection, cli, &change, old);
+    } else {
+        code = kz_member_change(connection, &change, &changed);
+        if (code == EXIT_OK) {
+            const char *role =
+                meet(connection, cli, change.node,
+                     "a member now, but not connected: does it run? Its journal says why it takes "
+                     "no part; perhaps it was given another --cluster-id");
+            code = kz_member_print(cli, change.node, role, changed.index);
+        }
+    }
+    return kz_member_finish(connection, cli, code);
+}
+
+int kz_cli_member_update(const struct cli *cli, const struct subcommand *self)
+{
+    struct kezek_change change;
+    struct kezek_changed changed;
+    char peer[KEZEK_ADDRESS_SIZE];
+    if (!read_place(cli, self, KEZEK_MEMBER_UPDATE, &change, peer)) return EXIT_USAGE;
+    struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = kz_member_change(connection, &change, &changed);
+    if (code == EXIT_OK) {
+        const char *role = meet(connection, cli, change.node,
+                                "expected at its new addresses, and not connected yet: start it "
+                                "there, with them in its --peer and --client");
+        code = kz_member_print(cli, change.node, role, changed.index);
+    }
+    return kz_member_finish(connection, cli, code);
+}
+
+/* ---- leader move ---- */
+
+/* Returns: the connected voter, not the leader, that has most of the ledger; NULL for none. */
+static struct kezek_member *best_successor(struct member_list *list)
+{
+    struct kezek_member *best = NULL;
+    for (uint32_t i = 0; i < list->members.count; i++) {
+        struct kezek_member *member = &list->items[i];
+        if (member->id == list->members.leader || !member->connected) continue;
+        if (strcmp(member->role, "voter") != 0) continue;
+        if (best == NULL || member->match > best->match) best = member;
+    }
+    return best;
+}
+
+/* Lets the best of the others lead that can: one whose disk is full is refused, which is told. */
+static int move_to_best(struct kezek_connection *connection, const struct cli *cli,
+                        struct kezek_changed *out_changed)
+{
+    struct kezek_change change = {sizeof change, .what = KEZEK_LEADER_MOVE};
+    struct member_list list;
+    int code = kz_member_ask(connection, cli, &list);
+    if (code != EXIT_OK) return code;
+
+    struct kezek_member *best = best_successor(&list);
+    if (best == NULL) return kz_cli_fail(EXIT_REFUSED, "there is no other voter that is connected");
+    for (; best != NULL; best = best_successor(&list)) {
+        change.node = best->id;
+        code = kz_member_change(connection, &change, out_changed);
+        if (code != EXIT_REFUSED) break;
+        best->connected = false; /* it had its turn */
+    }
+    return code;
+}
+
+int kz_cli_leader_move(const struct cli *cli, const struct subcommand *self)
+{
+    struct kezek_change change = {sizeof change, .what = KEZEK_LEADER_MOVE};
+    struct kezek_changed changed = {.code = KEZEK_CLOSED};
+    (void)self;
+    if (!kz_cli_number_value(cli, "node", 1, INT64_MAX, &change.node)) return EXIT_USAGE;
+
+    struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = change.node != 0 ? kz_member_change(connection, &change, &changed)
+                                : move_to_best(connection, cli, &changed);
+    code = kz_member_finish(connection, cli, code);
+    if (code != EXIT_OK) return code;
+
+    json_t *row = json_object();
+    kz_cli_add(row, "leader", json_integer((json_int_t)changed.leader));
+    return kz_cli_print_one(cli, row);
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/cli/commands/member_common.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define LOOK_MS 2000 /* for a node that answers at all */
+
+/* ---- The members as they are ---- */
+
+int kz_member_ask(struct kezek_connection *connection, const struct cli *cli,
+                  struct member_list *out_list)
+{
+    const struct kezek_question question = {
+        sizeof question,
+        .what = KEZEK_ASK_MEMBERS,
+        .freshness = kz_cli_freshness(cli),
+    };
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    if (answer->code != KEZEK_OK) {
+        return kz_cli_fail_answer(answer);
+    }
+    out_list->members = *answer->members;
+    if (out_list->members.count > MEMBERS_MAX) out_list->members.count = MEMBERS_MAX;
+    memcpy(out_list->items, answer->members->members,
+           out_list->members.count * sizeof out_list->items[0]);
+    out_list->members.members = out_list->items;
+    return EXIT_OK;
+}
+
+const struct kezek_member *kz_member_find(const struct member_list *list, uint64_t id)
+{
+    for (uint32_t i = 0; i < list->members.count; i++)
+        if (list->items[i].id == id) return &list->items[i];
+    return NULL;
+}
+
+void kz_member_pass(struct kezek_connection *connection, uint32_t ms)
+{
+    uint64_t until_ms = kezek_now_ms() + ms;
+    for (uint64_t now_ms = kezek_now_ms(); now_ms < until_ms; now_ms = kezek_now_ms())
+        kezek_connection_turn(connection, (uint32_t)(until_ms - now_ms));
+}
+
+/* ---- One change ---- */
+
+int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *changed)
+{
+    switch (changed->code) {
+    case KEZEK_OK: return EXIT_OK;
+    case KEZEK_REFUSED: break;
+    case KEZEK_NOT_FOUND:
+        return kz_cli_fail(EXIT_NOT_FOUND, "the cluster has no member %llu",
+                           (unsigned long long)change->node);
+    default: return kz_cli_fail(kz_cli_exit_code(changed->code, NULL), "%s", changed->text);
+    }
+    int code = changed->result != NULL ? EXIT_NOT_ALLOWED : EXIT_REFUSED;
+    return kz_cli_fail(code, "%s%s%s", changed->result == NULL ? "" : changed->result,
+                       changed->result == NULL ? "" : ": ", changed->text);
+}
+
+int kz_member_change(struct kezek_connection *connection, const struct kezek_change *change,
+                     struct kezek_changed *out_changed)
+{
+    *out_changed = *kezek_change_cluster(connection, change);
+    return kz_member_fail(change, out_changed);
+}
+
+/* ---- Without a leader ---- */
+
+/* Tells what a node that still answers says of itself, if it has no leader. */
+static void explain_leaderless(const struct cli *cli)
+{
+    struct cli local = *cli;
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
+                                            .freshness = KEZEK_LOCAL};
+    local.timeout_ms = LOOK_MS;
+    struct kezek_connection *connection = kz_cli_connect(&local, true, LOOK_MS);
+    if (connection == NULL) return;
+
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    const struct kezek_status *status = answer->code == KEZEK_OK ? answer->status : NULL;
+    if (status != NULL && status->leader == 0 && status->health != NULL)
+        (void)fprintf(stderr,
+                      "Node %llu says: %s\n"
+                      "`kezek member list --local` shows what one node knows. %s\n",
+                      (unsigned long long)status->node, status->health, WAY_BACK);
+    kezek_disconnect(connection);
+}
+
+int kz_member_finish(struct kezek_connection *connection, const struct cli *cli, int code)
+{
+    kezek_disconnect(connection);
+    if (code == EXIT_UNAVAILABLE && !cli->local) explain_leaderless(cli);
+    return code;
+}
+
+int kz_member_print(const struct cli *cli, uint64_t node, const char *role, uint64_t index)
+{
+    json_t *row = json_object();
+
+    kz_cli_add(row, "node", json_integer((json_int_t)node));
+    kz_cli_add(row, "role", json_string(role));
+    kz_cli_add(row, "index", json_integer((json_int_t)index));
+    return kz_cli_print_one(cli, row);
+}
+
+bool kz_member_number(const struct cli *cli, const struct subcommand *self, const char *name,
+                      uint64_t *out_number)
+{
+    if (kz_cli_value(cli, name) == NULL) {
+        (void)kz_cli_fail_usage(self);
+        return false;
+    }
+    return kz_cli_number_value(cli, name, 1, INT64_MAX, out_number);
+}

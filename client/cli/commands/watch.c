@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* watch: every applied entry as its export line, until interrupted; and the line of one entry. */
+#include "client/cli/cli.h"
+
+#include "client/common/json/json_lines.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define TIMEOUT_MS 10000
+#define TURN_MS    1000
+
+static_assert(ENTRY_LINE_SIZE == KZ_LINE_SIZE_MAX, "an entry's line fits");
+
+bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_LINE_SIZE])
+{
+    struct kz_entry entry;
+    uint8_t result = KZ_RESULT_NONE;
+
+    (void)kz_word_find(&kz_result_words, applied->result, strlen(applied->result), &result);
+    if (kz_record_decode(applied->record, applied->size, &entry) != KZ_OK) return false;
+    if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* an export gives them none */
+    (void)kz_line_format(applied->index, applied->term, &entry, result, out);
+    return true;
+}
+
+bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static ENTRY_LINE_SIZE])
+{
+    struct kz_entry entry;
+    uint8_t result = KZ_RESULT_NONE;
+
+    if (outcome->record == NULL ||
+        kz_record_decode(outcome->record, outcome->record_size, &entry) != KZ_OK) {
+        return false;
+    }
+    (void)kz_word_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
+    entry.time = outcome->time > 0 ? outcome->time : -1; /* not known */
+    (void)kz_line_format(outcome->index, 0, &entry, result, out);
+    return true;
+}
+
+/* ---- The line of one entry ---- */
+
+struct fetched {
+    bool came;
+    bool is_refused;
+    char *line;
+};
+
+static void on_fetched(void *data, const struct kezek_entry *entries, uint32_t count)
+{
+    struct fetched *fetched = data;
+    fetched->is_refused = entries == NULL;
+    if (entries == NULL) return;
+    if (count > 0 && !fetched->came) fetched->came = kz_cli_entry_line(&entries[0], fetched->line);
+}
+
+bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
+                       char out[static ENTRY_LINE_SIZE])
+{
+    struct fetched fetched = {.line = out};
+    struct kezek_client *client = kezek_connection_client(connection);
+    uint64_t end = kezek_now_ms() + TURN_MS;
+
+    if (kezek_client_watch(client, index, on_fetched, &fetched, NULL) != KEZEK_OK) return false;
+    for (uint64_t now = kezek_now_ms(); !fetched.came && !fetched.is_refused && now < end;
+         now = kezek_now_ms())
+        kezek_connection_turn(connection, (uint32_t)(end - now));
+    return fetched.came;
+}
+
+/* ---- watch ---- */
+
+struct watching {
+    uint64_t to; /* the last entry to print */
+    bool ended;
+    bool newer;   /* an entry of a later format came */
+    bool is_over; /* the nodes give no more */
+    bool is_on;   /* it has begun; before that a failure is the command's own */
+    bool is_lost; /* no node answers, which was said */
+};
+
+/* Who waits for entries has to know that none can come. */
+static void on_state(void *data, const struct kezek_state *state)
+{
+    struct watching *watching = data;
+    bool is_new = watching->is_on && (watching->is_lost || !state->ready);
+
+    watching->is_lost = !state->ready;
+    if (is_new) (void)kz_cli_fail(EXIT_OK, "%s", state->text);
+}
+
+static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
+{
+    struct watching *watching = data;
+    char line[ENTRY_LINE_SIZE];
+
+    watching->is_over = entries == NULL;
+    if (entries == NULL) return;
+    for (uint32_t i = 0; i < count && !watching->ended; i++) {
+        watching->newer = !kz_cli_entry_line(&entries[i], line);
+        if (!watching->newer) (void)puts(line);
+        watching->ended = watching->newer || entries[i].index >= watching->to;
+    }
+    if (fflush(stdout) != 0) watching->ended = true;
+}
+
+int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection, uint64_t *out_index)
+{
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
+                                            .freshness = kz_cli_freshness(cli)};
+
+    const struct kezek_answer *answer = kezek_ask(connection, &question);
+    if (answer->code != KEZEK_OK) {
+        return kz_cli_fail_answer(answer);
+    }
+    *out_index = answer->applied;
+    return EXIT_OK;
+}
+
+/* Says why the nodes give no more entries. Returns: the exit code. */
+static int fail_over(const struct kezek_client *client)
+{
+    const struct kezek_watch_end *end = kezek_client_watch_end(client);
+
+    if (end->code == KEZEK_REFUSED) return kz_cli_fail(EXIT_NOT_ALLOWED, WATCH_REFUSED);
+    return kz_cli_fail(kz_cli_exit_code(end->code, NULL),
+                       "%s: perhaps they were put back from a backup. `kezek watch --from N` shows "
+                       "what they have now",
+                       end->text);
+}
+
+static int watch(const struct cli *cli, struct kezek_connection *connection, uint64_t from,
+                 struct watching *watching)
+{
+    struct kezek_client *client = kezek_connection_client(connection);
+    struct kezek_error error;
+    uint64_t last_index = 0;
+
+    int code = kz_cli_find_end(cli, connection, &last_index);
+    if (code != EXIT_OK) return code;
+    if (from == 0 && watching->to <= last_index) {
+        return kz_cli_fail(EXIT_USAGE,
+                           "entry %" PRIu64 " was applied already; give --from to see it",
+                           watching->to);
+    }
+    if (from > last_index + 1)
+        (void)kz_cli_fail(EXIT_OK,
+                          "the ledger ends at entry %" PRIu64 "; waiting for entry %" PRIu64,
+                          last_index, from);
+    if (from == 0) from = last_index + 1;
+    if (kezek_client_watch(client, from, on_entries, watching, &error) != KEZEK_OK)
+        return kz_cli_fail(EXIT_USAGE, "%s", error.text);
+    watching->is_on = true;
+    while (!watching->ended && !watching->is_over)
+        kezek_connection_turn(connection, TURN_MS);
+    watching->is_on = false;
+    if (watching->is_over) return fail_over(client);
+    if (watching->newer) {
+        return kz_cli_fail(EXIT_REFUSED, "an entry is of a later format than this program knows");
+    }
+    return EXIT_OK;
+}
+
+int kz_cli_watch(const struct cli *cli, const struct subcommand *self)
+{
+    uint64_t from = 0;
+    struct watching watching = {.to = UINT64_MAX};
+    struct cli own = *cli;
+    (void)self;
+
+    if (!kz_cli_number_value(cli, "from", 1, UINT32_MAX, &from) ||
+        !kz_cli_number_value(cli, "to", from == 0 ? 1 : from, UINT32_MAX, &watching.to)) {
+        return EXIT_USAGE;
+    }
+    own.on_state = on_state;
+    own.data_of_state = &watching;
+    struct kezek_connection *connection = kz_cli_connect(&own, cli->local, TIMEOUT_MS);
+    if (connection == NULL) return EXIT_USAGE;
+    int code = watch(cli, connection, from, &watching);
+    kezek_disconnect(connection);
+    return code;
+}

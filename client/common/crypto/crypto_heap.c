@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/common/crypto/crypto_heap.h"
+
+#include "statemachine/base/assert.h"
+
+#include <openssl/crypto.h>
+#include <stdlib.h>
+
+static void *heap_realloc(void *memory, size_t size, const char *file, int line)
+{
+    (void)file, (void)line;
+    if (size == 0) {
+        free(memory);
+        return NULL;
+    }
+    void *resized = realloc(memory, size);
+    if (resized == NULL) kz_panic(__FILE__, __LINE__, "no memory is left");
+    return resized;
+}
+
+static void *heap_malloc(size_t size, const char *file, int line)
+{
+    return heap_realloc(NULL, size, file, line);
+}
+
+static void heap_free(void *memory, const char *file, int line)
+{
+    (void)file, (void)line;
+    free(memory);
+}
+
+void kz_crypto_heap_install(void)
+{
+    int is_installed = CRYPTO_set_mem_functions(heap_malloc, heap_realloc, heap_free);
+    KZ_ASSERT(is_installed == 1);
+}

@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/common/json/value_parse.h"
+
+#include "client/common/json/field_text.h"
+#include "client/common/json/text_encoding.h"
+#include "statemachine/base/base64.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/base/utf8.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define SHOWN_SIZE 48                 /* of a value in an error */
+#define WHOLE_MAX  9007199254740992.0 /* up to here a double has every whole number */
+
+json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
+{
+    size_t skipped = kz_saved_mark_size(text, size);
+    json_t *json = json_loadb(text + skipped, size - skipped,
+                              JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, out_reason);
+    const char *fault = json == NULL ? kz_saved_fault(text, size) : NULL;
+    if (fault != NULL) (void)snprintf(out_reason->text, sizeof out_reason->text, "%s", fault);
+    return json;
+}
+
+/* Writes the reason for errno to OUT_REASON. Returns NULL. */
+static json_t *fail_reading(json_error_t *out_reason)
+{
+    *out_reason = (json_error_t){.line = -1, .column = -1};
+    (void)snprintf(out_reason->text, sizeof out_reason->text, "cannot read the file: %s",
+                   strerror(errno));
+    return NULL;
+}
+
+json_t *kz_value_load_file(const char *path, json_error_t *out_reason)
+{
+    size_t size = 0;
+    char *text = NULL;
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return fail_reading(out_reason);
+
+    FILE *memory = open_memstream(&text, &size);
+    char part[4096];
+    bool is_read = memory != NULL;
+    while (is_read && feof(file) == 0) {
+        size_t count = fread(part, 1, sizeof part, file);
+        is_read = ferror(file) == 0 && fwrite(part, 1, count, memory) == count;
+    }
+    is_read = is_read && fflush(memory) == 0;
+    json_t *json = is_read ? kz_value_load(text, size, out_reason) : fail_reading(out_reason);
+    if (memory != NULL) (void)fclose(memory);
+    (void)fclose(file);
+    free(text);
+    return json;
+}
+
+/* ---- Errors ---- */
+
+/* Text for an error, cut at a character's end to what fits. */
+struct shown {
+    char text[SHOWN_SIZE + sizeof "…"];
+    size_t size;
+};
+
+/* Takes what fits of the next SIZE bytes. Returns: 0; -1 when it did not all fit. */
+static int show_part(const char *bytes, size_t size, void *context)
+{
+    struct shown *shown = context;
+    size_t room = SHOWN_SIZE - shown->size;
+    size_t count = size < room ? size : room;
+
+    memcpy(shown->text + shown->size, bytes, count);
+    shown->size += count;
+    if (count == size) return 0;
+
+    /* The last character may not be whole: back to where it begins. */
+    while ((shown->text[shown->size - 1] & 0xc0) == 0x80)
+        shown->size--;
+    if ((shown->text[shown->size - 1] & 0xc0) == 0xc0) shown->size--;
+    memcpy(shown->text + shown->size, "…", sizeof "…");
+    return -1;
+}
+
+enum kz_status kz_value_fail(const char *name, const json_t *value, const char *allowed,
+                             struct kz_error *error)
+{
+    struct shown shown = {.size = 0};
+    (void)json_dump_callback(value, show_part, &shown, JSON_COMPACT | JSON_ENCODE_ANY);
+    return kz_error_set(error, KZ_MALFORMED, "\"%s\": %s is not %s", name, shown.text, allowed);
+}
+
+enum kz_status kz_value_fail_missing(const char *name, struct kz_error *error)
+{
+    return kz_error_set(error, KZ_MALFORMED, "\"%s\" is missing", name);
+}
+
+enum kz_status kz_value_fail_unknown(const char *key, enum kz_entry_type type,
+                                     struct kz_error *error)
+{
+    struct shown shown = {.size = 0};
+    (void)show_part(key, strlen(key), &shown);
+    return kz_error_set(error, KZ_MALFORMED, "\"%s\" is no field of an entry of type \"%s\"",
+                        shown.text, kz_word(&kz_entry_type_words, type));
+}
+
+/* ---- Values ---- */
+
+/* Reads a whole number; also one as a text ("3") or with a point (3.0), as spreadsheets and their
+ * exporters write it. Returns: false for anything else. */
+static bool read_number(const json_t *value, int64_t *out_number)
+{
+    if (json_is_integer(value)) {
+        *out_number = json_integer_value(value);
+        return true;
+    }
+    double real = json_real_value(value); /* 0 for another type */
+    if (json_is_real(value) && real >= -WHOLE_MAX && real <= WHOLE_MAX) {
+        *out_number = (int64_t)real;
+        return (double)*out_number == real;
+    }
+    const char *text = json_string_value(value); /* NULL for another type */
+    size_t digits = text == NULL ? 0 : strspn(text + (text[0] == '-'), "0123456789");
+    if (digits == 0 || digits > 18 || digits + (text[0] == '-') != json_string_length(value))
+        return false;
+    *out_number = strtoll(text, NULL, 10);
+    return true;
+}
+
+enum kz_status kz_value_number(const char *name, const json_t *value, int64_t min, int64_t max,
+                               int64_t *out_number, struct kz_error *error)
+{
+    int64_t number = 0;
+
+    if (!read_number(value, &number) || number < min || number > max) {
+        char allowed[KZ_ALLOWED_SIZE];
+        (void)snprintf(allowed, sizeof allowed, "a whole number from %" PRId64 " to %" PRId64, min,
+                       max);
+        return kz_value_fail(name, value, allowed, error);
+    }
+    *out_number = number;
+    return KZ_OK;
+}
+
+enum kz_status kz_value_word(const char *name, const json_t *value, const struct kz_words *words,
+                             uint8_t *out_number, struct kz_error *error)
+{
+    char allowed[KZ_ALLOWED_SIZE];
+    if (json_is_string(value) &&
+        kz_word_find(words, json_string_value(value), json_string_length(value), out_number))
+        return KZ_OK;
+    (void)kz_words_put(stpcpy(allowed, "one of "), words, ", ");
+    return kz_value_fail(name, value, allowed, error);
+}
+
+enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
+                              struct kz_entry *entry, struct kz_error *error)
+{
+    char allowed[KZ_ALLOWED_SIZE];
+    char digits[24];
+    int64_t number = 0;
+    const char *text = json_string_value(value); /* NULL for another type */
+    size_t size = json_string_length(value);
+
+    if (kz_forms[field->form].is_number && read_number(value, &number)) {
+        size = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
+        text = digits;
+    } else if (json_is_boolean(value)) {
+        text = json_is_true(value) ? "true" : "false";
+        size = strlen(text);
+    }
+    bool is_text = field->form != KZ_FORM_TEXT || json_is_string(value);
+    if (text != NULL && is_text && kz_field_parse(field, text, size, entry)) return KZ_OK;
+    kz_field_describe(field, allowed);
+    return kz_value_fail(field->name, value, allowed, error);
+}
+
+enum kz_status kz_value_hex(const char *name, const json_t *value, size_t size, uint8_t *out,
+                            struct kz_error *error)
+{
+    if (json_is_string(value) && kz_hex_read(json_string_value(value), out, size)) return KZ_OK;
+    char allowed[KZ_ALLOWED_SIZE];
+    (void)snprintf(allowed, sizeof allowed, "%zu hex digits", 2 * size);
+    return kz_value_fail(name, value, allowed, error);
+}
+
+enum kz_status kz_value_base64(const char *name, const json_t *value, size_t size_min,
+                               size_t size_max, uint8_t *out, size_t *out_size,
+                               struct kz_error *error)
+{
+    const char *text = json_string_value(value); /* NULL for another type */
+    if (text != NULL && kz_base64_read(text, json_string_length(value), out, size_max, out_size) &&
+        *out_size >= size_min)
+        return KZ_OK;
+    char allowed[KZ_ALLOWED_SIZE];
+    if (size_min == size_max)
+        (void)snprintf(allowed, sizeof allowed, "base64 of %zu bytes", size_min);
+    else
+        (void)snprintf(allowed, sizeof allowed, "base64 of %zu to %zu bytes", size_min, size_max);
+    return kz_value_fail(name, value, allowed, error);
+}
+
+enum kz_status kz_value_address(const char *name, const json_t *value, struct kz_text *out_text,
+                                struct kz_error *error)
+{
+    if (!json_is_string(value) || json_string_length(value) > KZ_ADDRESS_SIZE_MAX ||
+        !kz_utf8_is_printable(json_string_value(value), json_string_length(value)))
+        return kz_value_fail(name, value, "an address of at most 64 bytes", error);
+    *out_text = (struct kz_text){json_string_value(value), (uint16_t)json_string_length(value)};
+    return KZ_OK;
+}

@@ -1,0 +1,311 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The codec of the messages themselves, but for QUERY and ANSWER. */
+#include "client/common/protocol/messages.h"
+
+#include "client/common/protocol/common_fields.h"
+#include "statemachine/base/assert.h"
+
+#include <assert.h>
+
+#define GOODBYE_SIZE_MAX    512
+#define COMMAND_PREFIX_SIZE 4
+#define ENTRY_PREFIX_SIZE   12
+#define RESULT_SIZE         24
+
+#define FLAG_INDEPENDENT 1u
+#define FLAG_CODE        2u
+
+#define FLAG_HAS_ACTORS 1u
+#define FLAG_IS_LOCAL   2u
+#define FLAG_IS_BEHIND  4u
+
+static_assert(KZ_FRAME_HEADER_SIZE + 4 + KZ_COMMANDS_MAX * RESULT_SIZE <= KZ_NODE_FRAME_SIZE_MAX,
+              "the answers to the largest SUBMIT are one frame");
+
+/* Returns: whether SIZE more bytes fit into MESSAGE's frame, and into its writer. */
+static bool has_room(const struct kz_message_writer *message, size_t bound, size_t size)
+{
+    const struct kz_writer *writer = message->writer;
+    return !writer->failed && (size_t)(writer->next - message->frame) + size <= bound &&
+           (size_t)(writer->end - writer->next) >= size;
+}
+
+void kz_message_finish(struct kz_message_writer *message, uint64_t tag)
+{
+    kz_parts_seal(message->writer, message->frame, message->type, tag);
+}
+
+void kz_hello_encode(struct kz_writer *writer, uint64_t tag, const struct kz_hello *hello)
+{
+    uint8_t *frame = kz_parts_begin(writer);
+    kz_write_bytes(writer, hello->cluster, KZ_ID_SIZE);
+    kz_write_u32(writer, KZ_PROTOCOL_VERSION);
+    kz_parts_seal(writer, frame, KZ_MESSAGE_HELLO, tag);
+}
+
+enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *out_hello)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_HELLO);
+    struct kz_hello hello;
+    kz_read_array(&reader, hello.cluster, KZ_ID_SIZE);
+    hello.version = kz_read_u32(&reader);
+    if (reader.failed) return KZ_MALFORMED;
+
+    *out_hello = hello;
+    return KZ_OK;
+}
+
+void kz_welcome_encode(struct kz_writer *writer, uint64_t tag, const struct kz_welcome *welcome)
+{
+    uint8_t *frame = kz_parts_begin(writer);
+    kz_write_bytes(writer, welcome->cluster, KZ_ID_SIZE);
+    kz_write_u64(writer, welcome->node);
+    kz_write_u64(writer, welcome->leader);
+    kz_parts_write_address(writer, welcome->leader_client);
+    kz_write_u32(writer, KZ_PROTOCOL_VERSION);
+    kz_write_u32(writer, welcome->actor);
+    kz_write_u32(writer, welcome->actors);
+    kz_write_u8(writer, welcome->role);
+    kz_write_u8(writer, (uint8_t)((welcome->has_actors ? FLAG_HAS_ACTORS : 0) |
+                                  (welcome->is_local ? FLAG_IS_LOCAL : 0) |
+                                  (welcome->is_behind ? FLAG_IS_BEHIND : 0)));
+    kz_write_bytes(writer, welcome->leader_key, KZ_PUBLIC_KEY_SIZE);
+    kz_parts_seal(writer, frame, KZ_MESSAGE_WELCOME, tag);
+}
+
+enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome *out_welcome)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_WELCOME);
+    struct kz_welcome welcome = {0};
+    kz_read_array(&reader, welcome.cluster, KZ_ID_SIZE);
+    welcome.node = kz_read_u64(&reader);
+    welcome.leader = kz_read_u64(&reader);
+    welcome.leader_client = kz_parts_read_address(&reader);
+    welcome.version = kz_read_u32(&reader);
+    welcome.actor = kz_read_u32(&reader);
+    welcome.actors = kz_read_u32(&reader);
+    welcome.role = kz_parts_read_below(&reader, KZ_ROLE_END);
+    uint8_t flags = kz_read_u8(&reader);
+    kz_read_array(&reader, welcome.leader_key, KZ_PUBLIC_KEY_SIZE);
+    welcome.has_actors = (flags & FLAG_HAS_ACTORS) != 0;
+    welcome.is_local = (flags & FLAG_IS_LOCAL) != 0;
+    welcome.is_behind = (flags & FLAG_IS_BEHIND) != 0;
+    if (reader.failed) return KZ_MALFORMED;
+
+    *out_welcome = welcome;
+    return KZ_OK;
+}
+
+void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *sentence)
+{
+    size_t size = strnlen(sentence, GOODBYE_SIZE_MAX);
+    uint8_t *frame = kz_parts_begin(writer);
+    kz_write_u16(writer, (uint16_t)size);
+    kz_write_bytes(writer, sentence, size);
+    kz_parts_seal(writer, frame, KZ_MESSAGE_GOODBYE, tag);
+}
+
+enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_sentence)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_GOODBYE);
+    struct kz_text sentence = kz_parts_read_text(&reader, kz_read_u16(&reader), GOODBYE_SIZE_MAX);
+    if (!kz_reader_done(&reader)) return KZ_MALFORMED;
+
+    *out_sentence = sentence;
+    return KZ_OK;
+}
+
+void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer)
+{
+    *submit = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_SUBMIT, 0};
+    kz_write_u32(writer, 0);
+}
+
+bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command)
+{
+    if (submit->count == KZ_COMMANDS_MAX || command->size > KZ_RECORD_SIZE_MAX) return false;
+    size_t code_size = command->code == NULL ? 0 : KZ_CODE_SIZE;
+    size_t size = COMMAND_PREFIX_SIZE + (size_t)command->size + code_size;
+    if (!has_room(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
+    kz_write_u16(submit->writer, command->size);
+    kz_write_u8(submit->writer, (uint8_t)((command->independent ? FLAG_INDEPENDENT : 0) |
+                                          (command->code != NULL ? FLAG_CODE : 0)));
+    kz_write_u8(submit->writer, 0);
+    kz_write_bytes(submit->writer, command->record, command->size);
+    kz_write_bytes(submit->writer, command->code, code_size);
+    submit->count++;
+    kz_put_u16(submit->frame + KZ_FRAME_HEADER_SIZE, (uint16_t)submit->count);
+    return true;
+}
+
+static bool read_command(struct kz_reader *reader, struct kz_command *out_command)
+{
+    uint16_t size = kz_read_u16(reader);
+    uint8_t flags = kz_read_u8(reader);
+    uint8_t zero = kz_read_u8(reader);
+    const uint8_t *record = kz_read_bytes(reader, size);
+    const uint8_t *code = (flags & FLAG_CODE) != 0 ? kz_read_bytes(reader, KZ_CODE_SIZE) : NULL;
+    if (reader->failed || flags > (FLAG_INDEPENDENT | FLAG_CODE) || zero != 0) return false;
+
+    *out_command = (struct kz_command){record, size, (flags & FLAG_INDEPENDENT) != 0, code};
+    return true;
+}
+
+enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_reader *out_reader)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_SUBMIT);
+    uint16_t count = kz_read_u16(&reader);
+    uint16_t zero = kz_read_u16(&reader);
+    if (reader.failed || zero != 0 || count == 0 || count > KZ_COMMANDS_MAX) return KZ_MALFORMED;
+
+    struct kz_command_reader commands = {reader, count, 0};
+    struct kz_command command;
+    for (unsigned i = 0; i < count; i++)
+        if (!read_command(&reader, &command)) return KZ_MALFORMED;
+    if (!kz_reader_done(&reader)) return KZ_MALFORMED;
+
+    *out_reader = commands;
+    return KZ_OK;
+}
+
+bool kz_command_next(struct kz_command_reader *commands, struct kz_command *out_command)
+{
+    if (commands->taken == commands->count) return false;
+    commands->taken++;
+    return read_command(&commands->reader, out_command);
+}
+
+void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_answer *answers,
+                       uint16_t count)
+{
+    uint8_t *frame = kz_parts_begin(writer);
+    kz_write_u16(writer, count);
+    kz_write_u16(writer, 0);
+    for (unsigned i = 0; i < count; i++) {
+        uint8_t *room = kz_write_room(writer, RESULT_SIZE);
+        if (room == NULL) return;
+        room[0] = answers[i].code;
+        room[1] = answers[i].result;
+        room[2] = answers[i].reason;
+        room[3] = 0;
+        kz_put_u32(room + 4, answers[i].retry_ms);
+        kz_put_u64(room + 8, answers[i].index);
+        kz_put_u64(room + 16, (uint64_t)answers[i].time);
+    }
+    kz_parts_seal(writer, frame, KZ_MESSAGE_RESULTS, tag);
+}
+
+enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
+                                 uint16_t capacity, uint16_t *out_count)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_RESULTS);
+    uint16_t count = kz_read_u16(&reader);
+    uint16_t zero = kz_read_u16(&reader);
+    if (reader.failed || zero != 0 || count > capacity) return KZ_MALFORMED;
+    if (kz_reader_left(&reader) != (size_t)count * RESULT_SIZE) return KZ_MALFORMED;
+
+    for (unsigned i = 0; i < count; i++) {
+        const uint8_t *bytes = reader.next + (size_t)i * RESULT_SIZE;
+        if (bytes[0] >= KZ_ANSWER_CODE_END || bytes[1] >= KZ_RESULT_END ||
+            bytes[2] >= KZ_REASON_END || bytes[3] != 0)
+            return KZ_MALFORMED;
+        out_answers[i] = (struct kz_answer){.code = bytes[0],
+                                            .result = bytes[1],
+                                            .reason = bytes[2],
+                                            .retry_ms = kz_get_u32(bytes + 4),
+                                            .index = kz_get_u64(bytes + 8),
+                                            .time = (int64_t)kz_get_u64(bytes + 16)};
+    }
+    *out_count = count;
+    return KZ_OK;
+}
+
+void kz_watch_encode(struct kz_writer *writer, uint64_t tag, uint64_t first_index,
+                     const uint8_t *last)
+{
+    uint8_t *frame = kz_parts_begin(writer);
+    kz_write_u64(writer, first_index);
+    if (last != NULL) kz_write_bytes(writer, last, KZ_HASH_SIZE);
+    kz_parts_seal(writer, frame, KZ_MESSAGE_WATCH, tag);
+}
+
+enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first_index,
+                               const uint8_t **out_last)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_WATCH);
+    uint64_t first_index = kz_read_u64(&reader);
+    bool has_last = kz_reader_left(&reader) > 0;
+    const uint8_t *last = has_last ? kz_read_bytes(&reader, KZ_HASH_SIZE) : NULL;
+    if (!kz_reader_done(&reader) || first_index < (has_last ? 2 : 1)) return KZ_MALFORMED;
+
+    *out_first_index = first_index;
+    *out_last = last;
+    return KZ_OK;
+}
+
+void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
+                      uint64_t first_index)
+{
+    *entries = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_ENTRIES, 0};
+    kz_write_u64(writer, first_index);
+    kz_write_u64(writer, 0);
+}
+
+bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t result,
+                    const uint8_t *record, size_t size)
+{
+    KZ_ASSERT(size <= KZ_RECORD_SIZE_MAX);
+    if (!has_room(entries, KZ_NODE_FRAME_SIZE_MAX, ENTRY_PREFIX_SIZE + size)) return false;
+    kz_write_u64(entries->writer, term);
+    kz_write_u8(entries->writer, result);
+    kz_write_u8(entries->writer, 0);
+    kz_write_u16(entries->writer, (uint16_t)size);
+    kz_write_bytes(entries->writer, record, size);
+    entries->count++;
+    kz_put_u32(entries->frame + KZ_FRAME_HEADER_SIZE + 8, entries->count);
+    return true;
+}
+
+enum kz_status kz_entries_decode(const struct kz_frame *frame, struct kz_entries_reader *out_reader)
+{
+    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_ENTRIES);
+    struct kz_entries_reader entries = {0};
+    entries.first_index = kz_read_u64(&reader);
+    entries.count = kz_read_u32(&reader);
+    uint32_t zero = kz_read_u32(&reader);
+    if (reader.failed || zero != 0 || entries.first_index == 0) return KZ_MALFORMED;
+    entries.reader = reader;
+
+    struct kz_entries_reader walk = entries;
+    uint64_t term;
+    uint8_t result;
+    uint16_t size;
+    while (kz_entries_next(&walk, &term, &result, &size) != NULL) {
+    }
+    if (!kz_reader_done(&walk.reader)) return KZ_MALFORMED;
+
+    *out_reader = entries;
+    return KZ_OK;
+}
+
+const uint8_t *kz_entries_next(struct kz_entries_reader *entries, uint64_t *out_term,
+                               uint8_t *out_result, uint16_t *out_size)
+{
+    struct kz_reader *reader = &entries->reader;
+    if (entries->taken == entries->count) return NULL;
+
+    uint64_t term = kz_read_u64(reader);
+    uint8_t result = kz_read_u8(reader);
+    uint8_t zero = kz_read_u8(reader);
+    uint16_t size = kz_read_u16(reader);
+    const uint8_t *record = kz_read_bytes(reader, size);
+    if (record == NULL || zero != 0 || result >= KZ_RESULT_END || size > KZ_RECORD_SIZE_MAX) {
+        reader->failed = true;
+        return NULL;
+    }
+    entries->taken++;
+    *out_term = term;
+    *out_result = result;
+    *out_size = size;
+    return record;
+}

@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/common/protocol/result_fields.h"
+
+#include "client/common/protocol/common_fields.h"
+#include "client/common/protocol/messages.h"
+
+#include <kezek/kezek.h>
+
+#include <string.h>
+
+/* ---- Words that answers alone have ---- */
+
+static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
+static const struct kz_words node_role_words = {node_roles, 5};
+
+/* Places in a bulletin are told as open ones that have a bulletin. */
+static const char *const place_states[] = {"open", "reported"};
+static const struct kz_words place_state_words = {place_states, 2};
+
+/* ---- The table ---- */
+
+/* A field: `from` is the member of the node's struct, `to` that of libkezek's. Then comes the
+ * version of the messages that brought it, and what else struct kz_field says. */
+#define ITEM(node, told, shape, from, to, ...)                                      \
+    {                                                                               \
+        .field = {.name = #to,                                                      \
+                  .form = KZ_FORM_##shape,                                          \
+                  .offset = offsetof(struct node, from),                            \
+                  .since = __VA_ARGS__},                                            \
+        .offset = offsetof(struct told, to), .size = sizeof(((struct told *)0)->to) \
+    }
+/* One that libkezek tells in another way. */
+#define OWN(node, shape, from, ...)                \
+    {                                              \
+        .field = {                                 \
+            .name = #from,                         \
+            .form = KZ_FORM_##shape,               \
+            .offset = offsetof(struct node, from), \
+            .since = __VA_ARGS__                   \
+        }                                          \
+    }
+
+#define STATUS(shape, member, ...) \
+    ITEM(kz_status_view, kezek_status, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field status_fields[] = {
+    STATUS(U64, node, 1),
+    STATUS(U64, leader, 1),
+    STATUS(U64, term, 1),
+    STATUS(U64, last_index, 1),
+    STATUS(U64, commit_index, 1),
+    STATUS(U64, applied_index, 1),
+    STATUS(U64, used_bytes, 1),
+    STATUS(U64, waiting, 1),
+    STATUS(WORD, role, 1, .words = &node_role_words),
+    STATUS(ID, digest, 1),
+    STATUS(ID, cluster, 1),
+    STATUS(BOOL, ready, 2),
+    OWN(kz_status_view, TEXT, health, 2, .max = KZ_STATUS_HEALTH_SIZE_MAX),
+};
+
+#define APPLICATION(shape, from, to, ...) \
+    ITEM(kz_application_view, kezek_application, shape, from, to, __VA_ARGS__)
+static const struct kz_item_field application_fields[] = {
+    APPLICATION(U64, number, number, 1),
+    APPLICATION(U32, queue.territory, territory, 1),
+    APPLICATION(U16, queue.birth_year, birth_year, 1),
+    APPLICATION(WORD, queue.kind, kind, 1, .words = &kz_kind_words),
+    APPLICATION(WORD, category, category, 1, .words = &kz_category_words),
+    APPLICATION(WORD, state, state, 1, .words = &kz_application_state_words),
+    APPLICATION(BOOL, owed, owed, 1),
+    APPLICATION(BOOL, by_grant, by_grant, 1),
+    APPLICATION(U8, unused, unused, 1),
+    APPLICATION(U32, position, position, 1),
+    APPLICATION(U32, kindergarten, kindergarten, 1, .optional = true),
+    APPLICATION(TIME, applied_at, applied_at, 1),
+    APPLICATION(U64, bulletin, bulletin, 1, .optional = true),
+    APPLICATION(U64, referral, referral, 1, .optional = true),
+    APPLICATION(DATE, last_day, last_day, 1, .optional = true),
+    APPLICATION(ID, child, child, 1),
+    APPLICATION(BOOL, extended, extended, 2),
+    APPLICATION(U64, twin, twin, 2, .optional = true),
+    APPLICATION(U32, wishes, wishes, 2),
+};
+
+#define POSITION(shape, member, ...) \
+    ITEM(kz_position_view, kezek_position, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field position_fields[] = {
+    POSITION(U32, position, 1),
+    POSITION(WORD, state, 1, .words = &kz_application_state_words, .optional = true),
+};
+
+#define QUEUE(shape, member, ...) \
+    ITEM(kz_queue_view, kezek_queue, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field queue_fields[] = {
+    QUEUE(U32, owed, 1),        QUEUE(U32, out_of_turn, 1), QUEUE(U32, first_priority, 1),
+    QUEUE(U32, general, 1),     QUEUE(U32, cycle, 1),       QUEUE(U32, calls_due, 1),
+    QUEUE(U32, open_places, 1),
+};
+
+#define BULLETIN(shape, from, to, ...) \
+    ITEM(kz_bulletin_view, kezek_bulletin, shape, from, to, __VA_ARGS__)
+static const struct kz_item_field bulletin_fields[] = {
+    BULLETIN(U64, index, index, 1),
+    BULLETIN(U16, queue.birth_year, birth_year, 1),
+    BULLETIN(WORD, queue.kind, kind, 1, .words = &kz_kind_words),
+    BULLETIN(BOOL, in_priority, in_priority, 1),
+    BULLETIN(DATE, last_day, last_day, 1, .optional = true),
+    BULLETIN(U32, free_places, free_places, 1),
+    BULLETIN(U32, calls_due, calls_due, 1),
+    BULLETIN(U32, grants, grants, 1),
+};
+
+#define PLACES(shape, from, to, ...) \
+    ITEM(kz_places_view, kezek_places, shape, from, to, __VA_ARGS__)
+static const struct kz_item_field places_fields[] = {
+    PLACES(U32, kindergarten, kindergarten, 1),
+    PLACES(U16, birth_year, birth_year, 1),
+    PLACES(WORD, kind, kind, 1, .words = &kz_kind_words),
+    PLACES(WORD, reported, state, 1, .words = &place_state_words),
+    PLACES(U64, bulletin, bulletin, 1, .optional = true),
+    PLACES(U32, free_places, free_places, 1),
+};
+
+#define REQUEST(shape, member, ...) \
+    ITEM(kz_request_view, kezek_outcome, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field request_fields[] = {
+    REQUEST(U64, index, 1),
+    REQUEST(WORD, result, 1, .words = &kz_result_words),
+};
+
+#define TERRITORY(shape, from, to, ...) \
+    ITEM(kz_territory_view, kezek_territory, shape, from, to, __VA_ARGS__)
+#define POLICY(shape, member, ...) TERRITORY(shape, policy.member, member, __VA_ARGS__)
+static const struct kz_item_field territory_fields[] = {
+    TERRITORY(U32, territory.territory, territory, 1),
+    TERRITORY(I32, territory.utc_offset_minutes, utc_offset_minutes, 1),
+    POLICY(HOUR, evening, 1),
+    POLICY(HOUR, morning, 1),
+    POLICY(I32, first_priority, 1),
+    POLICY(I32, general, 1),
+    POLICY(I32, access_days, 1),
+    POLICY(WORD, access_unit, 1, .words = &kz_access_unit_words),
+    POLICY(I32, referral_days, 1),
+    POLICY(I32, stop_list_days, 1),
+    POLICY(I32, unused_limit, 1),
+    POLICY(BOOL, register_closed, 1),
+    TERRITORY(TEXT, territory.name, name, 1, .max = KZ_NAME_SIZE_MAX),
+    POLICY(SETTING, by_wishes, 2),
+    POLICY(SETTING, halted, 2),
+};
+
+#define KINDERGARTEN(shape, member, ...) \
+    ITEM(kz_kindergarten_fields, kezek_kindergarten, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field kindergarten_fields[] = {
+    KINDERGARTEN(U32, kindergarten, 1),
+    KINDERGARTEN(U32, territory, 1),
+    KINDERGARTEN(BOOL, open, 1),
+    KINDERGARTEN(TEXT, name, 1, .max = KZ_NAME_SIZE_MAX),
+};
+
+#define ACTOR(shape, member, ...) \
+    ITEM(kz_actor_fields, kezek_actor, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field actor_fields[] = {
+    ACTOR(U32, number, 1),    ACTOR(WORD, role, 1, .words = &kz_role_words),
+    ACTOR(U32, territory, 1), ACTOR(U32, kindergarten, 1),
+    ACTOR(HASH, key_hash, 1),
+};
+
+#define MEMBERS(shape, member, ...) \
+    ITEM(kz_members_view, kezek_members, shape, member, member, __VA_ARGS__)
+static const struct kz_item_field members_fields[] = {
+    MEMBERS(U64, node, 1),
+    MEMBERS(U64, leader, 1),
+    MEMBERS(U64, term, 1),
+    MEMBERS(U64, last_index, 1),
+    OWN(kz_members_view, U8, clock_trouble, 1),
+};
+
+#define MEMBER(shape, from, to, ...) \
+    ITEM(kz_member_view, kezek_member, shape, from, to, __VA_ARGS__)
+static const struct kz_item_field member_fields[] = {
+    MEMBER(U64, member.id, id, 1),
+    MEMBER(U64, match, match, 1),
+    MEMBER(WORD, member.role, role, 1, .words = &kz_member_role_words),
+    MEMBER(BOOL, connected, connected, 1),
+    MEMBER(TIME, clock_ms, clock_ms, 1, .optional = true),
+    MEMBER(BOOL, synchronized, synchronized, 1),
+    MEMBER(ADDRESS, member.peer, peer, 1),
+    MEMBER(ADDRESS, member.client, client, 1),
+    MEMBER(HASH, member.key, key, 1),
+    MEMBER(U64, trip_ms, round_trip_ms, 2, .optional = true),
+};
+
+#define TABLE(name, node)                                                         \
+    {                                                                             \
+#name, name##_fields, sizeof(name##_fields) / sizeof((name##_fields)[0]), \
+            sizeof(struct node)                                                   \
+    }
+
+const struct kz_item_table kz_items[KZ_ITEM_END] = {
+    [KZ_ITEM_STATUS] = TABLE(status, kz_status_view),
+    [KZ_ITEM_APPLICATION] = TABLE(application, kz_application_view),
+    [KZ_ITEM_POSITION] = TABLE(position, kz_position_view),
+    [KZ_ITEM_QUEUE] = TABLE(queue, kz_queue_view),
+    [KZ_ITEM_BULLETIN] = TABLE(bulletin, kz_bulletin_view),
+    [KZ_ITEM_PLACES] = TABLE(places, kz_places_view),
+    [KZ_ITEM_REQUEST] = TABLE(request, kz_request_view),
+    [KZ_ITEM_TERRITORY] = TABLE(territory, kz_territory_view),
+    [KZ_ITEM_KINDERGARTEN] = TABLE(kindergarten, kz_kindergarten_fields),
+    [KZ_ITEM_ACTOR] = TABLE(actor, kz_actor_fields),
+    [KZ_ITEM_MEMBERS] = TABLE(members, kz_members_view),
+    [KZ_ITEM_MEMBER] = TABLE(member, kz_member_view),
+};
+
+/* ---- The codec ---- */
+
+/* Returns: how many values a field has: libkezek's member may be an array of numbers. */
+static unsigned count_of(const struct kz_item_field *it)
+{
+    const struct kz_form *form = &kz_forms[it->field.form];
+    return form->is_number && it->size > form->size ? it->size / form->size : 1;
+}
+
+/* From version 2 on each item has a size, so a field may come at any time. */
+static bool is_sized(uint32_t version)
+{
+    return version > 1;
+}
+
+static bool is_told(const struct kz_item_field *it, uint32_t version)
+{
+    return it->field.since == 1 || is_sized(version);
+}
+
+void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view)
+{
+    const struct kz_item_table *table = &kz_items[item];
+    uint8_t *size = is_sized(version) ? kz_write_room(writer, sizeof(uint16_t)) : NULL;
+    const uint8_t *begin = writer->next;
+
+    for (unsigned i = 0; i < table->count; i++) {
+        const struct kz_item_field *it = &table->fields[i];
+        const uint8_t *member = (const uint8_t *)view + it->field.offset;
+        if (!is_told(it, version)) continue;
+        for (unsigned left = count_of(it); left > 0; left--) {
+            kz_form_write(it->field.form, member, writer);
+            member += kz_forms[it->field.form].size;
+        }
+    }
+    if (size != NULL && !writer->failed) kz_put_u16(size, (uint16_t)(writer->next - begin));
+}
+
+static bool is_valid(const struct kz_field *field, const void *value)
+{
+    uint8_t word = *(const uint8_t *)value;
+    bool is_none =
+        field->form == KZ_FORM_WORD && field->optional && (word == 0 || word == UINT8_MAX);
+    return is_none || kz_form_is_valid(field->form, field->words, value);
+}
+
+static void read_fields(struct kz_reader *reader, const struct kz_item_table *table,
+                        uint32_t version, void *view)
+{
+    for (unsigned i = 0; i < table->count && !reader->failed; i++) {
+        const struct kz_item_field *it = &table->fields[i];
+        uint8_t *member = (uint8_t *)view + it->field.offset;
+        if (!is_told(it, version)) continue;
+        if (it->field.since > 1 && kz_reader_left(reader) == 0) return; /* the node is older */
+        for (unsigned left = count_of(it); left > 0; left--) {
+            kz_form_read(it->field.form, reader, member);
+            if (!reader->failed && !is_valid(&it->field, member)) reader->failed = true;
+            member += kz_forms[it->field.form].size;
+        }
+    }
+}
+
+void kz_item_read(struct kz_reader *reader, enum kz_item item, uint32_t version, void *out_view)
+{
+    const struct kz_item_table *table = &kz_items[item];
+
+    memset(out_view, 0, table->size);
+    if (!is_sized(version)) {
+        read_fields(reader, table, version, out_view);
+        return;
+    }
+    uint16_t size = kz_read_u16(reader);
+    const uint8_t *bytes = kz_read_bytes(reader, size);
+    if (bytes == NULL) return;
+    struct kz_reader fields = kz_reader_init(bytes, size);
+    read_fields(&fields, table, version, out_view);
+    reader->failed = fields.failed;
+}
+
+void kz_item_write_members(struct kz_writer *writer, uint32_t version,
+                           const struct kz_members_view *view)
+{
+    kz_item_write(writer, KZ_ITEM_MEMBERS, version, view);
+    kz_write_u8(writer, view->count);
+    for (unsigned i = 0; i < view->count; i++)
+        kz_item_write(writer, KZ_ITEM_MEMBER, version, &view->members[i]);
+}
+
+void kz_item_read_members(struct kz_reader *reader, uint32_t version,
+                          struct kz_members_view *out_view)
+{
+    kz_item_read(reader, KZ_ITEM_MEMBERS, version, out_view);
+    if (out_view->clock_trouble >= KZ_REASON_END) reader->failed = true;
+    out_view->count = kz_parts_read_below(reader, KZ_MEMBERS_MAX + 1);
+    for (unsigned i = 0; !reader->failed && i < out_view->count; i++)
+        kz_item_read(reader, KZ_ITEM_MEMBER, version, &out_view->members[i]);
+}
+
+/* ---- Sizes ---- */
+
+static size_t size_of(enum kz_item item, uint32_t version, bool with_texts)
+{
+    const struct kz_item_table *table = &kz_items[item];
+    size_t size = is_sized(version) ? sizeof(uint16_t) : 0;
+
+    for (unsigned i = 0; i < table->count; i++) {
+        const struct kz_item_field *it = &table->fields[i];
+        if (!is_told(it, version) || (it->field.since > 1 && !with_texts)) continue;
+        size += (size_t)kz_forms[it->field.form].size * count_of(it);
+        if (it->field.form == KZ_FORM_TEXT)
+            size += sizeof(uint16_t) + (with_texts ? (size_t)it->field.max : 0);
+        if (it->field.form == KZ_FORM_ADDRESS) size += 1 + (with_texts ? KZ_ADDRESS_SIZE_MAX : 0);
+    }
+    return size;
+}
+
+size_t kz_item_size_min(enum kz_item item, uint32_t version)
+{
+    return size_of(item, version, false);
+}
+
+size_t kz_item_size_max(enum kz_item item, uint32_t version)
+{
+    return size_of(item, version, true);
+}

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/application_details.h"
+
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/proofs.h"
+#include "client/gateway/api/past_positions.h"
+#include "client/gateway/views/date_text.h"
+#include "client/gateway/views/position_changes.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define USUAL_DAYS 90
+
+static void visit(void *context, const struct kz_step *step, const struct kz_move *move)
+{
+    kz_days_take(context, step, move);
+}
+
+static struct kz_past find_past(struct kz_gateway *gateway,
+                                const struct kz_application_view *application, int32_t today)
+{
+    struct kz_past past = {.date = today};
+
+    if (application->position == 0) return past;
+    if (!kz_pasts_find(gateway->pasts, gateway->follower, application, today, &past)) {
+        struct kz_days changes = {0};
+        (void)kz_follower_explain(gateway->follower, application->number, visit, &changes);
+        past.position = kz_changes_position(&changes, today - KZ_PAST_DAYS, &past.date);
+        kz_days_finish(&changes);
+    }
+    return past;
+}
+
+size_t kz_application_write(const struct kz_call *call, uint64_t number, bool with_family,
+                            char out[static KZ_APPLICATION_TEXT_SIZE])
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+    struct kz_local local;
+    struct kz_history history = {.proven = 0};
+    enum kz_audience audience = KZ_ANYBODY;
+
+    if (with_family) audience = call->asker.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
+    if (!kz_machine_application(view.machine, number, &application)) return 0;
+    if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
+    history.past = find_past(call->gateway, &application, local.date);
+    history.proven = kz_published_proven(call->gateway, &application, &history.proven_time);
+    return kz_view_application(&view, &local, &application, &history, audience, out);
+}
+
+json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool with_family)
+{
+    char text[KZ_APPLICATION_TEXT_SIZE];
+    size_t size = kz_application_write(call, number, with_family, text);
+
+    return size == 0 ? NULL : json_loadb(text, size, 0, NULL);
+}
+
+uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number)
+{
+    struct kz_days changes = {0};
+    int32_t date = 0;
+
+    (void)kz_follower_explain(call->gateway->follower, number, visit, &changes);
+    uint32_t position = kz_changes_position(&changes, date, &date);
+    kz_days_finish(&changes);
+    return position;
+}
+
+json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+    struct kz_local local;
+    bool has_more = false;
+
+    if (!kz_machine_application(view.machine, number, &application)) return NULL;
+    if (!kz_local_read(&view, application.queue.territory, &local)) return NULL;
+    int32_t from = days == 0 ? 0 : local.date - days + 1;
+    struct kz_days changes = {0};
+    (void)kz_follower_explain(call->gateway->follower, number, visit, &changes);
+    json_t *list = kz_changes_days(&changes, from, call->asker.is_family, &has_more);
+    kz_days_finish(&changes);
+    return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
+                     (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),
+                     "more", (int)has_more, "days", list);
+}
+
+void kz_get_changes(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+    struct kz_local local;
+    char from[16] = "";
+    int32_t date = 0;
+    int32_t days = USUAL_DAYS;
+
+    if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
+        !kz_local_read(&view, application.queue.territory, &local)) {
+        kz_reply_word(call, "unknown_application", NULL);
+        return;
+    }
+    if (strcmp(call->request->query, "") != 0 &&
+        !kz_http_request_field(call->request, "from", from, sizeof from)) {
+        kz_reply_word(call, "invalid", "the query may have `from` alone");
+        return;
+    }
+    if (strcmp(from, "all") == 0) {
+        days = 0;
+    } else if (from[0] != '\0') {
+        if (!kz_date_parse(from, strlen(from), &date)) {
+            kz_reply_word(call, "invalid", "from: a date, 2026-11-24, or `all`");
+            return;
+        }
+        days = date > local.date ? 1 : local.date - date + 1;
+    }
+    kz_reply_public(call, kz_application_changes(call, call->numbers[0], days));
+}
+
+/* ---- In words ---- */
+
+void kz_application_say(const struct kz_call *call, const json_t *application,
+                        char out_position[static 64], char out_next[static 512])
+{
+    const struct kz_catalogue *catalogue = call->gateway->catalogues[call->language];
+    const char *state = json_string_value(json_object_get(application, "state"));
+    const char *sentence = json_string_value(json_object_get(application, "sentence"));
+    json_int_t position = json_integer_value(json_object_get(application, "position"));
+    char ahead[24];
+    char date[KZ_SAID_DATE_SIZE];
+
+    const char *last_day = json_string_value(json_object_get(application, "last_day"));
+    int32_t day = 0;
+    if (last_day != NULL) (void)kz_date_parse(last_day, strlen(last_day), &day);
+    kz_say_date(catalogue, day, date);
+    (void)snprintf(ahead, sizeof ahead, "%" JSON_INTEGER_FORMAT, position - 1);
+    const struct kz_filling fillings[] = {{"n", ahead}, {"date", date}};
+    kz_catalogue_say(catalogue, "listed", state, NULL, 0, out_position, 64);
+    if (position > 0) (void)snprintf(out_position, 64, "%" JSON_INTEGER_FORMAT, position);
+    /* A referral's last day is the family's alone, so the sentence that has it is not said. */
+    bool is_referred = strcmp(state, "referred") == 0;
+    kz_catalogue_say(catalogue, is_referred ? "listed" : "state", sentence, fillings, 2, out_next,
+                     512);
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/authentication.h"
+
+#include "client/gateway/api/jws.h"
+#include "log/merkle/sha256.h"
+
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+static const char *read_code(struct kz_call *call, const char *code)
+{
+    uint8_t secret[KZ_ID_SIZE];
+    uint8_t hash[KZ_HASH_SIZE];
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+
+    if (strlen(code) >= sizeof call->asker.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+        return "Authorization: Receipt needs a family's code: 40 digits, of which the last checks "
+               "the others";
+    if (!kz_machine_secret(machine, call->numbers[0], secret) ||
+        !kz_sha256_is_equal(hash, secret, sizeof secret))
+        return "Authorization: the code is not this application's";
+    memcpy(call->asker.code, code, strlen(code) + 1);
+    call->asker.is_family = true;
+    return NULL;
+}
+
+static const char *read_authorization(struct kz_call *call, const char *text)
+{
+    if (strncasecmp(text, "Receipt ", 8) == 0) return read_code(call, text + 8);
+    if (strncasecmp(text, "Staff ", 6) != 0)
+        return "Authorization: Receipt and a family's code, or Staff and a signed line";
+    const char *wrong =
+        kz_jws_check(text + 6, call->request, (int64_t)time(NULL), call->asker.key_hash);
+    call->asker.is_staff = wrong == NULL;
+    return wrong;
+}
+
+static const char *read_partner(struct kz_call *call, const char *text)
+{
+    const char *wrong = kz_jws_check(text, call->request, (int64_t)time(NULL), call->asker.partner);
+
+    if (wrong != NULL) return wrong;
+    call->asker.is_partner = kz_access_is_known(call, call->asker.partner, KZ_PORTAL);
+    return call->asker.is_partner
+               ? NULL
+               : "Kezek-Partner: no portal has this key; an administrator types: "
+                 "kezek actor set NUMBER --role portal --territory 0 --key-hash HASH";
+}
+
+const char *kz_access_read(struct kz_call *call)
+{
+    const char *authorization = kz_http_request_header(call->request, "Authorization");
+    const char *partner = kz_http_request_header(call->request, "Kezek-Partner");
+    const char *wrong = authorization == NULL ? NULL : read_authorization(call, authorization);
+
+    return wrong != NULL || partner == NULL ? wrong : read_partner(call, partner);
+}
+
+bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
+                        enum kz_role role)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_actor_fields actor = {.number = 0};
+
+    while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
+        if (actor.role == role) return true;
+    return false;
+}
+
+bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
+                        uint32_t kindergarten)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_actor_fields actor = {.number = 0};
+
+    if (!call->asker.is_staff) return false;
+    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor)) {
+        bool is_here = actor.territory == 0 || actor.territory == territory;
+        if (actor.role == KZ_ROLE_KINDERGARTEN) {
+            if (role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten) return true;
+        } else if (is_here &&
+                   (actor.role == role || (actor.role == KZ_ADMINISTRATOR && role == KZ_CLERK))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kz_access_sees_family(const struct kz_call *call, uint64_t application)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_application_view view;
+
+    if (call->asker.is_family) return true;
+    if (!call->asker.is_staff || !kz_machine_application(machine, application, &view)) return false;
+    return kz_access_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
+           (view.kindergarten != 0 &&
+            kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));
+}

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/cluster_clock.h"
+
+#include "statemachine/base/allocator.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define FIRST_MS 200 /* between the first questions, which tell how fast it runs */
+#define LATER_MS 1000
+
+struct kz_nodes_clock {
+    uv_timer_t timer;
+    struct kezek_client *client;
+    uint64_t asked_ns; /* monotonic; 0: no question is under way */
+    uint64_t told_ns;  /* half-way between the last question and its answer; 0: never */
+    int64_t told_ms;
+    double rate;          /* 0: not known yet */
+    double last_rates[2]; /* as the answers before tell it, the newest first */
+};
+
+static void on_timer(uv_timer_t *timer);
+
+/* A clock that was moved on looks fast between two answers, so the slowest of three rates counts.
+ */
+static void take_time(struct kz_nodes_clock *clock, uint64_t told_ns, int64_t told_ms)
+{
+    double passed_ms = (double)(told_ns - clock->told_ns) / 1e6;
+
+    if (clock->told_ns != 0) {
+        double rate = fmax(1, floor((double)(told_ms - clock->told_ms) / passed_ms));
+        if (clock->last_rates[1] > 0)
+            clock->rate = fmin(rate, fmin(clock->last_rates[0], clock->last_rates[1]));
+        clock->last_rates[1] = clock->last_rates[0];
+        clock->last_rates[0] = rate;
+    }
+    clock->told_ns = told_ns;
+    clock->told_ms = told_ms;
+}
+
+static void on_answer(void *data, const struct kezek_answer *answer)
+{
+    struct kz_nodes_clock *clock = data;
+    uint64_t now_ns = uv_hrtime();
+    uint64_t told_ns = now_ns - (now_ns - clock->asked_ns) / 2;
+    int64_t told_ms = 0;
+
+    for (uint32_t i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
+        const struct kezek_member *member = &answer->members->members[i];
+        if (member->id == answer->members->node) told_ms = member->clock_ms;
+    }
+    if (told_ms != 0) take_time(clock, told_ns, told_ms);
+    (void)uv_timer_start(&clock->timer, on_timer, clock->rate > 0 ? LATER_MS : FIRST_MS, 0);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct kz_nodes_clock *clock = timer->data;
+    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,
+                                            .freshness = KEZEK_LOCAL};
+
+    clock->asked_ns = uv_hrtime();
+    if (kezek_client_ask(clock->client, &question, on_answer, clock, NULL) != KEZEK_OK)
+        (void)uv_timer_start(timer, on_timer, FIRST_MS, 0);
+}
+
+struct kz_nodes_clock *kz_nodes_clock_open(uv_loop_t *loop, struct kezek_client *client)
+{
+    struct kz_nodes_clock *clock = kz_allocator_system.allocate(NULL, sizeof *clock);
+
+    (void)uv_timer_init(loop, &clock->timer);
+    clock->timer.data = clock;
+    clock->client = client;
+    (void)uv_timer_start(&clock->timer, on_timer, 0, 0);
+    return clock;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+void kz_nodes_clock_close(struct kz_nodes_clock *clock)
+{
+    kezek_client_cancel(clock->client, clock);
+    uv_close((uv_handle_t *)&clock->timer, on_closed);
+}
+
+int64_t kz_nodes_clock_now(const struct kz_nodes_clock *clock, int64_t ledger_time)
+{
+    if (clock->told_ns == 0) return ledger_time;
+    double passed_ms = (double)(uv_hrtime() - clock->told_ns) / 1e6;
+    int64_t now = clock->told_ms + (int64_t)(passed_ms * kz_nodes_clock_rate(clock));
+    return now > ledger_time ? now : ledger_time;
+}
+
+double kz_nodes_clock_rate(const struct kz_nodes_clock *clock)
+{
+    return clock->rate > 0 ? clock->rate : 1;
+}
+
+bool kz_nodes_clock_is_known(const struct kz_nodes_clock *clock)
+{
+    return clock->told_ns != 0;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/code_index.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/containers/hash_index.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SEGMENT_SHIFT 12
+
+/* Invariant: each application up to `last` is in the index by its present code. Codes that were
+ * replaced stay there; the machine tells them apart. */
+struct kz_codes {
+    struct kz_table numbers; /* of applications */
+    struct kz_index index;   /* the hash of a code → a slot of `numbers` */
+    uint64_t last;
+};
+
+struct kz_codes *kz_codes_create(void)
+{
+    struct kz_codes *codes = kz_allocator_system.allocate(NULL, sizeof *codes);
+    kz_table_init(&codes->numbers, &kz_allocator_system, sizeof(uint64_t), SEGMENT_SHIFT);
+    kz_index_init(&codes->index, &kz_allocator_system);
+    return codes;
+}
+
+void kz_codes_destroy(struct kz_codes *codes)
+{
+    kz_index_finish(&codes->index);
+    kz_table_finish(&codes->numbers);
+    free(codes);
+}
+
+/* Returns: what the index has of a code's hash; 0 for that of an application without a code. */
+static uint64_t hash_of(const uint8_t secret[static KZ_ID_SIZE])
+{
+    uint64_t hash;
+    memcpy(&hash, secret, sizeof hash);
+    return hash;
+}
+
+static void add(struct kz_codes *codes, uint64_t number, const uint8_t secret[static KZ_ID_SIZE])
+{
+    if (hash_of(secret) == 0) return;
+    uint32_t slot = kz_table_add(&codes->numbers);
+    memcpy(kz_table_at(&codes->numbers, slot), &number, sizeof number);
+    kz_index_add(&codes->index, hash_of(secret), slot);
+}
+
+void kz_codes_take(struct kz_codes *codes, const struct kz_follower_entry *entry)
+{
+    if (entry->entry->type != KZ_SECRET || entry->result != KZ_RESULT_OK) return;
+    const struct kz_secret_fields *fields = &entry->entry->secret;
+    if (fields->application <= codes->last) add(codes, fields->application, fields->secret_hash);
+}
+
+/* Adds the applications that came since the last call. */
+static void catch_up(struct kz_codes *codes, const struct kz_machine *machine)
+{
+    uint64_t number = kz_machine_next_application(machine, codes->last);
+
+    for (; number != 0; number = kz_machine_next_application(machine, number)) {
+        uint8_t secret[KZ_ID_SIZE];
+        if (kz_machine_secret(machine, number, secret)) add(codes, number, secret);
+        codes->last = number;
+    }
+}
+
+uint64_t kz_codes_find(struct kz_codes *codes, const struct kz_machine *machine,
+                       const uint8_t hash[static KZ_HASH_SIZE])
+{
+    catch_up(codes, machine);
+    if (hash_of(hash) == 0) return 0;
+    struct kz_index_search search = kz_index_look(&codes->index, hash_of(hash));
+    for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
+        uint8_t secret[KZ_ID_SIZE];
+        uint64_t number;
+        memcpy(&number, kz_table_at(&codes->numbers, slot), sizeof number);
+        if (kz_machine_secret(machine, number, secret) && memcmp(secret, hash, sizeof secret) == 0)
+            return number;
+    }
+    return 0;
+}

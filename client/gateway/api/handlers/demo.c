@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a demonstration has beside the rest: anybody may try staff's pages, and move the clock. */
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/submit.h"
+#include "log/files/atomic_file.h"
+#include "log/merkle/sha256.h"
+#include "statemachine/base/base64.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SHORTLY_MS 10000 /* before what comes next */
+
+/* ---- Devices ---- */
+
+static void on_allowed(struct kz_write *write)
+{
+    const struct kz_machine *machine = kz_follower_machine(write->call->gateway->follower);
+    struct kz_actor_fields actor;
+    bool is_there = kz_machine_actor(machine, write->number, &actor);
+
+    kz_write_reply(write, 201, is_there ? kz_view_actor(&actor) : NULL);
+}
+
+/* Fills COMMAND from the body. Returns: what is wrong with it; NULL when all is there. */
+static const char *read_device(const json_t *body, struct kezek_command *command)
+{
+    const char *role = json_string_value(json_object_get(body, "role"));
+    const char *key = json_string_value(json_object_get(body, "key"));
+    json_int_t territory = json_integer_value(json_object_get(body, "territory"));
+    json_int_t kindergarten = json_integer_value(json_object_get(body, "kindergarten"));
+    uint8_t spki[UINT8_MAX];
+    size_t size = 0;
+
+    if (key == NULL || !kz_base64_read(key, strlen(key), spki, sizeof spki, &size) || size == 0)
+        return "key: a SubjectPublicKeyInfo, in base64";
+    if (role == NULL || kezek_command_set(command, "role", role, NULL) != KEZEK_OK)
+        return "role: administrator, clerk or kindergarten";
+    if (territory < 0 || territory > UINT32_MAX || kindergarten < 0 || kindergarten > UINT32_MAX)
+        return "territory, kindergarten: their numbers";
+    command->territory = (uint32_t)territory;
+    command->kindergarten = (uint32_t)kindergarten;
+    kz_sha256(spki, size, command->key_hash);
+    return NULL;
+}
+
+/* Returns: a number that no actor has, nor anybody who asked a moment ago. */
+static uint32_t next_number(const struct kz_gateway *gateway)
+{
+    static uint32_t last;
+    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    struct kz_actor_fields actor;
+
+    for (uint32_t place = 1; kz_machine_actor_at(machine, place, &actor); place++)
+        if (actor.number > last) last = actor.number;
+    return ++last;
+}
+
+/* Finds the actor that COMMAND would make again. */
+static bool find_same(const struct kz_gateway *gateway, const struct kezek_command *command,
+                      struct kz_actor_fields *out_actor)
+{
+    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+
+    out_actor->number = 0;
+    while (kz_machine_next_actor_of_key(machine, command->key_hash, out_actor->number, out_actor)) {
+        if (strcmp(kz_word(&kz_role_words, out_actor->role), command->role) == 0 &&
+            out_actor->territory == command->territory &&
+            out_actor->kindergarten == command->kindergarten)
+            return true;
+    }
+    return false;
+}
+
+void kz_post_demo_staff(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    struct kezek_command command = {sizeof command, .type = "actor"};
+    struct kz_actor_fields actor;
+
+    if (gateway->administrator == NULL) {
+        kz_reply_word(call, "not_found", "this is no demonstration");
+        return;
+    }
+    const char *wrong = read_device(call->body, &command);
+    if (wrong != NULL) {
+        kz_reply_word(call, "invalid", wrong);
+    } else if (find_same(gateway, &command, &actor)) {
+        kz_reply(call, 201, kz_view_actor(&actor));
+    } else {
+        struct kz_write *write = kz_write_draw(call, kezek_uv_client(gateway->administrator));
+        command.number = write->number = next_number(gateway);
+        kz_write_submit(write, &command, on_allowed);
+    }
+}
+
+/* ---- The clock ---- */
+
+/* Writes the wanted time, whole or not at all, for who starts the nodes. */
+static enum kz_status write_wanted(const char *path, const char *instant, struct kz_error *error)
+{
+    char line[KZ_INSTANT_SIZE + 1];
+    int size = snprintf(line, sizeof line, "%s\n", instant);
+    const struct kz_atomic_file file = {.bytes = line, .size = (size_t)size, .mode = 0644};
+
+    return kz_atomic_file_write(path, &file, error);
+}
+
+void kz_post_demo_clock(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const struct kz_view view = kz_call_view(call);
+    const char *to = json_string_value(json_object_get(call->body, "to"));
+    json_int_t territory = json_integer_value(json_object_get(call->body, "territory"));
+    char instant[KZ_INSTANT_SIZE];
+    struct kz_local local;
+    struct kz_error error;
+
+    if (gateway->demo_clock_file == NULL) {
+        kz_reply_word(call, "not_found", "this demonstration's clock can not be moved");
+        return;
+    }
+    if (to == NULL || (strcmp(to, "evening") != 0 && strcmp(to, "morning") != 0)) {
+        kz_reply_word(call, "invalid", "to: evening or morning");
+        return;
+    }
+    if (territory < 1 || territory > UINT32_MAX ||
+        !kz_local_read(&view, (uint32_t)territory, &local)) {
+        kz_reply_word(call, "unknown_territory", "territory: its number");
+        return;
+    }
+    /* Nobody passes over an evening: its list would never come (R22). */
+    bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
+    int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - SHORTLY_MS;
+    if (wanted < view.now) wanted = view.now;
+    kz_instant_write(wanted, local.territory.utc_offset_minutes, instant);
+    if (write_wanted(gateway->demo_clock_file, instant, &error) == KZ_OK) {
+        kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
+    } else {
+        kz_follower_note_disk_error(gateway->follower, &error);
+        kz_reply_word(call, "busy", "the demonstration's clock file cannot be written");
+    }
+}

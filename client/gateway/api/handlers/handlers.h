@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The calls of openapi.json. Each answers CALL, now or later. */
+#ifndef KZ_HANDLERS_H
+#define KZ_HANDLERS_H
+
+#include "client/gateway/api/call.h"
+
+/* health.c */
+void kz_get_livez(struct kz_call *call);
+void kz_get_readyz(struct kz_call *call);
+void kz_get_metrics(struct kz_call *call);
+
+/* queries.c */
+void kz_get_openapi(struct kz_call *call);
+void kz_get_config(struct kz_call *call);
+void kz_get_sentences(struct kz_call *call);
+void kz_get_territories(struct kz_call *call);
+void kz_get_kindergartens(struct kz_call *call);
+void kz_get_queues(struct kz_call *call);
+void kz_get_order(struct kz_call *call);
+void kz_get_bulletins(struct kz_call *call);
+void kz_get_application(struct kz_call *call);
+void kz_get_changes(struct kz_call *call);
+void kz_get_forecast(struct kz_call *call);
+void kz_get_reminder(struct kz_call *call);
+void kz_get_request(struct kz_call *call);
+void kz_get_cluster(struct kz_call *call);
+
+/* pseudonyms.c */
+void kz_post_pseudonyms(struct kz_call *call);
+void kz_post_known(struct kz_call *call);
+
+/* preview.c */
+void kz_get_joining(struct kz_call *call);
+
+/* whatif.c */
+void kz_post_trial(struct kz_call *call);
+
+/* proofs.c */
+void kz_get_checkpoint(struct kz_call *call);
+void kz_get_tile(struct kz_call *call);
+void kz_get_proof(struct kz_call *call);
+
+/* demo.c */
+void kz_post_demo_staff(struct kz_call *call);
+void kz_post_demo_clock(struct kz_call *call);
+
+/* family_commands.c; a claim is in claims.h */
+void kz_post_application(struct kz_call *call);
+void kz_post_find(struct kz_call *call);
+void kz_post_decline(struct kz_call *call);
+void kz_post_withdraw(struct kz_call *call);
+void kz_post_ready(struct kz_call *call);
+void kz_post_rest(struct kz_call *call);
+void kz_post_wish(struct kz_call *call);
+void kz_post_reclassify(struct kz_call *call);
+void kz_post_correct(struct kz_call *call);
+void kz_post_reinstate(struct kz_call *call);
+void kz_post_secret(struct kz_call *call);
+void kz_post_twin(struct kz_call *call);
+void kz_post_extend(struct kz_call *call);
+void kz_post_revoke(struct kz_call *call);
+void kz_post_redate(struct kz_call *call);
+
+/* subscriptions.c */
+void kz_get_addresses(struct kz_call *call);
+void kz_post_address(struct kz_call *call);
+void kz_post_address_erase(struct kz_call *call);
+void kz_post_address_confirm(struct kz_call *call);
+
+/* staff.c */
+void kz_get_staff(struct kz_call *call);
+void kz_get_actors(struct kz_call *call);
+void kz_post_actor(struct kz_call *call);
+void kz_post_policy(struct kz_call *call);
+void kz_get_own_kindergarten(struct kz_call *call);
+void kz_post_vacancy(struct kz_call *call);
+void kz_post_retraction(struct kz_call *call);
+void kz_post_enrol(struct kz_call *call);
+void kz_post_search(struct kz_call *call);
+void kz_post_compare(struct kz_call *call);
+
+#endif

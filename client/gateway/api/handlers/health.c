@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* For whoever watches the gateway: /livez, /readyz, /metrics. The proxy in front keeps the last one
+ * from the public. */
+#include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/handlers/handlers.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void reply_text(struct kz_call *call, unsigned status, const char *text)
+{
+    kz_reply_bytes(call,
+                   &(struct kz_http_answer){.status = status,
+                                            .type = "text/plain; version=0.0.4; charset=utf-8",
+                                            .headers = "Cache-Control: no-store\r\n",
+                                            .body = text,
+                                            .size = strlen(text)});
+}
+
+void kz_get_livez(struct kz_call *call)
+{
+    reply_text(call, 200, "alive\n");
+}
+
+void kz_get_readyz(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const char *why = NULL;
+
+    if (gateway->is_stopping) {
+        reply_text(call, 503, "stopping\n");
+    } else if (kz_follower_stopped(gateway->follower, &why) != KZ_OK ||
+               kz_follower_apart(gateway->follower, &why) != KZ_OK) {
+        reply_text(call, 503, why);
+    } else if (!kz_follower_is_current(gateway->follower)) {
+        reply_text(
+            call, 503,
+            "its copy of the ledger is not current yet; `journalctl -u kezek-gateway` says why\n");
+    } else if (!kz_nodes_clock_is_known(gateway->clock)) {
+        reply_text(call, 503, "no node has told the time yet\n");
+    } else {
+        reply_text(call, 200, "ready\n");
+    }
+}
+
+static void write_figure(FILE *out, const char *name, const char *type, const char *help,
+                         uint64_t value)
+{
+    (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n%s %" PRIu64 "\n", name, help, name, type, name,
+                  value);
+}
+
+void kz_get_metrics(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const struct kz_http_figures *http = kz_http_server_figures(gateway->server);
+    const char *name = "kezek_gateway_answers_total";
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+
+    if (out == NULL) {
+        reply_text(call, 503, "no memory\n");
+        return;
+    }
+    write_figure(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
+    write_figure(out, "kezek_gateway_listeners", "gauge", "Of them, those that are sent events.",
+                 http->listeners);
+    write_figure(out, "kezek_gateway_connections_refused_total", "counter",
+                 "Connections refused over a bound.", http->refused);
+    write_figure(out, "kezek_gateway_connections_timed_out_total", "counter",
+                 "Connections closed because the client was too slow.", http->timed_out);
+    (void)fprintf(out, "# HELP %s Answers by the first digit of their status.\n# TYPE %s counter\n",
+                  name, name);
+    for (unsigned i = 2; i < 6; i++)
+        (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->answers[i]);
+    write_figure(out, "kezek_gateway_applied_index", "gauge",
+                 "The last entry of the ledger that answers reflect.",
+                 kz_follower_applied(gateway->follower));
+    write_figure(out, "kezek_gateway_current", "gauge",
+                 "Whether it has all entries that there are.",
+                 kz_follower_is_current(gateway->follower));
+    write_figure(out, "kezek_gateway_disk_errors_total", "counter",
+                 "Reads, writes and syncs in its data directory that failed without stopping it.",
+                 kz_follower_disk_error_count(gateway->follower));
+    (void)fclose(out);
+    reply_text(call, 200, text);
+    free(text);
+}

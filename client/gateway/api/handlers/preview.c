@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a date, a category or another queue does, before it is written. */
+#include "client/gateway/api/handlers/handlers.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Reads a field of the query that is one of WORDS. */
+static bool read_word(const struct kz_call *call, const char *name, const struct kz_words *words,
+                      uint8_t *out)
+{
+    char text[24];
+    return kz_http_request_field(call->request, name, text, sizeof text) &&
+           kz_word_find(words, text, strlen(text), out);
+}
+
+static bool read_number(const struct kz_call *call, const char *name, int64_t *out)
+{
+    char text[24];
+    char *end = NULL;
+
+    if (!kz_http_request_field(call->request, name, text, sizeof text)) return false;
+    *out = strtoll(text, &end, 10);
+    return end != text && *end == '\0';
+}
+
+/* Reads the time of the application: `applied_ms`, or the beginning of the day `date`, or that of
+ * the one that moves. */
+static bool read_time(const struct kz_call *call, const struct kz_view *view,
+                      struct kz_joining *joining)
+{
+    struct kz_local local;
+    char text[16];
+    int32_t date = 0;
+
+    if (read_number(call, "applied_ms", &joining->time)) return joining->time >= 0;
+    if (!kz_http_request_field(call->request, "date", text, sizeof text)) {
+        joining->time = joining->moving.applied_at;
+        return joining->moving.number != 0;
+    }
+    if (!kz_date_parse(text, strlen(text), &date)) return false;
+    if (kz_local_read(view, joining->queue.territory, &local))
+        joining->time = kz_local_time(&local, date, 0);
+    return true;
+}
+
+void kz_get_joining(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_joining joining = {.queue = {.territory = (uint32_t)call->numbers[0]}};
+    int64_t birth_year = 0;
+    int64_t application = 0;
+
+    if (read_number(call, "application", &application) &&
+        (!kz_machine_application(view.machine, (uint64_t)application, &joining.moving) ||
+         joining.moving.queue.territory != joining.queue.territory)) {
+        kz_reply_word(call, "unknown_application", NULL);
+    } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
+               birth_year > KZ_BIRTH_YEAR_MAX) {
+        kz_reply_word(call, "invalid", "birth_year: from 2000 to 2199");
+    } else if (!read_word(call, "kind", &kz_kind_words, &joining.queue.kind)) {
+        kz_reply_word(call, "invalid", "kind: ordinary or correctional");
+    } else if (!read_word(call, "category", &kz_category_words, &joining.category)) {
+        kz_reply_word(call, "invalid", "category: out_of_turn, first_priority or general");
+    } else if (!read_time(call, &view, &joining)) {
+        kz_reply_word(call, "invalid", "date: as 2020-05-05; or applied_ms, since 1970 UTC");
+    } else {
+        joining.queue.birth_year = (uint16_t)birth_year;
+        kz_reply_public(call, kz_view_joining(&view, &joining));
+    }
+}

@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/handlers/proofs.h"
+
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "log/tlog_tiles.h"
+#include "statemachine/base/allocator.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define READ_SIZE 4096
+
+/* A tile never changes, as its width is part of its name. */
+#define FOR_EVER "Cache-Control: max-age=31536000, immutable\r\n"
+
+/* ---- Checkpoints ---- */
+
+/* Reads the time of the entry INDEX, and remembers it: all ask about the last checkpoint.
+ * Returns: 0 when it can not. */
+static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
+{
+    struct kz_log *log = kz_follower_log(gateway->follower);
+    struct kz_batch *batch = NULL;
+    struct kz_error error;
+    uint32_t size = 0;
+
+    if (index == 0) return 0; /* nothing was signed yet */
+    if (gateway->proven == index) return gateway->proven_time;
+    enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
+    if (status != KZ_OK) {
+        /* An entry that is not stored yet is not an error. */
+        if (status != KZ_NOT_FOUND) kz_follower_note_disk_error(gateway->follower, &error);
+        return 0;
+    }
+    gateway->proven_time = kz_record_time(kz_batch_record(batch, 0, &size));
+    gateway->proven = index;
+    kz_batch_release(batch);
+    return gateway->proven_time;
+}
+
+uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_application_view *view,
+                             int64_t *out_time)
+{
+    const struct kz_vouched *vouched = view->state == KZ_WAITING
+                                           ? kz_follower_placed(gateway->follower)
+                                           : kz_follower_checkpoint(gateway->follower);
+    uint64_t at = vouched->checkpoint.at;
+
+    if (vouched->entry == 0 || at < view->number) return 0;
+    *out_time = time_of(gateway, at);
+    return *out_time == 0 ? 0 : at;
+}
+
+void kz_get_checkpoint(struct kz_call *call)
+{
+    const struct kz_vouched *vouched = kz_follower_checkpoint(call->gateway->follower);
+    char text[KZ_SIGNED_CHECKPOINT_SIZE];
+
+    if (vouched->entry == 0) {
+        kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
+        return;
+    }
+    size_t size = kz_signed_checkpoint_format(vouched->cluster, &vouched->checkpoint, text);
+    kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+                                                  .type = "text/plain; charset=utf-8",
+                                                  .headers = "Cache-Control: max-age=1\r\n",
+                                                  .body = text,
+                                                  .size = size});
+}
+
+/* ---- Tiles ---- */
+
+/* Returns: whether CALL may have whole entries: children's pseudonyms are in them. */
+static bool may_read_entries(const struct kz_call *call)
+{
+    return call->gateway->gives_entries || kz_access_has_role(call, KZ_AUDITOR, 0, 0);
+}
+
+static void reply_tile(struct kz_call *call, enum kz_status status, const void *bytes, size_t size)
+{
+    if (status == KZ_NOT_FOUND) {
+        kz_reply_word(call, "not_found", "the ledger has no such tile yet");
+    } else if (status != KZ_OK) {
+        kz_reply_word(call, "busy", "the gateway's copy of the ledger can not be read");
+    } else {
+        kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+                                                      .type = "application/octet-stream",
+                                                      .headers = FOR_EVER,
+                                                      .body = bytes,
+                                                      .size = size});
+    }
+}
+
+static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
+{
+    struct kz_log *log = kz_follower_log(call->gateway->follower);
+    uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
+    size_t size = 0;
+    enum kz_status status = kz_published_bundle(log, tile, bytes, &size, NULL);
+
+    reply_tile(call, status, bytes, size);
+    free(bytes);
+}
+
+void kz_get_tile(struct kz_call *call)
+{
+    const struct kz_follower *follower = call->gateway->follower;
+    uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
+    struct kz_tile tile;
+
+    if (!kz_tile_parse(call->words[0], strlen(call->words[0]), &tile)) {
+        kz_reply_word(call, "not_found", "a tile is /tile/LEVEL/NNN, as C2SP tlog-tiles names it");
+    } else if (!tile.is_bundle) {
+        enum kz_status status = kz_tiles_read(kz_follower_tiles(follower), &tile, hashes);
+        reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
+    } else if (!may_read_entries(call)) {
+        kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+                      "whole entries are for auditors: Authorization: Staff, and a JWS");
+    } else {
+        reply_bundle(call, &tile);
+    }
+}
+
+/* ---- Proofs ---- */
+
+/* Reads two numbers of a proof: the position, which is 0 in that of an entry, and the last entry of
+ * its checkpoint, which follows the line with the cluster's id (client/replay/proof/proof_text.h).
+ */
+static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_at)
+{
+    const char *line = strchr(text, '\n');
+    const char *position = line == NULL ? NULL : strchr(line, ' ');
+    const char *checkpoint = strstr(text, "\nkezek/");
+    const char *at = checkpoint == NULL ? NULL : strchr(checkpoint + 1, '\n');
+
+    if (position == NULL || at == NULL) return false;
+    *out_position = strtoull(position, NULL, 10);
+    *out_at = strtoull(at, NULL, 10);
+    return true;
+}
+
+static void find_call(void *context, const struct kz_step *step, const struct kz_move *move)
+{
+    uint32_t *index = context;
+
+    if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
+}
+
+/* Proves the number of a waiting child. A called one has none any more: then it proves the call. */
+static enum kz_status prove(struct kz_follower *follower, const struct kz_application_view *view,
+                            char out_text[static KZ_PROOF_TEXT_SIZE])
+{
+    uint32_t call = 0;
+    enum kz_status status = kz_follower_prove_position(follower, view->number, out_text, NULL);
+
+    if (status == KZ_OK || view->state != KZ_CALLED) return status;
+    (void)kz_follower_explain(follower, view->number, find_call, &call);
+    return kz_follower_prove_entry(follower, call, out_text, NULL);
+}
+
+/* Returns: the time of the entry INDEX by the clocks of TERRITORY; null when it can not be read. */
+static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t territory)
+{
+    const struct kz_view view = kz_call_view(call);
+    int64_t time = time_of(call->gateway, index);
+    struct kz_local local;
+
+    if (time == 0 || !kz_local_read(&view, territory, &local)) return json_null();
+    return kz_json_instant(&local, time);
+}
+
+/* Says why there is no proof. Who waits or was called since the nodes signed has to wait for the
+ * next checkpoint, and is told when the last one came. */
+static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
+{
+    struct kz_gateway *gateway = call->gateway;
+    const struct kz_vouched *last = view->state == KZ_CALLED
+                                        ? kz_follower_checkpoint(gateway->follower)
+                                        : kz_follower_placed(gateway->follower);
+
+    if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
+        kz_reply_word(call, "wrong_state", "it did not wait when the last checkpoint was signed");
+        return;
+    }
+    kz_reply_problem(call,
+                     &(struct kz_problem){.word = "busy",
+                                          .detail = "the nodes have not signed this position yet",
+                                          .at = time_of(gateway, last->checkpoint.at),
+                                          .territory = view->queue.territory});
+}
+
+void kz_get_proof(struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    uint64_t number = call->numbers[0];
+    struct kz_application_view view;
+    char text[KZ_PROOF_TEXT_SIZE];
+    uint64_t position = 0;
+    uint64_t at = 0;
+
+    if (!kz_machine_application(machine, number, &view)) {
+        kz_reply_word(call, "unknown_application", NULL);
+        return;
+    }
+    if (kz_follower_checkpoint(gateway->follower)->entry == 0) {
+        kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
+        return;
+    }
+    if (prove(gateway->follower, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
+        refuse_proof(call, &view);
+        return;
+    }
+    json_t *time = instant_of(call, at, view.queue.territory);
+    json_t *answer =
+        json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
+                  (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
+    if (!kz_access_sees_family(call, number)) {
+        kz_reply_public(call, answer);
+        return;
+    }
+    if (kz_follower_prove_entry(gateway->follower, number, text, NULL) == KZ_OK)
+        (void)json_object_set_new(answer, "entry", json_string(text));
+    kz_reply(call, 200, answer);
+}

@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What anybody may read; a family and its staff see more of an application. */
+#include "client/gateway/api/application_details.h"
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/cluster.h"
+#include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/handlers/claims.h"
+#include "client/gateway/api/handlers/events.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/submit.h"
+#include "client/gateway/openapi.h"
+#include "client/gateway/views/calendar_reminder.h"
+#include "client/gateway/views/forecast.h"
+#include "statemachine/base/hex.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILES_MS 300 /* of each second may have been worked before a whole queue is written */
+
+/* ---- The gateway ---- */
+
+void kz_get_cluster(struct kz_call *call)
+{
+    json_t *cluster = kz_cluster_file(call->gateway);
+
+    if (cluster != NULL) {
+        kz_reply_public(call, cluster);
+    } else {
+        kz_reply_word(call, "busy", "no node was reached yet");
+    }
+}
+
+void kz_get_openapi(struct kz_call *call)
+{
+    kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+                                                  .type = "application/json",
+                                                  .headers = "Cache-Control: max-age=3600\r\n",
+                                                  .body = (const char *)openapi,
+                                                  .size = sizeof openapi});
+}
+
+void kz_get_config(struct kz_call *call)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    char text[2 * KZ_ID_SIZE + 1];
+    uint8_t cluster[KZ_ID_SIZE];
+
+    if (!kz_cluster_id(gateway, cluster)) {
+        kz_reply_word(call, "busy", "no node was reached yet");
+        return;
+    }
+    kz_reply(call, 200,
+             json_pack("{ss ss sb sf sI}", "version", KZ_VERSION, "cluster",
+                       kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
+                       "clock_rate", kz_nodes_clock_rate(gateway->clock), "rules",
+                       (json_int_t)kz_machine_rules(kz_follower_machine(gateway->follower))));
+}
+
+/* What answers name by a word, so that all portals say the same. */
+void kz_get_sentences(struct kz_call *call)
+{
+    static const char *const groups[] = {"state", "cause", "note", "category"};
+    json_t *answer = json_object();
+
+    for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++)
+        (void)json_object_set(
+            answer, groups[i],
+            kz_catalogue_group(call->gateway->catalogues[call->language], groups[i]));
+    kz_reply_public(call, answer);
+}
+
+/* Finds the entry of KEY. A claim has one for each wish that a kindergarten refused in the ledger:
+ * the last one tells what became of it. */
+static bool find_request(const struct kz_view *view, const uint8_t key[static KZ_ID_SIZE],
+                         uint64_t *out_index, enum kz_result *out_result)
+{
+    uint8_t request[KZ_ID_SIZE];
+    bool is_found = false;
+
+    for (unsigned wish = 1; wish <= KZ_WISHES_MAX; wish++) {
+        kz_claims_request(key, wish, request);
+        is_found = kz_machine_request(view->machine, request, view->now, out_index, out_result) ||
+                   is_found;
+    }
+    return is_found;
+}
+
+void kz_get_request(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint8_t key[KZ_ID_SIZE];
+    char hex[2 * KZ_ID_SIZE + 1];
+    enum kz_result result;
+    struct kz_told told;
+    uint64_t index;
+
+    if (!kz_write_read_id(call->words[0], key)) {
+        kz_reply_word(call, "invalid", "a key has 32 hexadecimal digits, or is a UUID");
+    } else if (!find_request(&view, key, &index, &result)) {
+        kz_reply_word(call, "not_found", "no entry has this key; it is safe to send it again");
+    } else if (!kz_events_find(call->gateway->events, index, &told)) {
+        kz_reply_word(call, "busy", "the gateway's copy of the ledger can not be read");
+    } else {
+        json_t *application =
+            told.application == 0 ? json_null() : json_integer((json_int_t)told.application);
+        kz_reply(call, 200,
+                 json_pack("{ss ss sI ss so}", "request", kz_hex_write(key, sizeof key, hex),
+                           "result", kz_word(&kz_result_words, result), "index", (json_int_t)index,
+                           "type", kz_word(&kz_entry_type_words, told.type), "application",
+                           application));
+    }
+}
+
+/* ---- Territories and queues ---- */
+
+void kz_get_territories(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    kz_reply_public(call, kz_view_territories(&view));
+}
+
+void kz_get_kindergartens(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    kz_reply_public(call, kz_view_kindergartens(&view, (uint32_t)call->numbers[0]));
+}
+
+void kz_get_queues(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    kz_reply_public(call, kz_view_queues(&view, (uint32_t)call->numbers[0]));
+}
+
+/* CATALOGUE: for people who speak its language; NULL: for programs. */
+static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
+                      const struct kz_catalogue *catalogue)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_gateway *gateway = call->gateway;
+    char name[60];
+    size_t size = 0;
+
+    if (kz_load_is_over(&gateway->load, FILES_MS)) {
+        kz_reply_word(call, "busy", "whole queues come when there is little else to do");
+        return;
+    }
+    char *text = kz_view_order_csv(&view, queue, catalogue, &size);
+
+    if (text == NULL) {
+        kz_reply_word(call, "unknown_territory", NULL);
+        return;
+    }
+    (void)snprintf(name, sizeof name, "queue-%u-%u-%s.csv", queue.territory, queue.birth_year,
+                   kz_word(&kz_kind_words, queue.kind));
+    kz_reply_file(call, "text/csv; charset=utf-8", name, text, size);
+}
+
+void kz_get_order(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    const char *accepted = kz_http_request_header(call->request, "Accept");
+    struct kz_queue_id queue = {.territory = (uint32_t)call->numbers[0]};
+    char text[16] = "";
+    uint64_t first = 1;
+
+    bool is_queue =
+        call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
+        kz_word_find(&kz_kind_words, call->words[2], strlen(call->words[2]), &queue.kind);
+    if (!is_queue) {
+        kz_reply_word(call, "not_found", "a queue is /queues/TERRITORY/YEAR/KIND");
+        return;
+    }
+    queue.birth_year = (uint16_t)call->numbers[1];
+    if (kz_http_request_field(call->request, "first", text, sizeof text))
+        first = strtoull(text, NULL, 10);
+    if (first == 0 || first > UINT32_MAX - KZ_ORDER_PAGE) {
+        kz_reply_word(call, "invalid", "first: a position, from 1");
+        return;
+    }
+    bool is_csv = accepted != NULL && strncmp(accepted, "text/csv", 8) == 0;
+    const struct kz_catalogue *catalogue = NULL;
+    if (kz_http_request_field(call->request, "as", text, sizeof text)) {
+        is_csv = strcmp(text, "csv") == 0;
+        if (call->names_language && call->language != KZ_ENGLISH)
+            catalogue = call->gateway->catalogues[call->language];
+    }
+    if (is_csv) {
+        reply_csv(call, queue, catalogue);
+    } else {
+        kz_reply_public(call, kz_view_order(&view, queue, (uint32_t)first));
+    }
+}
+
+void kz_get_bulletins(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    char text[16];
+
+    if (!kz_http_request_field(call->request, "territory", text, sizeof text)) {
+        kz_reply_word(call, "invalid", "territory: its number");
+        return;
+    }
+    kz_reply_public(call, kz_view_bulletins(&view, (uint32_t)strtoul(text, NULL, 10)));
+}
+
+/* ---- Applications ---- */
+
+void kz_get_application(struct kz_call *call)
+{
+    uint64_t number = call->numbers[0];
+    bool is_anybody = !call->asker.is_family && !call->asker.is_staff;
+    char text[KZ_APPLICATION_TEXT_SIZE];
+    size_t size = kz_application_write(call, number,
+                                       !is_anybody && kz_access_sees_family(call, number), text);
+
+    if (size == 0) {
+        kz_reply_word(call, "unknown_application", NULL);
+    } else {
+        kz_reply_text(call, text, size, is_anybody);
+    }
+}
+
+void kz_get_forecast(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_application_view application;
+    const struct kz_step *steps = NULL;
+    uint32_t count = 0;
+
+    if (!kz_machine_application(view.machine, call->numbers[0], &application)) {
+        kz_reply_word(call, "unknown_application", NULL);
+    } else if (application.state != KZ_WAITING) {
+        kz_reply_word(call, "wrong_state", "only who waits has a forecast");
+    } else {
+        (void)kz_follower_steps(call->gateway->follower, application.queue, &steps, &count);
+        kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));
+    }
+}
+
+void kz_get_reminder(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint64_t number = call->numbers[0];
+    size_t size = 0;
+    char *text = kz_view_reminder(&view, number, kz_access_sees_family(call, number),
+                                  call->gateway->catalogues[call->language], &size);
+
+    if (text == NULL) {
+        kz_reply_word(call, "unknown_application", NULL);
+        return;
+    }
+    kz_reply_file(call, "text/calendar; charset=utf-8", "kezek.ics", text, size);
+}

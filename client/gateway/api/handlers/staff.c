@@ -1,0 +1,363 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What staff reads, and what kindergartens and administrators write. */
+#include "client/gateway/api/application_details.h"
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/cluster.h"
+#include "client/gateway/api/device_activity.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/rate_limit.h"
+#include "client/gateway/api/signed_commands.h"
+#include "client/gateway/pseudonyms/client.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+/* Returns: whether staff asks; else that was answered. */
+static bool is_staff(struct kz_call *call)
+{
+    if (!call->asker.is_staff)
+        kz_reply_word(call, "unauthorized", "Authorization: Staff, and a JWS");
+    return call->asker.is_staff;
+}
+
+/* ---- Devices ---- */
+
+void kz_get_staff(struct kz_call *call)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_actor_fields actor = {.number = 0};
+    char hash[2 * KZ_HASH_SIZE + 1];
+    char id[2 * KZ_ID_SIZE + 1];
+    uint8_t cluster[KZ_ID_SIZE];
+    struct timespec now;
+
+    if (!is_staff(call)) return;
+    if (!kz_cluster_id(call->gateway, cluster)) {
+        kz_reply_word(call, "busy", "no node was reached yet");
+        return;
+    }
+    json_t *actors = json_array();
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor))
+        if (actor.role != KZ_ROLE_NONE) (void)json_array_append_new(actors, kz_view_actor(&actor));
+    kz_reply(call, 200,
+             json_pack("{ss ss sI so}", "key_hash",
+                       kz_hex_write(call->asker.key_hash, KZ_HASH_SIZE, hash), "cluster",
+                       kz_hex_write(cluster, sizeof cluster, id), "clock",
+                       (json_int_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, "actors", actors));
+}
+
+/* Returns: the territory of the asking administrator: 0 for all; UINT32_MAX for who is none. */
+static uint32_t territory_of_administrator(const struct kz_call *call)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_actor_fields actor = {.number = 0};
+    uint32_t territory = UINT32_MAX;
+
+    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor))
+        if (actor.role == KZ_ADMINISTRATOR && actor.territory < territory)
+            territory = actor.territory;
+    return territory;
+}
+
+/* Returns: the day of TIME where ACTOR works; null for 0. An actor of all towns has the first's. */
+static json_t *day_of(const struct kz_view *view, const json_t *actor, int64_t time)
+{
+    struct kz_territory_fields first = {.territory = 0};
+    struct kz_policy_fields policy;
+    struct kz_local local = {.date = 0};
+    int32_t minutes = 0;
+
+    if (time == 0) return json_null();
+    (void)kz_machine_territory_at(view->machine, 1, &first, &policy);
+    json_int_t own = json_integer_value(json_object_get(actor, "territory"));
+    (void)kz_local_read(view, own == 0 ? first.territory : (uint32_t)own, &local);
+    return kz_json_date(kz_date_at(time, local.territory.utc_offset_minutes, &minutes));
+}
+
+static void reply_actors(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    json_t *answer = kz_view_actors(&view, territory_of_administrator(call));
+    size_t i = 0;
+    json_t *actor = NULL;
+
+    json_array_foreach(json_object_get(answer, "actors"), i, actor)
+    {
+        json_int_t number = json_integer_value(json_object_get(actor, "number"));
+        int64_t since = 0;
+        int64_t last = 0;
+        kz_devices_tell(call->gateway->devices, (uint32_t)number, &since, &last);
+        if (since == 0) since = view.now; /* it is not on disk yet */
+        (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
+        (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
+    }
+    kz_reply(call, 200, answer);
+}
+
+void kz_get_actors(struct kz_call *call)
+{
+    if (!is_staff(call)) return;
+    if (territory_of_administrator(call) == UINT32_MAX) {
+        kz_reply_word(call, "not_allowed", "only for administrators");
+    } else {
+        kz_devices_read(call, reply_actors);
+    }
+}
+
+static void on_actor(struct kz_write *write)
+{
+    const struct kz_machine *machine = kz_follower_machine(write->call->gateway->follower);
+    struct kz_signed command;
+    struct kz_actor_fields actor;
+
+    bool is_there = kz_signed_read(write->call, KZ_ACTOR, &command) == NULL &&
+                    kz_machine_actor(machine, command.entry.actor_entry.number, &actor);
+    kz_write_reply(write, 200, is_there ? kz_view_actor(&actor) : NULL);
+}
+
+void kz_post_actor(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_ACTOR, on_actor);
+}
+
+/* ---- Settings ---- */
+
+static void on_policy(struct kz_write *write)
+{
+    kz_write_reply(write, 200, json_pack("{sI}", "index", (json_int_t)write->index));
+}
+
+void kz_post_policy(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_POLICY, on_policy);
+}
+
+/* ---- Kindergartens ---- */
+
+void kz_get_own_kindergarten(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint32_t number = (uint32_t)call->numbers[0];
+    struct kz_kindergarten_fields kindergarten;
+
+    if (!is_staff(call)) return;
+    if (!kz_find_kindergarten(view.machine, number, &kindergarten)) {
+        kz_reply_word(call, "unknown_kindergarten", NULL);
+    } else if (!kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
+               !kz_access_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
+        kz_reply_word(call, "not_allowed", "only for its own staff and the department");
+    } else {
+        kz_reply(call, 200, kz_view_own_kindergarten(&view, number));
+    }
+}
+
+static void reply_places(struct kz_write *write, enum kz_entry_type type)
+{
+    const struct kz_view view = kz_call_view(write->call);
+    struct kz_signed command;
+    bool is_right = kz_signed_read(write->call, type, &command) == NULL;
+
+    kz_write_reply(write, 200,
+                   is_right ? kz_view_own_kindergarten(&view, command.entry.places.kindergarten)
+                            : NULL);
+}
+
+static void on_vacancy(struct kz_write *write)
+{
+    reply_places(write, KZ_VACANCY);
+}
+
+static void on_retraction(struct kz_write *write)
+{
+    reply_places(write, KZ_RETRACT);
+}
+
+void kz_post_vacancy(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_VACANCY, on_vacancy);
+}
+
+void kz_post_retraction(struct kz_call *call)
+{
+    kz_signed_submit(call, KZ_RETRACT, on_retraction);
+}
+
+/* ---- Identity numbers ---- */
+
+/* Returns: whether the asker may still guess; else that was answered. Who could try numbers without
+ * an end would find out whose application is whose. */
+static bool may_guess(struct kz_call *call, const void *who, size_t size)
+{
+    struct kz_gateway *gateway = call->gateway;
+
+    if (gateway->pseudonyms == NULL) {
+        kz_reply_word(call, "busy", "this gateway has no keys process");
+        return false;
+    }
+    uint32_t wait_ms =
+        kz_limits_wait_ms(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
+    const struct kz_problem problem = {
+        .word = "too_many", .detail = "50 numbers of other children a day", .retry_ms = wait_ms};
+    if (wait_ms > 0) kz_reply_problem(call, &problem);
+    return wait_ms == 0;
+}
+
+static void count_miss(struct kz_call *call, const void *who, size_t size)
+{
+    struct kz_gateway *gateway = call->gateway;
+    kz_limits_count(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
+}
+
+/* Asks for the pseudonym of the number in the body. CALLBACK gets the call. */
+static void ask(struct kz_call *call, kz_pseudonym_callback callback)
+{
+    const char *iin = json_string_value(json_object_get(call->body, "iin"));
+
+    if (iin == NULL) {
+        kz_reply_word(call, "invalid", "iin: 12 digits");
+    } else {
+        kz_pseudonyms_ask(call->gateway->pseudonyms, iin, callback, call);
+    }
+}
+
+/* Returns: whether there is a pseudonym; else that was answered. */
+static bool has_child(struct kz_call *call, enum kz_pseudonym_answer answer)
+{
+    if (answer == KZ_PSEUDONYM_NONE) {
+        kz_reply_word(call, "invalid", "iin: nobody has this identity number");
+    } else if (answer == KZ_PSEUDONYM_BUSY) {
+        kz_reply_word(call, "busy", "identity numbers can not be taken now");
+    }
+    return answer == KZ_PSEUDONYM_OK;
+}
+
+static bool is_child(const struct kz_call *call, uint64_t application, const uint8_t *child)
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_application_view view;
+
+    return kz_machine_application(machine, application, &view) &&
+           memcmp(view.child, child, sizeof view.child) == 0;
+}
+
+/* Of a child in another town a clerk sees what everybody may see. */
+static void on_searched(void *data, enum kz_pseudonym_answer answer,
+                        const uint8_t child[static KZ_PSEUDONYM_SIZE])
+{
+    struct kz_call *call = data;
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_application_view view;
+    char hex[2 * KZ_PSEUDONYM_SIZE + 1];
+    uint64_t number = 0;
+    bool is_found = false;
+
+    if (!has_child(call, answer)) return;
+    json_t *list = json_array();
+    while ((number = kz_machine_next_application(machine, number)) != 0) {
+        if (!kz_machine_application(machine, number, &view)) continue;
+        if (memcmp(view.child, child, sizeof view.child) != 0) continue;
+        bool is_own = kz_access_has_role(call, KZ_CLERK, view.queue.territory, 0);
+        (void)json_array_append_new(list, kz_application_read(call, number, is_own));
+        is_found = is_found || is_own;
+    }
+    if (!is_found) count_miss(call, call->asker.key_hash, KZ_HASH_SIZE);
+    kz_reply(call, 200,
+             json_pack("{ss so}", "child", kz_hex_write(child, KZ_PSEUDONYM_SIZE, hex),
+                       "applications", list));
+}
+
+/* Returns: whether the asking device is a clerk's, wherever. */
+static bool is_clerk(const struct kz_call *call)
+{
+    return kz_access_is_known(call, call->asker.key_hash, KZ_CLERK) ||
+           kz_access_is_known(call, call->asker.key_hash, KZ_ADMINISTRATOR);
+}
+
+void kz_post_search(struct kz_call *call)
+{
+    if (!is_staff(call)) return;
+    if (!is_clerk(call)) {
+        kz_reply_word(call, "not_allowed", "only for clerks");
+    } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
+        ask(call, on_searched);
+    }
+}
+
+static void on_compared(void *data, enum kz_pseudonym_answer answer,
+                        const uint8_t child[static KZ_PSEUDONYM_SIZE])
+{
+    struct kz_call *call = data;
+
+    if (!has_child(call, answer)) return;
+    bool is_same = is_child(call, call->numbers[0], child);
+    if (!is_same) count_miss(call, &call->numbers[0], sizeof call->numbers[0]);
+    kz_reply(call, 200, json_pack("{sb}", "same", (int)is_same));
+}
+
+void kz_post_compare(struct kz_call *call)
+{
+    if (!call->asker.is_family && !call->asker.is_staff) {
+        kz_reply_word(call, "unauthorized", "Authorization: a family's code, or staff");
+    } else if (!kz_access_sees_family(call, call->numbers[0])) {
+        kz_reply_word(call, "not_allowed", NULL);
+    } else if (may_guess(call, &call->numbers[0], sizeof call->numbers[0])) {
+        ask(call, on_compared);
+    }
+}
+
+/* ---- Enrolling ---- */
+
+static void on_enrolled(struct kz_write *write)
+{
+    kz_write_reply(write, 200,
+                   json_pack("{sI ss sI sI}", "application", (json_int_t)write->call->numbers[0],
+                             "state", kz_word(&kz_application_state_words, KZ_ENROLLED), "position",
+                             (json_int_t)0, "index", (json_int_t)write->index));
+}
+
+static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
+                              const uint8_t child[static KZ_PSEUDONYM_SIZE])
+{
+    struct kz_call *call = data;
+
+    if (!has_child(call, answer)) return;
+    if (is_child(call, call->numbers[0], child)) {
+        kz_signed_submit(call, KZ_ENROL, on_enrolled);
+        return;
+    }
+    count_miss(call, call->asker.key_hash, KZ_HASH_SIZE);
+    kz_reply_word(call, "other_child", NULL);
+}
+
+/* The signature is checked here too: the answer would tell a stranger whose number it is. */
+void kz_post_enrol(struct kz_call *call)
+{
+    struct kz_signed command;
+    const char *wrong = kz_signed_read(call, KZ_ENROL, &command);
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_application_view view;
+
+    if (wrong != NULL) {
+        kz_reply_word(call, "invalid", wrong);
+        return;
+    }
+    if (!kz_machine_application(machine, call->numbers[0], &view)) {
+        kz_reply_word(call, "unknown_application", NULL);
+        return;
+    }
+    if (!kz_signed_is_right(call, &command)) {
+        kz_reply_word(call, "unauthorized", "the signature is wrong");
+        return;
+    }
+    bool may_enrol = kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten) ||
+                     kz_access_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
+    if (!may_enrol && view.state == KZ_REFERRED) {
+        kz_reply_word(call, "not_allowed", "the child is referred to another kindergarten");
+    } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
+        ask(call, on_enrol_compared);
+    }
+}

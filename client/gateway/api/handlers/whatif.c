@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What other settings would have done in a town. */
+#include "client/common/json/json_lines.h"
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/whatif/launcher.h"
+#include "client/gateway/whatif/process.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void on_tried(void *data, int code, char *text, size_t size)
+{
+    struct kz_call *call = data;
+
+    if (code == 0) {
+        kz_reply_text(call, text, size, false);
+    } else if (code == KZ_TRIAL_SHORT) {
+        kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
+    } else if (code == KZ_TRIAL_REFUSED) {
+        kz_reply_word(call, "invalid", "the rules refuse these settings (RULES.md, R11)");
+    } else {
+        kz_reply_word(call, "busy",
+                      "this town's months are too much for now; the journal says why");
+    }
+}
+
+/* Makes the line of a `policy` from the settings in the body. Returns: NULL after it has answered
+ * what is wrong with them. */
+static char *make_line(struct kz_call *call)
+{
+    static struct kz_line line;
+    struct kz_error error = {.text = "a setting is out of its range (RULES.md, R11)"};
+
+    (void)json_object_set_new(call->body, "type", json_string("policy"));
+    (void)json_object_set_new(call->body, "territory", json_integer((json_int_t)call->numbers[0]));
+    char *text = json_dumps(call->body, JSON_COMPACT);
+    if (text != NULL &&
+        kz_line_parse(text, strlen(text), KZ_LINE_COMMAND, &line, &error) == KZ_OK &&
+        kz_entry_in_range(&line.entry))
+        return text;
+    kz_reply_word(call, "invalid", error.text);
+    free(text);
+    return NULL;
+}
+
+void kz_post_trial(struct kz_call *call)
+{
+    const struct kz_view view = kz_call_view(call);
+    struct kz_local local;
+
+    if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
+        kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+                      "only for administrators of this territory");
+    } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
+        kz_reply_word(call, "unknown_territory", NULL);
+    } else {
+        char *line = make_line(call);
+        if (line != NULL &&
+            !kz_trials_begin(call->gateway->trials, line, strlen(line), on_tried, call))
+            kz_reply_word(call, "busy", "other settings are tried now");
+        free(line);
+    }
+}

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/jws.h"
+
+#include "client/common/crypto/signature.h"
+#include "log/merkle/sha256.h"
+#include "statemachine/base/base64.h"
+
+#include <jansson.h>
+#include <string.h>
+
+#define PART_SIZE_MAX 4096
+#define NUMBER_SIZE   32
+
+/* What stands before the numbers of a public key in its SubjectPublicKeyInfo. The last byte of that
+ * of P-256 says that the point is not compressed. */
+struct kind {
+    const char *algorithm;
+    const char *curve;
+    size_t head_size;
+    uint8_t head[27];
+    bool has_y;
+};
+
+static const struct kind kinds[] = {
+    {"ES256",
+     "P-256",
+     27, /* RFC 5480 */
+     {0x30, 0x59, 0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01, 0x06,
+      0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07, 0x03, 0x42, 0x00, 0x04},
+     true},
+    {"EdDSA",
+     "Ed25519",
+     12, /* RFC 8410 */
+     {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00},
+     false},
+};
+
+#define SPKI_SIZE_MAX (27 + 2 * NUMBER_SIZE)
+
+/* Reads SIZE characters of base64url without padding. Returns: whether they are that. */
+static bool read_base64url(const char *text, size_t size, uint8_t *out, size_t capacity,
+                           size_t *out_size)
+{
+    char usual[PART_SIZE_MAX + 4];
+
+    if (size > PART_SIZE_MAX) return false;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] == '+' || text[i] == '/') return false;
+        usual[i] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
+    }
+    while (size % 4 != 0)
+        usual[size++] = '=';
+    return kz_base64_read(usual, size, out, capacity, out_size);
+}
+
+static json_t *read_json(const char *text, size_t size)
+{
+    uint8_t bytes[PART_SIZE_MAX];
+    size_t bytes_size = 0;
+
+    if (!read_base64url(text, size, bytes, sizeof bytes, &bytes_size)) return NULL;
+    return json_loadb((const char *)bytes, bytes_size, JSON_REJECT_DUPLICATES, NULL);
+}
+
+static bool read_number(const json_t *key, const char *name, uint8_t out[static NUMBER_SIZE])
+{
+    const char *text = json_string_value(json_object_get(key, name));
+    size_t size = 0;
+
+    return text != NULL && read_base64url(text, strlen(text), out, NUMBER_SIZE, &size) &&
+           size == NUMBER_SIZE;
+}
+
+static bool is_word(const json_t *object, const char *name, const char *word)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text != NULL && strcmp(text, word) == 0;
+}
+
+/* Reads the key of the JWS's header. Returns: its size; 0 when it is of no kind that we know. */
+static size_t read_key(const json_t *header, uint8_t out_spki[static SPKI_SIZE_MAX])
+{
+    const json_t *key = json_object_get(header, "jwk");
+
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        const struct kind *kind = &kinds[i];
+        uint8_t *numbers = out_spki + kind->head_size;
+        if (!is_word(header, "alg", kind->algorithm) || !is_word(key, "crv", kind->curve)) continue;
+        memcpy(out_spki, kind->head, kind->head_size);
+        if (!read_number(key, "x", numbers)) return 0;
+        if (kind->has_y && !read_number(key, "y", numbers + NUMBER_SIZE)) return 0;
+        return kind->head_size + (kind->has_y ? 2 : 1) * NUMBER_SIZE;
+    }
+    return 0;
+}
+
+/* Returns: whether PAYLOAD is about this request. */
+static bool is_for(const json_t *payload, const struct kz_http_request *request)
+{
+    const char *path = json_string_value(json_object_get(payload, "path"));
+    size_t path_size = strlen(request->path);
+
+    if (!is_word(payload, "method", request->method == KZ_HTTP_POST ? "POST" : "GET")) return false;
+    if (path == NULL || strncmp(path, request->path, path_size) != 0) return false;
+    const char *query = path[path_size] == '?' ? path + path_size + 1 : path + path_size;
+    return strcmp(query, request->query) == 0;
+}
+
+/* Returns: what is wrong with a JWS of these parts; NULL when it is right. SIGNED is what stands
+ * before the signature. */
+static const char *check_parts(const json_t *header, const json_t *payload, const char *signed_text,
+                               const char *signature_text, const struct kz_http_request *request,
+                               int64_t now_s, uint8_t out_key_hash[static 32])
+{
+    uint8_t spki[SPKI_SIZE_MAX];
+    uint8_t signature[KZ_SIGNATURE_SIZE];
+    size_t size = 0;
+    size_t spki_size = read_key(header, spki);
+    json_int_t made_s = json_integer_value(json_object_get(payload, "iat"));
+
+    if (spki_size == 0)
+        return "the signed line's header needs alg ES256 or EdDSA, and the public key as jwk";
+    if (!read_base64url(signature_text, strlen(signature_text), signature, sizeof signature,
+                        &size) ||
+        size != sizeof signature ||
+        !kz_signature_is_right(spki, spki_size, signed_text,
+                               (size_t)(signature_text - 1 - signed_text), signature))
+        return "the signature is not that of this line by this key";
+    if (!is_for(payload, request))
+        return "the line was signed for another request: method and path, with its query, must be "
+               "this one's";
+    if (made_s <= now_s - KZ_JWS_VALID_S || made_s >= now_s + KZ_JWS_VALID_S)
+        return "iat is not within 5 minutes of this answer's Date: set the clock, or reckon by "
+               "Date";
+    kz_sha256(spki, spki_size, out_key_hash);
+    return NULL;
+}
+
+const char *kz_jws_check(const char *token, const struct kz_http_request *request, int64_t now_s,
+                         uint8_t out_key_hash[static 32])
+{
+    const char *payload_text = strchr(token, '.');
+    const char *signature_text = payload_text == NULL ? NULL : strchr(payload_text + 1, '.');
+
+    if (signature_text == NULL) return "a signed line has three parts: HEADER.PAYLOAD.SIGNATURE";
+    json_t *header = read_json(token, (size_t)(payload_text - token));
+    json_t *payload = read_json(payload_text + 1, (size_t)(signature_text - payload_text - 1));
+    const char *wrong =
+        check_parts(header, payload, token, signature_text + 1, request, now_s, out_key_hash);
+    json_decref(header);
+    json_decref(payload);
+    return wrong;
+}

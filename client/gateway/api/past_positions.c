@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The steps of a queue are taken again, and each child's set is a Fenwick tree over all children in
+ * the order of their dates: so how many stand before one of them is a sum of log n numbers. */
+#include "client/gateway/api/past_positions.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/record/date.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define BUCKETS 1024
+#define UNKNOWN UINT32_MAX /* as a position: it has come from another queue since */
+
+struct child {
+    int64_t applied_at;
+    uint32_t application;
+    uint32_t set; /* where it waits after the last step that was taken */
+    struct kz_past past;
+};
+
+struct queue {
+    struct kz_queue_id id;
+    int32_t today;          /* when it was worked out */
+    uint64_t last;          /* the last entry that was known then */
+    struct child *children; /* in the order of their dates */
+    uint32_t count;
+    struct queue *next;
+};
+
+struct kz_pasts {
+    struct queue *buckets[BUCKETS];
+};
+
+struct kz_pasts *kz_pasts_create(void)
+{
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_pasts));
+}
+
+void kz_pasts_destroy(struct kz_pasts *pasts)
+{
+    for (size_t i = 0; i < BUCKETS; i++) {
+        while (pasts->buckets[i] != NULL) {
+            struct queue *queue = pasts->buckets[i];
+            pasts->buckets[i] = queue->next;
+            free(queue->children);
+            free(queue);
+        }
+    }
+    free(pasts);
+}
+
+/* ---- All children of a queue ---- */
+
+static int compare(const void *a, const void *b)
+{
+    const struct child *one = a;
+    const struct child *other = b;
+    if (one->applied_at != other->applied_at) return one->applied_at < other->applied_at ? -1 : 1;
+    return (one->application > other->application) - (one->application < other->application);
+}
+
+static struct child *find_child(const struct queue *queue, int64_t applied_at, uint64_t application)
+{
+    const struct child key = {.applied_at = applied_at, .application = (uint32_t)application};
+    return bsearch(&key, queue->children, queue->count, sizeof key, compare);
+}
+
+static bool is_coming(const struct kz_step *step)
+{
+    return step->application != 0 && step->state_before == KZ_NOT_HERE;
+}
+
+static void collect(struct queue *queue, const struct kz_step *steps, uint32_t count)
+{
+    struct child *children =
+        kz_allocator_system.allocate(NULL, (count + 1) * sizeof *queue->children);
+    uint32_t found = 0;
+
+    for (uint32_t i = 0; i < count; i++) {
+        if (!is_coming(&steps[i])) continue;
+        children[found++] = (struct child){.applied_at = steps[i].applied_at,
+                                           .application = steps[i].application,
+                                           .set = KZ_NOT_WAITING};
+    }
+    qsort(children, found, sizeof *children, compare);
+    queue->count = 0;
+    for (uint32_t i = 0; i < found; i++) /* who came twice is there once */
+        if (i == 0 || compare(&children[i - 1], &children[i]) != 0)
+            children[queue->count++] = children[i];
+    free(queue->children);
+    queue->children = children;
+}
+
+/* ---- Where they stood ---- */
+
+struct walk {
+    struct queue *queue;
+    struct kz_calling calling;
+    uint32_t (*sums)[KZ_WAITING_SETS]; /* Fenwick trees, from 1 */
+};
+
+static void count_child(struct walk *walk, const struct child *child, uint32_t by)
+{
+    if (child->set == KZ_NOT_WAITING) return;
+    walk->calling.waiting[child->set] += by;
+    for (size_t i = (size_t)(child - walk->queue->children) + 1; i <= walk->queue->count;
+         i += i & -i)
+        walk->sums[i][child->set] += by;
+}
+
+static struct child *take(struct walk *walk, const struct kz_step *step)
+{
+    walk->calling.cycle = step->cycle;
+    walk->calling.first_priority = step->first_priority;
+    walk->calling.general = step->general;
+    if (step->application == 0) return NULL;
+    struct child *child = find_child(walk->queue, step->applied_at, step->application);
+    KZ_ASSERT(child != NULL);
+    count_child(walk, child, UINT32_MAX); /* one less */
+    child->set = step->set_after;
+    count_child(walk, child, 1);
+    return child;
+}
+
+static void note(const struct walk *walk, struct child *child, int32_t date)
+{
+    uint32_t rank = 0;
+
+    child->past = (struct kz_past){.date = date};
+    if (child->set == KZ_NOT_WAITING) return;
+    for (size_t i = (size_t)(child - walk->queue->children); i > 0; i -= i & -i)
+        rank += walk->sums[i][child->set];
+    child->past.position = kz_calling_position(&walk->calling, child->set, rank);
+}
+
+static int32_t date_of(const struct kz_step *step)
+{
+    int32_t minutes;
+    return kz_date_at(step->time, step->utc_offset_minutes, &minutes);
+}
+
+static void work_out(struct queue *queue, const struct kz_step *steps, uint32_t count)
+{
+    int32_t then = queue->today - KZ_PAST_DAYS;
+    struct walk walk = {.queue = queue};
+    uint32_t i = 0;
+
+    collect(queue, steps, count);
+    walk.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *walk.sums);
+    for (; i < count && date_of(&steps[i]) < then; i++)
+        (void)take(&walk, &steps[i]);
+    for (uint32_t place = 0; place < queue->count; place++)
+        note(&walk, &queue->children[place], then);
+    for (; i < count; i++) {
+        struct child *child = take(&walk, &steps[i]);
+        if (!is_coming(&steps[i])) continue;
+        note(&walk, child, date_of(&steps[i]));
+        if (steps[i].type != KZ_APPLICATION) child->past.position = UNKNOWN;
+    }
+    free(walk.sums);
+}
+
+/* ---- Questions ---- */
+
+/* Finds the queue ID, or adds it. */
+static struct queue *find_queue(struct kz_pasts *pasts, struct kz_queue_id id)
+{
+    uint32_t bucket = (id.territory * 64 + id.birth_year * 2U + id.kind) % BUCKETS;
+    struct queue *queue = pasts->buckets[bucket];
+
+    while (queue != NULL && (queue->id.territory != id.territory ||
+                             queue->id.birth_year != id.birth_year || queue->id.kind != id.kind))
+        queue = queue->next;
+    if (queue != NULL) return queue;
+    queue = kz_allocator_system.allocate(NULL, sizeof *queue);
+    queue->id = id;
+    queue->next = pasts->buckets[bucket];
+    pasts->buckets[bucket] = queue;
+    return queue;
+}
+
+bool kz_pasts_find(struct kz_pasts *pasts, struct kz_follower *follower,
+                   const struct kz_application_view *application, int32_t today,
+                   struct kz_past *out_past)
+{
+    struct queue *queue = find_queue(pasts, application->queue);
+
+    if (queue->today != today) {
+        const struct kz_step *steps = NULL;
+        uint32_t count = 0;
+        (void)kz_follower_steps(follower, application->queue, &steps, &count);
+        queue->today = today;
+        queue->last = kz_follower_applied(follower);
+        work_out(queue, steps, count);
+    }
+    if (application->number > queue->last) { /* it has joined today */
+        *out_past = (struct kz_past){.date = today};
+        return true;
+    }
+    const struct child *child = find_child(queue, application->applied_at, application->number);
+    if (child == NULL || child->past.position == UNKNOWN) return false;
+    *out_past = child->past;
+    return true;
+}

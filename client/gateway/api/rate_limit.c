@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/rate_limit.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/checksum.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+
+#define PLACES    65536 /* for each limit; whoever comes to a taken place begins anew there */
+#define MINUTE_MS 60000u
+#define HOUR_MS   (60 * MINUTE_MS)
+#define DAY_MS    (24 * HOUR_MS)
+
+struct bound {
+    uint32_t count;
+    uint32_t window_ms;
+};
+
+static const struct bound usual[KZ_LIMIT_END] = {
+    [KZ_LIMIT_APPLICATIONS_OF_CHILD] = {5, DAY_MS},
+    [KZ_LIMIT_APPLICATIONS_OF_ADDRESS] = {1000, HOUR_MS},
+    [KZ_LIMIT_CLAIMS] = {20, MINUTE_MS},
+    [KZ_LIMIT_MISSES] = {50, DAY_MS},
+    [KZ_LIMIT_PSEUDONYMS] = {100000, DAY_MS},
+    [KZ_LIMIT_QUESTIONS] = {3, DAY_MS},
+};
+
+struct counter {
+    uint64_t who; /* a hash */
+    uint64_t since_ms;
+    uint32_t count;
+};
+
+struct kz_limits {
+    uint64_t seed;
+    struct bound bounds[KZ_LIMIT_END];
+    struct counter counters[KZ_LIMIT_END][PLACES];
+};
+
+struct kz_limits *kz_limits_create(void)
+{
+    struct kz_limits *limits = kz_allocator_system.allocate(NULL, sizeof *limits);
+    ssize_t size = getrandom(&limits->seed, sizeof limits->seed, 0);
+    KZ_ASSERT(size == sizeof limits->seed); /* so little comes in one piece (getrandom(2)) */
+    memcpy(limits->bounds, usual, sizeof usual);
+    return limits;
+}
+
+void kz_limits_destroy(struct kz_limits *limits)
+{
+    free(limits);
+}
+
+void kz_limits_allow(struct kz_limits *limits, enum kz_limit limit, uint32_t count)
+{
+    limits->bounds[limit].count = count;
+}
+
+uint32_t kz_limits_most(const struct kz_limits *limits, enum kz_limit limit)
+{
+    return limits->bounds[limit].count;
+}
+
+/* Returns: what was counted for WHO; zero when that is over or nothing was. */
+static struct counter read_counter(const struct kz_limits *limits, enum kz_limit limit,
+                                   uint64_t who, uint64_t now_ms)
+{
+    const struct counter *counter = &limits->counters[limit][who % PLACES];
+    bool is_fresh = counter->who == who && counter->count > 0 &&
+                    now_ms - counter->since_ms < limits->bounds[limit].window_ms;
+
+    return is_fresh ? *counter : (struct counter){.who = who, .since_ms = now_ms};
+}
+
+void kz_limits_count(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
+                     uint64_t now_ms)
+{
+    uint64_t hash = kz_hash64(who, size, limits->seed);
+    struct counter counter = read_counter(limits, limit, hash, now_ms);
+
+    counter.count++;
+    limits->counters[limit][hash % PLACES] = counter;
+}
+
+uint32_t kz_limits_take(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
+                        uint32_t times, uint64_t now_ms)
+{
+    uint64_t hash = kz_hash64(who, size, limits->seed);
+    struct counter counter = read_counter(limits, limit, hash, now_ms);
+
+    if (counter.count + times > limits->bounds[limit].count)
+        return limits->bounds[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
+    counter.count += times;
+    limits->counters[limit][hash % PLACES] = counter;
+    return 0;
+}
+
+void kz_limits_forgive(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
+                       uint64_t now_ms)
+{
+    uint64_t hash = kz_hash64(who, size, limits->seed);
+    struct counter counter = read_counter(limits, limit, hash, now_ms);
+
+    if (counter.count == 0) return;
+    counter.count--;
+    limits->counters[limit][hash % PLACES] = counter;
+}
+
+uint32_t kz_limits_wait_ms(const struct kz_limits *limits, enum kz_limit limit, const void *who,
+                           size_t size, uint64_t now_ms)
+{
+    uint64_t hash = kz_hash64(who, size, limits->seed);
+    struct counter counter = read_counter(limits, limit, hash, now_ms);
+
+    if (counter.count < limits->bounds[limit].count) return 0;
+    return limits->bounds[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
+}

@@ -1,0 +1,328 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/router.h"
+
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/handlers/claims.h"
+#include "client/gateway/api/handlers/events.h"
+#include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/pages.h"
+#include "client/gateway/api/read_your_writes.h"
+#include "client/gateway/api/response_cache.h"
+#include "statemachine/base/allocator.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define NUMBER_MAX INT64_MAX
+#define FRESH_MS   1000 /* equal questions share an answer so long, … */
+#define OLD_MS     5000 /* … and so long when there is much to do */
+#define READS_MS   700  /* of each second; the rest is for claims */
+
+/* In a path, # stands for a number, * for the last word, and + for all that follows. */
+struct route {
+    enum kz_http_method method;
+    const char *path;
+    void (*run)(struct kz_call *call);
+    bool is_shared; /* without Authorization, equal questions of one second share an answer, and it
+                     * gives way to claims */
+};
+
+/* Of a child's page of data nothing is shared, since to refuse it costs as much as to make it. */
+static const struct route routes[] = {
+    {KZ_HTTP_GET, "/livez", kz_get_livez, false},
+    {KZ_HTTP_GET, "/readyz", kz_get_readyz, false},
+    {KZ_HTTP_GET, "/metrics", kz_get_metrics, false},
+    {KZ_HTTP_GET, "/checkpoint", kz_get_checkpoint, false},
+    {KZ_HTTP_GET, "/tile/+", kz_get_tile, false},
+    {KZ_HTTP_GET, "/api/v1/openapi.json", kz_get_openapi, false},
+    {KZ_HTTP_GET, "/api/v1/config", kz_get_config, false},
+    {KZ_HTTP_GET, "/api/v1/sentences", kz_get_sentences, true},
+    {KZ_HTTP_GET, "/api/v1/territories", kz_get_territories, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#/kindergartens", kz_get_kindergartens, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#/queues", kz_get_queues, true},
+    {KZ_HTTP_GET, "/api/v1/territories/#/joining", kz_get_joining, true},
+    {KZ_HTTP_GET, "/api/v1/queues/#/#/*", kz_get_order, true},
+    {KZ_HTTP_GET, "/api/v1/bulletins", kz_get_bulletins, true},
+    {KZ_HTTP_GET, "/api/v1/applications/#", kz_get_application, false},
+    {KZ_HTTP_GET, "/api/v1/applications/#/changes", kz_get_changes, true},
+    {KZ_HTTP_GET, "/api/v1/applications/#/forecast", kz_get_forecast, true},
+    {KZ_HTTP_GET, "/api/v1/applications/#/proof", kz_get_proof, true},
+    {KZ_HTTP_GET, "/api/v1/applications/#/reminder.ics", kz_get_reminder, false},
+    {KZ_HTTP_POST, "/api/v1/applications", kz_post_application, false},
+    {KZ_HTTP_POST, "/api/v1/applications/find", kz_post_find, false},
+    {KZ_HTTP_POST, "/api/v1/applications/search", kz_post_search, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/claim", kz_post_claim, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/decline", kz_post_decline, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/withdraw", kz_post_withdraw, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/ready", kz_post_ready, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/rest", kz_post_rest, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/wish", kz_post_wish, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/reclassify", kz_post_reclassify, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/correct", kz_post_correct, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/reinstate", kz_post_reinstate, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/secret", kz_post_secret, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/twin", kz_post_twin, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/extend", kz_post_extend, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/revoke", kz_post_revoke, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/redate", kz_post_redate, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/compare", kz_post_compare, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/enrol", kz_post_enrol, false},
+    {KZ_HTTP_GET, "/api/v1/applications/#/addresses", kz_get_addresses, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses", kz_post_address, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/erase", kz_post_address_erase, false},
+    {KZ_HTTP_POST, "/api/v1/applications/#/addresses/confirm", kz_post_address_confirm, false},
+    {KZ_HTTP_POST, "/api/v1/pseudonyms", kz_post_pseudonyms, false},
+    {KZ_HTTP_POST, "/api/v1/territories/#/known", kz_post_known, false},
+    {KZ_HTTP_POST, "/api/v1/territories/#/trial", kz_post_trial, false},
+    {KZ_HTTP_POST, "/api/v1/policies", kz_post_policy, false},
+    {KZ_HTTP_GET, "/api/v1/kindergartens/#", kz_get_own_kindergarten, false},
+    {KZ_HTTP_POST, "/api/v1/vacancies", kz_post_vacancy, false},
+    {KZ_HTTP_POST, "/api/v1/retractions", kz_post_retraction, false},
+    {KZ_HTTP_GET, "/api/v1/staff", kz_get_staff, false},
+    {KZ_HTTP_GET, "/api/v1/actors", kz_get_actors, false},
+    {KZ_HTTP_POST, "/api/v1/actors", kz_post_actor, false},
+    {KZ_HTTP_GET, "/api/v1/requests/*", kz_get_request, false},
+    {KZ_HTTP_GET, "/api/v1/cluster", kz_get_cluster, true},
+    {KZ_HTTP_GET, "/api/v1/events", kz_get_events, false},
+    {KZ_HTTP_POST, "/api/v1/demo/staff", kz_post_demo_staff, false},
+    {KZ_HTTP_POST, "/api/v1/demo/clock", kz_post_demo_clock, false},
+};
+
+/* Reads a number of the path up to its next slash. Returns: what stands behind it; NULL: none. */
+static const char *read_number(const char *text, uint64_t *out)
+{
+    uint64_t number = 0;
+    const char *next = text;
+
+    for (; *next >= '0' && *next <= '9'; next++) {
+        if (number > (NUMBER_MAX - 9) / 10) return NULL;
+        number = number * 10 + (uint64_t)(*next - '0');
+    }
+    *out = number;
+    return next == text || number == 0 ? NULL : next;
+}
+
+/* Returns: whether PATH is PATTERN; then CALL has its parameters. */
+static bool matches(const char *pattern, const char *path, struct kz_call *call)
+{
+    unsigned count = 0;
+
+    while (*pattern != '\0') {
+        if (*pattern == '#') {
+            path = read_number(path, &call->numbers[count++]);
+            if (path == NULL) return false;
+            pattern++;
+        } else if (*pattern == '*' || *pattern == '+') {
+            call->words[count] = path;
+            return *path != '\0' && (*pattern == '+' || strchr(path, '/') == NULL);
+        } else if (*pattern++ != *path++) {
+            return false;
+        }
+    }
+    return *path == '\0';
+}
+
+/* Returns: the language that a browser asks for first; of a link with `lang`, that one.
+ * KZ_LANGUAGE_END: it names none of ours. */
+static enum kz_language find_language(const struct kz_http_request *request)
+{
+    const char *text = kz_http_request_header(request, "Accept-Language");
+    char chosen[3];
+
+    if (kz_http_request_field(request, "lang", chosen, sizeof chosen)) text = chosen;
+    while (text != NULL && *text != '\0') {
+        text += strspn(text, " ,");
+        size_t size = strcspn(text, " ,;-");
+        for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
+            if (size == 2 && strncasecmp(text, kz_languages[i], 2) == 0) return i;
+        text += strcspn(text, ",");
+    }
+    return KZ_LANGUAGE_END;
+}
+
+static struct kz_call *create_call(struct kz_gateway *gateway, struct kz_exchange *exchange)
+{
+    struct kz_call *call = kz_allocator_system.allocate(NULL, sizeof *call);
+    call->gateway = gateway;
+    call->exchange = exchange;
+    call->request = kz_exchange_request(exchange);
+    call->language = find_language(call->request);
+    call->names_language = call->language != KZ_LANGUAGE_END;
+    if (!call->names_language) call->language = KZ_KAZAKH;
+    return call;
+}
+
+/* Reads the body of a POST. Returns: false after it has answered that there is none. */
+static bool read_body(struct kz_call *call)
+{
+    const struct kz_http_request *request = call->request;
+    json_error_t error = {.text = "there is none"};
+    char detail[JSON_ERROR_TEXT_LENGTH + 60];
+
+    if (request->method != KZ_HTTP_POST) return true;
+    if (request->body_size > 0) {
+        call->body = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, &error);
+    }
+    if (json_is_object(call->body)) return true;
+    (void)snprintf(detail, sizeof detail, "the body is no JSON object: %s",
+                   call->body == NULL ? error.text : "it is something else");
+    kz_reply_word(call, "invalid", detail);
+    return false;
+}
+
+static void run_now(void *data, bool is_there)
+{
+    struct kz_call *call = data;
+
+    if (!is_there) {
+        kz_reply_word(call, "busy", "the gateway has not seen the entry Kezek-Index yet");
+        return;
+    }
+    const char *wrong = kz_access_read(call);
+    if (wrong != NULL) {
+        kz_reply_word(call, "unauthorized", wrong);
+    } else if (read_body(call)) {
+        call->run(call);
+    }
+}
+
+/* Answers with what somebody else got a moment ago. Returns: whether there was something. */
+static bool answer_again(struct kz_call *call, uint32_t age_ms)
+{
+    const struct kz_gateway *gateway = call->gateway;
+    const struct kz_cached *cached =
+        kz_cache_find(gateway->cache, call->request, call->language, uv_now(gateway->loop), age_ms);
+
+    if (cached != NULL) kz_reply_cached(call, cached);
+    return cached != NULL;
+}
+
+/* Returns: why the gateway can not take CALL now; NULL when it can. Once its copy of the ledger has
+ * stopped, it still answers about what it knows, and writes nothing. */
+static const char *why_not(const struct route *route, const struct kz_call *call)
+{
+    const char *why = NULL;
+    bool is_informed = kz_call_is_informed(call);
+
+    if (strncmp(route->path, "/api/", 5) != 0) return NULL;
+    if (kz_follower_apart(call->gateway->follower, NULL) != KZ_OK)
+        return "the nodes do not have the ledger that this gateway has; /readyz says more";
+    if (kz_follower_stopped(call->gateway->follower, &why) != KZ_OK)
+        return is_informed && route->method == KZ_HTTP_GET ? NULL : why;
+    return is_informed ? NULL : "the gateway has just started, and reads the ledger";
+}
+
+/* Returns: the last entry that the client has seen; 0 when it does not say. */
+static uint64_t read_seen(const struct kz_call *call)
+{
+    const char *seen = kz_http_request_header(call->request, "Kezek-Index");
+
+    if (seen == NULL) seen = kz_http_request_header(call->request, "Last-Event-ID");
+    return seen == NULL ? 0 : strtoull(seen, NULL, 10);
+}
+
+static void run(const struct route *route, struct kz_call *call)
+{
+    struct kz_gateway *gateway = call->gateway;
+    bool is_anybody = kz_http_request_header(call->request, "Authorization") == NULL;
+    bool is_busy = kz_load_is_over(&gateway->load, READS_MS);
+
+    const char *why = why_not(route, call);
+    call->run = route->run;
+    if (why != NULL) {
+        bool is_apart = kz_follower_apart(gateway->follower, NULL) != KZ_OK;
+        kz_reply_word(call, is_apart ? "checking" : "busy", why);
+    } else if (route->is_shared && is_anybody) {
+        if (answer_again(call, is_busy ? OLD_MS : FRESH_MS)) return;
+        if (is_busy) {
+            kz_reply_word(call, "busy", "reads give way to families who choose");
+        } else {
+            run_now(call, true);
+        }
+    } else { /* nobody sees his own affairs go back in time */
+        kz_await_seen(gateway, read_seen(call), run_now, call);
+    }
+}
+
+/* Answers what is no call of the interface: pages, or nothing. */
+static void take_page(struct kz_call *call)
+{
+    const struct kz_http_request *request = call->request;
+    bool is_api = strncmp(request->path, "/api/", 5) == 0;
+
+    if (is_api || call->gateway->pages == NULL) {
+        kz_reply_word(call, "not_found", "there is no such call; see /api/v1/openapi.json");
+    } else {
+        kz_pages_answer(call);
+    }
+}
+
+/* Says which methods the address takes. OPTIONS asks for that: a browser does, before the page of
+ * another site may call. */
+static void reply_methods(struct kz_call *call, const char *methods)
+{
+    char headers[60];
+    const struct kz_problem problem = {
+        .word = "invalid",
+        .status = 405,
+        .detail = "this address does not take this method; see /api/v1/openapi.json",
+        .allow = methods,
+    };
+
+    if (call->request->method == KZ_HTTP_OPTIONS) {
+        (void)snprintf(headers, sizeof headers, "Allow: %s\r\n", methods);
+        kz_reply_bytes(call, &(struct kz_http_answer){.status = 204, .headers = headers});
+    } else {
+        kz_reply_problem(call, &problem);
+    }
+}
+
+void kz_router_take(void *gateway, struct kz_exchange *exchange)
+{
+    struct kz_call *call = create_call(gateway, exchange);
+    enum kz_http_method method = call->request->method;
+    bool takes_get = false;
+    bool takes_post = false;
+
+    if (method == KZ_HTTP_HEAD) method = KZ_HTTP_GET;
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        if (!matches(routes[i].path, call->request->path, call)) continue;
+        takes_get = takes_get || routes[i].method == KZ_HTTP_GET;
+        takes_post = takes_post || routes[i].method == KZ_HTTP_POST;
+        if (routes[i].method != method) continue;
+        run(&routes[i], call);
+        return;
+    }
+    if (takes_get || takes_post || method != KZ_HTTP_GET) {
+        reply_methods(call, !takes_post ? "GET, HEAD, OPTIONS"
+                            : takes_get ? "GET, HEAD, POST, OPTIONS"
+                                        : "POST, OPTIONS");
+    } else {
+        take_page(call);
+    }
+}
+
+/* Nothing of the request is used, not even its language. */
+void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned status)
+{
+    static const struct {
+        unsigned status;
+        const char *detail;
+    } details[] = {
+        {400, "this is not HTTP/1.1 as RFC 9112 has it: one Host, lines that end with CR and LF"},
+        {411, "a POST has a Content-Length, or is sent in chunks"},
+        {413, "a body has at most 65536 bytes"},
+        {431, "a request's first line and headers have at most 8192 bytes, and 64 headers"},
+        {505, "HTTP/1.1 is spoken here"},
+    };
+    struct kz_call *call = kz_allocator_system.allocate(NULL, sizeof *call);
+    const char *detail = NULL;
+
+    call->gateway = gateway;
+    call->exchange = exchange;
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++)
+        if (details[i].status == status) detail = details[i].detail;
+    kz_reply_problem(call,
+                     &(struct kz_problem){.word = "invalid", .status = status, .detail = detail});
+}

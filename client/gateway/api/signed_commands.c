@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/signed_commands.h"
+
+#include "client/common/crypto/signature.h"
+#include "client/gateway/api/application_details.h"
+#include "client/gateway/api/authentication.h"
+#include "client/gateway/api/cluster.h"
+#include "log/merkle/sha256.h"
+#include "statemachine/base/base64.h"
+#include "statemachine/base/bytes.h"
+
+#include <string.h>
+
+static bool read_base64(const struct kz_call *call, const char *name, uint8_t *out, size_t capacity,
+                        size_t *out_size)
+{
+    const char *text = json_string_value(json_object_get(call->body, name));
+    return text != NULL && kz_base64_read(text, strlen(text), out, capacity, out_size);
+}
+
+const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
+                           struct kz_signed *out_command)
+{
+    uint8_t key[UINT8_MAX];
+    uint8_t signature[KZ_SIGNATURE_SIZE];
+    uint8_t *record = out_command->record;
+    size_t size = 0;
+    size_t key_size = 0;
+    size_t signature_size = 0;
+
+    if (!read_base64(call, "record", record, KZ_RECORD_SIZE_MAX - KZ_TRAILER_SIZE_MAX, &size) ||
+        size < KZ_RECORD_HEADER_SIZE)
+        return "record: the signed bytes of a record, in base64";
+    if (!read_base64(call, "key", key, sizeof key, &key_size) || key_size == 0)
+        return "key: a SubjectPublicKeyInfo, in base64";
+    if (!read_base64(call, "signature", signature, sizeof signature, &signature_size) ||
+        signature_size != sizeof signature)
+        return "signature: 64 bytes, in base64";
+
+    /* The time that was signed goes to the record's end: log/FORMAT.md, The signature. */
+    struct kz_writer tail = kz_writer_init(record + size, KZ_TRAILER_SIZE_MAX);
+    kz_write_u64(&tail, (uint64_t)kz_record_time(record));
+    kz_write_u8(&tail, (uint8_t)key_size);
+    kz_write_bytes(&tail, key, key_size);
+    kz_write_bytes(&tail, signature, sizeof signature);
+    kz_record_set_time(record, 0);
+    out_command->size = size + kz_writer_size(&tail);
+    if (kz_record_decode(record, out_command->size, &out_command->entry) != KZ_OK)
+        return "record: it is none, or is not marked as signed";
+    if (out_command->entry.type != type) return "record: its type belongs to another call";
+    if (type == KZ_ACTOR && kz_actor_lacks_key(&out_command->entry.actor_entry))
+        return "record: its key_hash is missing; every role but none needs a key";
+    uint64_t application = kz_record_application(&out_command->entry);
+    if (application != 0 && application != call->numbers[0])
+        return "record: it is about another application";
+    return NULL;
+}
+
+bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command)
+{
+    const struct kz_signature *signature = &command->entry.signature;
+    uint8_t cluster[KZ_ID_SIZE];
+    uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
+    size_t size = command->size - kz_record_signature_size(&command->entry);
+
+    if (!kz_cluster_id(call->gateway, cluster)) return false;
+    size = kz_record_signed_text(command->record, size, cluster, signature->signed_at, text);
+    if (!kz_signature_is_right(signature->key, signature->key_size, text, size, signature->bytes))
+        return false;
+    kz_sha256(signature->key, signature->key_size, call->asker.key_hash);
+    call->asker.is_staff = true;
+    return true;
+}
+
+/* Returns: whether the town's settings are still what the administrator had on the screen. */
+static bool are_settings_as_seen(const struct kz_call *call, const struct kz_policy_fields *policy)
+{
+    const struct kz_view view = kz_call_view(call);
+    json_t *now = kz_view_territory(&view, policy->territory);
+    const json_t *settings = json_object_get(now, "settings");
+    const char *name = NULL;
+    json_t *value = NULL;
+    bool is_same = true;
+
+    json_object_foreach(json_object_get(call->body, "seen"), name, value)
+    {
+        if (now != NULL) is_same = is_same && json_equal(value, json_object_get(settings, name));
+    }
+    json_decref(now);
+    return is_same;
+}
+
+/* Returns: whether the application is still what its author had on the screen. A family may say its
+ * wishes alone. */
+static bool is_as_seen(const struct kz_call *call)
+{
+    static const struct {
+        const char *name;
+        bool is_needed;
+    } fields[] = {
+        {"state", true},     {"category", true},    {"birth_year", true},
+        {"kind", true},      {"applied_at", false}, {"referral", false},
+        {"extended", false}, {"twins", false},      {"wishes", false},
+    };
+    const json_t *seen = json_object_get(call->body, "seen");
+    uint64_t number = call->numbers[0];
+    bool is_same = true;
+
+    if (seen == NULL) return true;
+    json_t *now = kz_application_read(call, number, kz_access_sees_family(call, number));
+    json_t *family = json_object_get(now, "family");
+    if (family != NULL) (void)json_object_update_missing(now, family);
+    for (size_t i = 0; now != NULL && i < sizeof fields / sizeof fields[0]; i++) {
+        const json_t *value = json_object_get(seen, fields[i].name);
+        if (value == NULL && !(fields[i].is_needed && call->asker.is_staff)) continue;
+        is_same = is_same && json_equal(value, json_object_get(now, fields[i].name));
+    }
+    json_decref(now);
+    return is_same;
+}
+
+bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy)
+{
+    struct kz_call *call = write->call;
+    uint64_t application = call->numbers[0];
+    struct kz_problem problem = {.word = "changed"};
+
+    if (policy != NULL ? are_settings_as_seen(call, policy) : is_as_seen(call)) return false;
+    if (kz_write_is_known(call, write->request, NULL, NULL)) return false;
+    if (policy != NULL)
+        problem.said = "changed_settings";
+    else
+        problem.now =
+            kz_application_read(call, application, kz_access_sees_family(call, application));
+    kz_write_reply_problem(write, &problem);
+    return true;
+}
+
+void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
+                      void (*done)(struct kz_write *write))
+{
+    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    struct kz_signed command;
+    const char *wrong = kz_signed_read(call, type, &command);
+
+    if (wrong != NULL) {
+        kz_reply_word(call, "invalid", wrong);
+        return;
+    }
+    if (!kz_signed_is_right(call, &command)) {
+        kz_reply_word(call, "unauthorized",
+                      "signature: it is not that of this record and this key");
+        return;
+    }
+    struct kz_write *write = kz_write_begin(call);
+    if (write == NULL) return;
+    if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
+        kz_write_reply_word(write, "invalid", "Idempotency-Key: is not the record's request id");
+    } else if (kz_record_rules(&command.entry) > kz_machine_rules(machine)) {
+        kz_write_reply_word(write, "older_rules", "it needs a version of all nodes that knows it");
+    } else if (!kz_signed_refuse_changed(write, type == KZ_POLICY ? &command.entry.policy : NULL)) {
+        if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;
+        kz_write_submit_record(write, command.record, command.size, done);
+    }
+}

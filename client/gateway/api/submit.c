@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/api/submit.h"
+
+#include "client/gateway/api/opening_times.h"
+#include "client/gateway/api/read_your_writes.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/hex.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE])
+{
+    char digits[2 * KZ_ID_SIZE + 1];
+
+    if (strlen(text) == 36 && text[8] == '-' && text[13] == '-' && text[18] == '-' &&
+        text[23] == '-') {
+        (void)snprintf(digits, sizeof digits, "%.8s%.4s%.4s%.4s%s", text, text + 9, text + 14,
+                       text + 19, text + 24);
+        text = digits;
+    }
+    return kz_hex_read(text, out, KZ_ID_SIZE);
+}
+
+struct kz_write *kz_write_begin(struct kz_call *call)
+{
+    const char *key = kz_http_request_header(call->request, "Idempotency-Key");
+    uint8_t request[KZ_ID_SIZE];
+
+    if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request)) {
+        kz_reply_word(call, "invalid",
+                      "Idempotency-Key: 32 hexadecimal digits or a UUID, drawn at random");
+        return NULL;
+    }
+    struct kz_write *write = kz_allocator_system.allocate(NULL, sizeof *write);
+    write->call = call;
+    write->client = kezek_uv_client(call->gateway->kezek);
+    memcpy(write->request, request, sizeof request);
+    return write;
+}
+
+struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client)
+{
+    struct kz_write *write = kz_allocator_system.allocate(NULL, sizeof *write);
+
+    write->call = call;
+    write->client = client;
+    (void)kezek_draw_request(write->request, NULL); /* left zero, it is drawn when it is sent */
+    return write;
+}
+
+bool kz_write_is_known(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
+                       uint64_t *out_index, enum kz_result *out_result)
+{
+    const struct kz_view view = kz_call_view(call);
+    uint64_t index;
+    enum kz_result result;
+
+    if (!kz_machine_request(view.machine, request, view.now, &index, &result)) return false;
+    if (out_index != NULL) *out_index = index;
+    if (out_result != NULL) *out_result = result;
+    return true;
+}
+
+/* ---- The end ---- */
+
+void kz_write_reply(struct kz_write *write, unsigned status, json_t *json)
+{
+    struct kz_call *call = write->call;
+    free(write);
+    kz_reply(call, status, json);
+}
+
+void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *problem)
+{
+    struct kz_call *call = write->call;
+    struct kz_problem whole = *problem;
+
+    whole.request = write->request;
+    kz_reply_problem(call, &whole);
+    free(write);
+}
+
+void kz_write_reply_word(struct kz_write *write, const char *word, const char *detail)
+{
+    const struct kz_problem problem = {.word = word, .detail = detail};
+    kz_write_reply_problem(write, &problem);
+}
+
+void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome)
+{
+    struct kz_problem problem = {.word = "busy", .retry_ms = outcome->retry_ms};
+
+    if (outcome->text[0] != '\0') problem.detail = outcome->text;
+    if (outcome->code == KEZEK_UNAVAILABLE) problem.said = "no_changes";
+    if (outcome->result != NULL && strcmp(outcome->result, "ok") != 0) {
+        problem.word = outcome->result;
+        problem.retry_ms = 0;
+    } else if (outcome->code == KEZEK_UNKNOWN || outcome->code == KEZEK_CLOSED) {
+        problem.word = "unknown";
+    } else if (outcome->code == KEZEK_USAGE) {
+        problem.word = "invalid";
+        problem.retry_ms = 0;
+    }
+    if (write->kindergarten != 0) {
+        const struct kz_view view = kz_call_view(write->call);
+        kz_opening_tell(&view, write->call->numbers[0], write->kindergarten, &problem);
+    }
+    kz_write_reply_problem(write, &problem);
+}
+
+/* ---- The cluster's answer ---- */
+
+static void on_applied(void *data, bool is_there)
+{
+    struct kz_write *write = data;
+
+    if (is_there) {
+        write->done(write);
+    } else {
+        kz_write_reply_word(write, "unknown", "it is written, and not read back yet");
+    }
+}
+
+static void on_outcome(void *data, const struct kezek_outcome *outcome)
+{
+    struct kz_write *write = data;
+    bool is_judged = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
+
+    if (is_judged && !outcome->repeated && write->judged != NULL) write->judged(write);
+    if (outcome->code != KEZEK_OK) {
+        kz_write_reply_outcome(write, outcome);
+        return;
+    }
+    write->index = outcome->index;
+    write->is_repeated = outcome->repeated;
+    kz_await_written(write->call->gateway, outcome, on_applied, write);
+}
+
+static void refuse(struct kz_write *write, const struct kezek_error *error)
+{
+    struct kezek_outcome outcome = {.code = error->code, .retry_ms = error->retry_ms};
+    memcpy(outcome.text, error->text, sizeof outcome.text);
+    kz_write_reply_outcome(write, &outcome);
+}
+
+void kz_write_submit(struct kz_write *write, struct kezek_command *command,
+                     void (*done)(struct kz_write *write))
+{
+    struct kezek_error error;
+
+    memcpy(command->request, write->request, sizeof command->request);
+    write->done = done;
+    if (kezek_client_submit(write->client, command, on_outcome, write, &error) != KEZEK_OK)
+        refuse(write, &error);
+}
+
+void kz_write_submit_record(struct kz_write *write, const uint8_t *record, size_t size,
+                            void (*done)(struct kz_write *write))
+{
+    struct kezek_error error;
+
+    write->done = done;
+    if (kezek_client_submit_record(write->client, record, size, on_outcome, write, &error) !=
+        KEZEK_OK)
+        refuse(write, &error);
+}

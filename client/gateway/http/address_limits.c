@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/http/address_limits.h"
+
+#include "client/gateway/http/limits.h"
+#include "statemachine/base/checksum.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+static uint16_t bucket_of(const struct kz_visitors *visitors, const void *bytes, size_t size)
+{
+    return (uint16_t)(kz_hash64(bytes, size, visitors->seed) % KZ_VISITORS_BUCKETS);
+}
+
+/* A socket at [::] takes IPv4 too, as ::ffff:a.b.c.d (ipv6(7)). */
+static void unmap(struct sockaddr_storage *address)
+{
+    const struct sockaddr_in6 *mapped = (const struct sockaddr_in6 *)address;
+    struct sockaddr_in plain = {.sin_family = AF_INET};
+
+    if (address->ss_family != AF_INET6 || !IN6_IS_ADDR_V4MAPPED(&mapped->sin6_addr)) return;
+    memcpy(&plain.sin_addr, mapped->sin6_addr.s6_addr + 12, sizeof plain.sin_addr);
+    memcpy(address, &plain, sizeof plain);
+}
+
+const char *kz_visitors_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE])
+{
+    struct in6_addr address;
+
+    if (uv_inet_pton(AF_INET6, text, &address) != 0) return text;
+    if (IN6_IS_ADDR_V4MAPPED(&address)) {
+        (void)uv_inet_ntop(AF_INET, address.s6_addr + 12, out, KZ_VISITOR_ADDRESS_SIZE);
+    } else {
+        memset(address.s6_addr + 8, 0, 8);
+        (void)uv_inet_ntop(AF_INET6, &address, out, KZ_VISITOR_ADDRESS_SIZE);
+    }
+    return out;
+}
+
+bool kz_visitors_enter(struct kz_visitors *visitors, const uv_tcp_t *tcp,
+                       struct kz_visitor *out_visitor)
+{
+    static const uint8_t local_v6[16] = {[15] = 1};
+    struct sockaddr_storage address = {0};
+    int size = sizeof address;
+
+    memset(out_visitor, 0, sizeof *out_visitor);
+    (void)uv_tcp_getpeername(tcp, (struct sockaddr *)&address, &size);
+    unmap(&address);
+    (void)uv_ip_name((struct sockaddr *)&address, out_visitor->address,
+                     sizeof out_visitor->address);
+    if (address.ss_family == AF_INET6) {
+        const uint8_t *bytes = ((struct sockaddr_in6 *)&address)->sin6_addr.s6_addr;
+        out_visitor->is_local = memcmp(bytes, local_v6, sizeof local_v6) == 0;
+        out_visitor->bucket = bucket_of(visitors, bytes, 8);
+    } else {
+        const void *bytes = &((struct sockaddr_in *)&address)->sin_addr;
+        out_visitor->is_local = *(const uint8_t *)bytes == 127;
+        out_visitor->bucket = bucket_of(visitors, bytes, 4);
+    }
+    if (out_visitor->is_local) return true;
+    return ++visitors->counts[out_visitor->bucket] <= KZ_HTTP_PER_ADDRESS_MAX;
+}
+
+void kz_visitors_leave(struct kz_visitors *visitors, const struct kz_visitor *visitor)
+{
+    if (!visitor->is_local && visitors->counts[visitor->bucket] > 0)
+        visitors->counts[visitor->bucket]--;
+}

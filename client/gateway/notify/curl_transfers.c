@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/notify/curl_transfers.h"
+
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+#define PATIENCE_S 60
+#define CONNECT_S  15
+
+struct kz_transfers {
+    CURLM *multi;
+    uv_timer_t timer;
+};
+
+struct transfer {
+    kz_transferred done;
+    void *data;
+};
+
+/* A socket of libcurl's, which the loop watches. */
+struct watched {
+    uv_poll_t poll;
+    struct kz_transfers *transfers;
+    curl_socket_t socket;
+};
+
+/* Tells what has ended. */
+static void tell(struct kz_transfers *transfers)
+{
+    int left = 0;
+
+    for (const CURLMsg *message;
+         (message = curl_multi_info_read(transfers->multi, &left)) != NULL;) {
+        if (message->msg != CURLMSG_DONE) continue;
+        CURL *easy = message->easy_handle;
+        CURLcode code = message->data.result;
+        struct transfer *transfer = NULL;
+        long status = 0;
+        (void)curl_easy_getinfo(easy, CURLINFO_PRIVATE, &transfer);
+        (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+        (void)curl_multi_remove_handle(transfers->multi, easy);
+        transfer->done(transfer->data, easy, code, status);
+        free(transfer);
+    }
+}
+
+static void on_ready(uv_poll_t *poll, int status, int events)
+{
+    const struct watched *watched = poll->data;
+    struct kz_transfers *transfers = watched->transfers;
+    int flags = status < 0 ? CURL_CSELECT_ERR : 0;
+    int running = 0;
+
+    if ((events & UV_READABLE) != 0) flags |= CURL_CSELECT_IN;
+    if ((events & UV_WRITABLE) != 0) flags |= CURL_CSELECT_OUT;
+    (void)curl_multi_socket_action(transfers->multi, watched->socket, flags, &running);
+    tell(transfers);
+}
+
+static void on_poll_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+/* libcurl says what it wants to know of a socket. */
+static int on_socket(CURL *easy, curl_socket_t socket, int what, void *context, void *own)
+{
+    struct kz_transfers *transfers = context;
+    struct watched *watched = own;
+    (void)easy;
+
+    if (what == CURL_POLL_REMOVE) {
+        if (watched != NULL) uv_close((uv_handle_t *)&watched->poll, on_poll_closed);
+        (void)curl_multi_assign(transfers->multi, socket, NULL);
+        return 0;
+    }
+    if (watched == NULL) {
+        watched = kz_allocator_system.allocate(NULL, sizeof *watched);
+        watched->transfers = transfers;
+        watched->socket = socket;
+        watched->poll.data = watched;
+        int failed = uv_poll_init_socket(transfers->timer.loop, &watched->poll, socket);
+        KZ_ASSERT(failed == 0); /* it is a socket, and nobody else watches it */
+        (void)curl_multi_assign(transfers->multi, socket, watched);
+    }
+    int events = (what & CURL_POLL_IN) != 0 ? UV_READABLE : 0;
+    if ((what & CURL_POLL_OUT) != 0) events |= UV_WRITABLE;
+    (void)uv_poll_start(&watched->poll, events, on_ready);
+    return 0;
+}
+
+static void on_time(uv_timer_t *timer)
+{
+    struct kz_transfers *transfers = timer->data;
+    int running = 0;
+
+    (void)curl_multi_socket_action(transfers->multi, CURL_SOCKET_TIMEOUT, 0, &running);
+    tell(transfers);
+}
+
+static int on_timer(CURLM *multi, long wait_ms, void *context)
+{
+    struct kz_transfers *transfers = context;
+    (void)multi;
+
+    if (wait_ms < 0) {
+        (void)uv_timer_stop(&transfers->timer);
+    } else {
+        (void)uv_timer_start(&transfers->timer, on_time, (uint64_t)wait_ms, 0);
+    }
+    return 0;
+}
+
+struct kz_transfers *kz_transfers_create(uv_loop_t *loop)
+{
+    struct kz_transfers *transfers = kz_allocator_system.allocate(NULL, sizeof *transfers);
+
+    CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
+    transfers->multi = curl_multi_init();
+    KZ_ASSERT(code == CURLE_OK && transfers->multi != NULL); /* they fail without memory alone */
+    (void)uv_timer_init(loop, &transfers->timer);
+    transfers->timer.data = transfers;
+    (void)curl_multi_setopt(transfers->multi, CURLMOPT_SOCKETFUNCTION, on_socket);
+    (void)curl_multi_setopt(transfers->multi, CURLMOPT_SOCKETDATA, transfers);
+    (void)curl_multi_setopt(transfers->multi, CURLMOPT_TIMERFUNCTION, on_timer);
+    (void)curl_multi_setopt(transfers->multi, CURLMOPT_TIMERDATA, transfers);
+    return transfers;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+void kz_transfers_close(struct kz_transfers *transfers)
+{
+    (void)curl_multi_cleanup(transfers->multi);
+    uv_close((uv_handle_t *)&transfers->timer, on_closed);
+}
+
+void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transferred done, void *data)
+{
+    struct transfer *transfer = kz_allocator_system.allocate(NULL, sizeof *transfer);
+
+    *transfer = (struct transfer){done, data};
+    (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
+    (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT, (long)PATIENCE_S);
+    (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
+    CURLMcode code = curl_multi_add_handle(transfers->multi, easy);
+    KZ_ASSERT(code == CURLM_OK); /* it fails without memory, and for a handle that is in use */
+}

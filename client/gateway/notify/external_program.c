@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/notify/external_program.h"
+
+#include "client/gateway/journal.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sysexits.h>
+
+#define AT_ONCE     32
+#define PATIENCE_MS 60000
+
+struct kz_program {
+    uv_loop_t *loop;
+    char *path;
+};
+
+/* One start of the program. */
+struct run {
+    struct kz_program *program;
+    uv_process_t process;
+    uv_pipe_t input;
+    uv_timer_t patience;
+    uv_write_t write;
+    char *text;
+    unsigned open; /* handles */
+    enum kz_answered answered;
+    kz_sent sent;
+    void *data;
+};
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct run *run = handle->data;
+
+    if (--run->open > 0) return;
+    run->sent(run->data, run->answered);
+    free(run->text);
+    free(run);
+}
+
+static void close_handle(struct run *run, uv_handle_t *handle)
+{
+    handle->data = run;
+    if (!uv_is_closing(handle)) uv_close(handle, on_closed);
+}
+
+static void end(struct run *run)
+{
+    close_handle(run, (uv_handle_t *)&run->process);
+    close_handle(run, (uv_handle_t *)&run->patience);
+    close_handle(run, (uv_handle_t *)&run->input);
+}
+
+static void on_ended(uv_process_t *process, int64_t code, int signal)
+{
+    struct run *run = process->data;
+
+    if (code == 0 && signal == 0) {
+        run->answered = KZ_ANSWERED_YES;
+    } else if (code == EX_DATAERR) {
+        run->answered = KZ_ANSWERED_NEVER;
+    } else {
+        kz_gateway_journal("warning", "program_failed program=%s code=%" PRId64 " signal=%d",
+                           run->program->path, code, signal);
+    }
+    end(run);
+}
+
+static void on_patience(uv_timer_t *timer)
+{
+    struct run *run = timer->data;
+    (void)uv_process_kill(&run->process, SIGKILL);
+}
+
+/* The end of the input tells the program that this is all. One that does not read is judged by its
+ * exit code all the same. */
+static void on_written(uv_write_t *write, int status)
+{
+    struct run *run = write->data;
+    (void)status;
+    close_handle(run, (uv_handle_t *)&run->input);
+}
+
+static char *describe(const struct kz_letter *letter)
+{
+    static const char *const languages[] = {"kk", "ru", "en"};
+    json_t *json = json_pack("{ss ss ss}", "to", letter->to->text, "language",
+                             languages[letter->to->language], "text", letter->short_text);
+    char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+
+    KZ_ASSERT(out != NULL);
+    (void)json_dumpf(json, out, JSON_COMPACT);
+    (void)fputc('\n', out);
+    (void)fclose(out);
+    json_decref(json);
+    return text;
+}
+
+static int start(struct run *run)
+{
+    char *arguments[] = {run->program->path, NULL};
+    uv_stdio_container_t files[] = {
+        {.flags = UV_CREATE_PIPE | UV_READABLE_PIPE, .data.stream = (uv_stream_t *)&run->input},
+        {.flags = UV_IGNORE},
+        {.flags = UV_INHERIT_FD, .data.fd = 2},
+    };
+    const uv_process_options_t options = {
+        .exit_cb = on_ended,
+        .file = run->program->path,
+        .args = arguments,
+        .stdio = files,
+        .stdio_count = sizeof files / sizeof files[0],
+    };
+    return uv_spawn(run->program->loop, &run->process, &options);
+}
+
+static void send_letter(void *context, const struct kz_letter *letter, kz_sent sent, void *data)
+{
+    struct kz_program *program = context;
+    struct run *run = kz_allocator_system.allocate(NULL, sizeof *run);
+
+    *run = (struct run){.program = program,
+                        .text = describe(letter),
+                        .open = 3,
+                        .answered = KZ_ANSWERED_LATER,
+                        .sent = sent,
+                        .data = data};
+    run->process.data = run->patience.data = run->write.data = run;
+    (void)uv_pipe_init(program->loop, &run->input, 0);
+    (void)uv_timer_init(program->loop, &run->patience);
+    int failed = start(run);
+    if (failed != 0) {
+        kz_gateway_journal("error", "program_failed program=%s reason=%s", program->path,
+                           uv_strerror(failed));
+        end(run);
+        return;
+    }
+    uv_buf_t buffer = uv_buf_init(run->text, (unsigned)strlen(run->text));
+    (void)uv_timer_start(&run->patience, on_patience, PATIENCE_MS, 0);
+    if (uv_write(&run->write, (uv_stream_t *)&run->input, &buffer, 1, on_written) != 0)
+        close_handle(run, (uv_handle_t *)&run->input);
+}
+
+struct kz_program *kz_program_create(uv_loop_t *loop, const char *path)
+{
+    struct kz_program *program = kz_allocator_system.allocate(NULL, sizeof *program);
+
+    program->loop = loop;
+    program->path = strdup(path);
+    KZ_ASSERT(program->path != NULL);
+    return program;
+}
+
+void kz_program_destroy(struct kz_program *program)
+{
+    if (program == NULL) return;
+    free(program->path);
+    free(program);
+}
+
+struct kz_sender kz_program_sender(struct kz_program *program)
+{
+    return (struct kz_sender){.send = send_letter, .context = program, .most = AT_ONCE};
+}

@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/notify/process.h"
+
+#include "client/gateway/api/cluster_clock.h"
+#include "client/gateway/api/rate_limit.h"
+#include "client/gateway/ipc/client.h"
+#include "client/gateway/journal.h"
+#include "client/gateway/notify/external_program.h"
+#include "client/gateway/notify/mail.h"
+#include "client/gateway/notify/subscription_requests.h"
+#include "client/gateway/notify/web_push.h"
+#include "client/replay/mirror/event_loop.h"
+#include "client/replay/mirror/mirror.h"
+#include "log/files/directory.h"
+
+#include <kezek/kezek_uv.h>
+#include <signal.h>
+
+#define DAY_MS  INT64_C(86400000)
+#define POLL_MS 20
+
+struct process {
+    const struct kz_gateway_options *options;
+    uv_loop_t loop;
+    uv_signal_t signals[2];
+    uv_timer_t timer; /* runs before it has begun, and when it ends */
+    struct kezek_uv *kezek;
+    struct kz_nodes_clock *clock;
+    struct kz_follower *follower;
+    struct kz_book *book;
+    struct kz_teller *teller;
+    struct kz_transfers *transfers;
+    struct kz_program *program; /* this and the next two: NULL when the operator did not offer it */
+    struct kz_mail *mail;
+    struct kz_push *push;
+    struct kz_answers answers;
+    struct kz_answerer *answerer;
+    bool has_begun; /* it looked at all addresses */
+};
+
+/* ---- The ledger ---- */
+
+static const struct kz_machine *look(void *context, int64_t *out_now)
+{
+    const struct process *process = context;
+    const struct kz_machine *machine = kz_follower_machine(process->follower);
+
+    *out_now = kz_nodes_clock_now(process->clock, kz_machine_time(machine));
+    return process->has_begun && kz_follower_is_current(process->follower) ? machine : NULL;
+}
+
+/* Looks at what happened in the last day: the process may have ended before it was told. */
+static void look_back(struct process *process)
+{
+    const struct kz_machine *machine = kz_follower_machine(process->follower);
+    int64_t since = kz_machine_time(machine) - DAY_MS;
+    struct kz_queue_view queue;
+    const struct kz_step *steps = NULL;
+    uint32_t count = 0;
+
+    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &queue); place++) {
+        if (!kz_follower_steps(process->follower, queue.id, &steps, &count)) continue;
+        for (; count > 0 && steps[count - 1].time >= since; count--)
+            kz_teller_notice(process->teller, steps[count - 1].application, steps[count - 1].time);
+    }
+    kz_teller_look_at_all(process->teller);
+}
+
+static void on_entry(void *context, const struct kz_follower_entry *entry)
+{
+    const struct process *process = context;
+    const struct kz_machine *machine = kz_follower_machine(process->follower);
+    struct kz_machine_change change;
+    uint32_t cursor = 0;
+
+    if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
+    while (kz_machine_next_change(machine, &cursor, &change))
+        kz_teller_notice(process->teller, change.application, entry->entry->time);
+    if (entry->entry->type == KZ_PUBLISH) kz_teller_look_at_all(process->teller);
+}
+
+static void on_event(void *context, enum kz_follower_level level, const char *text)
+{
+    static const char *const levels[] = {"info", "warning", "error"};
+    (void)context;
+    kz_gateway_journal(levels[level], "ledger text=%s", text);
+}
+
+/* ---- The end ---- */
+
+static void close_all(struct process *process)
+{
+    kz_teller_close(process->teller);
+    kz_transfers_close(process->transfers);
+    kz_nodes_clock_close(process->clock);
+    kz_follower_close(process->follower, NULL, NULL);
+    kezek_uv_close(process->kezek, NULL, NULL);
+    for (size_t i = 0; i < sizeof process->signals / sizeof process->signals[0]; i++)
+        uv_close((uv_handle_t *)&process->signals[i], NULL);
+    uv_close((uv_handle_t *)&process->timer, NULL);
+}
+
+/* Begins once the copy is current. At the end, waits for the messages that are under way. */
+static void on_timer(uv_timer_t *timer)
+{
+    struct process *process = timer->data;
+
+    if (process->answerer == NULL) {
+        if (!kz_teller_stop(process->teller)) return;
+        (void)uv_timer_stop(timer);
+        close_all(process);
+    } else if (kz_follower_is_current(process->follower) &&
+               kz_nodes_clock_is_known(process->clock)) {
+        (void)uv_timer_stop(timer);
+        process->has_begun = true;
+        look_back(process);
+        kz_gateway_journal("info", "ready");
+    }
+}
+
+static void on_signal(uv_signal_t *signal, int number)
+{
+    struct process *process = signal->data;
+
+    if (process->answerer == NULL) return;
+    kz_gateway_journal("info", "stopping signal=%d", number);
+    kz_answerer_close(process->answerer);
+    process->answerer = NULL;
+    (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
+}
+
+/* ---- The start ---- */
+
+static const char *given(const char *text)
+{
+    return text[0] == '\0' ? NULL : text;
+}
+
+static bool open_cluster(struct process *process, struct kz_error *error)
+{
+    const struct kz_gateway_options *options = process->options;
+    struct kezek_error client_error;
+    const struct kezek_options client = {
+        .size = sizeof client,
+        .endpoints = given(options->endpoints),
+        .cluster_file = given(options->cluster_file),
+        .key_file = given(options->key),
+    };
+    const struct kz_follower_options follower = {
+        .data = options->data,
+        .cluster_file = client.cluster_file,
+        .endpoints = client.endpoints,
+        .key_file = client.key_file,
+        .on_entry = on_entry,
+        .on_event = on_event,
+        .context = process,
+    };
+
+    process->kezek = kezek_uv_open(&process->loop, &client, &client_error);
+    if (process->kezek == NULL) {
+        (void)kz_error_set(error, KZ_USAGE, "%s", client_error.text);
+        return false;
+    }
+    process->clock = kz_nodes_clock_open(&process->loop, kezek_uv_client(process->kezek));
+    return kz_follower_open(&process->loop, &follower, &process->follower, error) == KZ_OK;
+}
+
+/* Opens the ways that the operator offers. */
+static enum kz_status open_ways(struct process *process, struct kz_sender *senders,
+                                struct kz_error *error)
+{
+    const struct kz_gateway_options *options = process->options;
+    const struct kz_mail_options mail = {options->mail_server, options->mail_from,
+                                         given(options->mail_login)};
+    char key[KZ_PATH_SIZE];
+    const struct kz_push_options push = {options->push_services, given(options->push_test), key,
+                                         options->portal};
+    enum kz_status status = kz_path_join(options->addresses, "push-key", key, error);
+
+    process->transfers = kz_transfers_create(&process->loop);
+    if (options->program[0] != '\0') {
+        process->program = kz_program_create(&process->loop, options->program);
+        senders[KZ_WAY_PROGRAM] = kz_program_sender(process->program);
+    }
+    if (status == KZ_OK && mail.server[0] != '\0') {
+        status = kz_mail_create(&mail, process->transfers, &process->mail, error);
+        if (status == KZ_OK) senders[KZ_WAY_MAIL] = kz_mail_sender(process->mail);
+    }
+    if (status == KZ_OK && (push.services[0] != '\0' || push.test != NULL)) {
+        status = kz_push_create(&push, process->transfers, &process->push, error);
+        if (status == KZ_OK) senders[KZ_WAY_PUSH] = kz_push_sender(process->push);
+    }
+    return status;
+}
+
+static enum kz_status open_teller(struct process *process, struct kz_error *error)
+{
+    struct kz_teller_options teller = {
+        .loop = &process->loop,
+        .book = process->book,
+        .portal = process->options->portal,
+        .look = look,
+        .context = process,
+    };
+    enum kz_status status = open_ways(process, teller.senders, error);
+
+    if (status != KZ_OK) return status;
+    process->teller = kz_teller_create(&teller);
+    process->answers = (struct kz_answers){
+        .book = process->book,
+        .teller = process->teller,
+        .push = process->push,
+        .limits = kz_limits_create(),
+        .loop = &process->loop,
+        .look = look,
+        .context = process,
+    };
+    for (unsigned way = 0; way < KZ_WAY_END; way++)
+        process->answers.has_way[way] = teller.senders[way].send != NULL;
+    return KZ_OK;
+}
+
+static void watch_signals(struct process *process)
+{
+    static const int numbers[] = {SIGTERM, SIGINT};
+
+    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+        (void)uv_signal_init(&process->loop, &process->signals[i]);
+        process->signals[i].data = process;
+        (void)uv_signal_start(&process->signals[i], on_signal, numbers[i]);
+    }
+    (void)uv_timer_init(&process->loop, &process->timer);
+    process->timer.data = process;
+    (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
+    (void)signal(SIGPIPE, SIG_IGN);
+}
+
+int kz_messages_run(const struct kz_gateway_options *options)
+{
+    static struct process process;
+    struct kz_error error = {.text = ""};
+
+    process.options = options;
+    bool is_open =
+        kz_event_loop_init(&process.loop, &error) == KZ_OK &&
+        kz_book_open(options->addresses, &process.book, &error) == KZ_OK &&
+        open_cluster(&process, &error) && open_teller(&process, &error) == KZ_OK &&
+        kz_answerer_open(&process.loop, options->messages, KZ_ASKER_LINE_MAX, kz_answers_take,
+                         &process.answers, &process.answerer, &error) == KZ_OK;
+    if (!is_open) {
+        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        return error.status == KZ_USAGE ? 2 : 1; /* with wrong options it need not try again */
+    }
+    watch_signals(&process);
+    kz_gateway_journal("info", "listening socket=%s", options->messages);
+    (void)uv_run(&process.loop, UV_RUN_DEFAULT);
+
+    kz_program_destroy(process.program);
+    kz_mail_destroy(process.mail);
+    kz_push_destroy(process.push);
+    kz_limits_destroy(process.answers.limits);
+    kz_book_close(process.book);
+    (void)uv_loop_close(&process.loop);
+    return 0;
+}

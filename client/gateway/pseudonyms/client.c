@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/pseudonyms/client.h"
+
+#include "client/gateway/ipc/client.h"
+#include "client/gateway/pseudonyms/iin.h"
+#include "statemachine/base/allocator.h"
+#include "statemachine/base/hex.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct kz_pseudonyms {
+    struct kz_asker *asker;
+};
+
+struct question {
+    kz_pseudonym_callback callback;
+    void *data;
+};
+
+struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path)
+{
+    struct kz_pseudonyms *pseudonyms = kz_allocator_system.allocate(NULL, sizeof *pseudonyms);
+    pseudonyms->asker = kz_asker_open(loop, path);
+    return pseudonyms;
+}
+
+void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
+{
+    kz_asker_close(pseudonyms->asker);
+    free(pseudonyms);
+}
+
+static void on_answer(void *data, const char *line)
+{
+    struct question question = *(struct question *)data;
+    uint8_t child[KZ_PSEUDONYM_SIZE] = {0};
+
+    free(data);
+    if (line != NULL && kz_hex_read(line, child, sizeof child)) {
+        question.callback(question.data, KZ_PSEUDONYM_OK, child);
+    } else {
+        bool is_none = line != NULL && strcmp(line, "none") == 0;
+        question.callback(question.data, is_none ? KZ_PSEUDONYM_NONE : KZ_PSEUDONYM_BUSY, child);
+    }
+}
+
+void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
+                       kz_pseudonym_callback callback, void *data)
+{
+    static const uint8_t nobody[KZ_PSEUDONYM_SIZE];
+
+    if (!kz_iin_is_right(iin)) {
+        callback(data, KZ_PSEUDONYM_NONE, nobody);
+        return;
+    }
+    struct question *question = kz_allocator_system.allocate(NULL, sizeof *question);
+    *question = (struct question){callback, data};
+    kz_asker_ask(pseudonyms->asker, iin, on_answer, question);
+}

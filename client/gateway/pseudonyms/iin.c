@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/pseudonyms/iin.h"
+
+#include <string.h>
+
+static int weigh(const char *text, const int weights[static KZ_IIN_DIGITS - 1])
+{
+    int sum = 0;
+    for (int i = 0; i < KZ_IIN_DIGITS - 1; i++)
+        sum += (text[i] - '0') * weights[i];
+    return sum % 11;
+}
+
+bool kz_iin_is_right(const char *text)
+{
+    static const int first[] = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11};
+    static const int second[] = {3, 4, 5, 6, 7, 8, 9, 10, 11, 1, 2};
+
+    if (strlen(text) != KZ_IIN_DIGITS || strspn(text, "0123456789") != KZ_IIN_DIGITS) return false;
+    int check = weigh(text, first);
+    if (check == 10) check = weigh(text, second);
+    return check == text[KZ_IIN_DIGITS - 1] - '0';
+}

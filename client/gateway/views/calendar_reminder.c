@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/views/calendar_reminder.h"
+
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define LINE_SIZE_MAX \
+    74 /* RFC 5545, 3.1: 75 bytes, of which a continued line begins with a space */
+
+/* Writes NAME:TEXT in lines that are short enough, each cut between two characters. */
+static void write_text(FILE *out, const char *name, const char *text)
+{
+    int room = LINE_SIZE_MAX - (int)strlen(name) - 1;
+
+    (void)fprintf(out, "%s:", name);
+    for (; *text != '\0'; text++, room--) {
+        bool is_begin = ((unsigned char)*text & 0xc0) != 0x80;
+        if (is_begin && room < 4) {
+            (void)fputs("\r\n ", out);
+            room = LINE_SIZE_MAX - 1;
+        }
+        if (strchr(",;\\", *text) != NULL) {
+            (void)fputc('\\', out);
+            room--;
+        }
+        (void)fputc(*text, out);
+    }
+    (void)fputs("\r\n", out);
+}
+
+/* Writes DATE and HOUR without an offset: the phone's own time is the town's. */
+static void write_time(FILE *out, const char *name, int32_t date, const char *hour)
+{
+    int year = 0;
+    int month = 0;
+    int day = 0;
+
+    kz_date_to_civil(date, &year, &month, &day);
+    (void)fprintf(out, "%s:%04d%02d%02dT%s00\r\n", name, year, month, day, hour);
+}
+
+static void write_alarm(FILE *out, const char *trigger, const char *text)
+{
+    (void)fprintf(out, "BEGIN:VALARM\r\nACTION:DISPLAY\r\nTRIGGER:%s\r\n", trigger);
+    write_text(out, "DESCRIPTION", text);
+    (void)fputs("END:VALARM\r\n", out);
+}
+
+static void write_last_day(FILE *out, int32_t date, const char *text)
+{
+    write_time(out, "DTSTART", date, "0900");
+    write_time(out, "DTEND", date, "1800");
+    write_text(out, "SUMMARY", text);
+    write_alarm(out, "-P1D", text);
+    write_alarm(out, "PT0S", text);
+}
+
+/* Writes a reminder for each morning, since each can call. */
+static void write_looks(FILE *out, int32_t today, const char *text)
+{
+    write_time(out, "DTSTART", today + 1, "0800");
+    write_time(out, "DTEND", today + 1, "0815");
+    (void)fputs("RRULE:FREQ=DAILY\r\n", out);
+    write_text(out, "SUMMARY", text);
+    write_alarm(out, "PT0S", text);
+}
+
+char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool with_family,
+                       const struct kz_catalogue *catalogue, size_t *out_size)
+{
+    struct kz_application_view found;
+    struct kz_local local;
+    char summary[256];
+    char *text = NULL;
+
+    if (!kz_machine_application(view->machine, application, &found)) return NULL;
+    if (!kz_local_read(view, found.queue.territory, &local)) return NULL;
+    bool is_called = found.state == KZ_CALLED;
+    bool has_last_day = is_called || (found.state == KZ_REFERRED && with_family);
+    const char *name = is_called ? "choose" : has_last_day ? "papers" : "look";
+    kz_catalogue_say(catalogue, "reminder", name, NULL, 0, summary, sizeof summary);
+
+    FILE *out = open_memstream(&text, out_size);
+    if (out == NULL) return NULL;
+    (void)fprintf(out,
+                  "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//Kezek//Kezek//EN\r\nBEGIN:VEVENT\r\n"
+                  "UID:%s-%" PRIu64 "@kezek\r\n",
+                  name, application);
+    int32_t minutes = 0;
+    char hour[KZ_HOUR_TEXT_SIZE];
+    int32_t date = kz_date_at(view->now, 0, &minutes);
+    (void)snprintf(hour, sizeof hour, "%02d%02d", minutes / 60, minutes % 60);
+    int year = 0;
+    int month = 0;
+    int day = 0;
+    kz_date_to_civil(date, &year, &month, &day);
+    (void)fprintf(out, "DTSTAMP:%04d%02d%02dT%s00Z\r\n", year, month, day, hour);
+    if (has_last_day) {
+        write_last_day(out, found.last_day, summary);
+    } else {
+        write_looks(out, local.date, summary);
+    }
+    (void)fputs("END:VEVENT\r\nEND:VCALENDAR\r\n", out);
+    (void)fclose(out);
+    return text;
+}

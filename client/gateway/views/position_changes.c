@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/views/position_changes.h"
+
+#include "client/gateway/views/view.h"
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Returns: the rule in RULES.md that a cause follows from. */
+static const char *rule_of(enum kz_cause cause)
+{
+    static const char *const rules[KZ_CAUSE_END] = {
+        [KZ_CAUSE_CALLED] = "R25",
+        [KZ_CAUSE_TOOK_OPEN] = "R17",
+        [KZ_CAUSE_WITHDREW] = "R16",
+        [KZ_CAUSE_RESTED] = "R18b",
+        [KZ_CAUSE_JOINED_OUT_OF_TURN] = "R14",
+        [KZ_CAUSE_JOINED_FIRST_PRIORITY] = "R14",
+        [KZ_CAUSE_JOINED_GENERAL] = "R14",
+        [KZ_CAUSE_JOINED_EARLIER] = "R14",
+        [KZ_CAUSE_RECLASSIFIED] = "R15",
+        [KZ_CAUSE_CORRECTED] = "R15a",
+        [KZ_CAUSE_REINSTATED] = "R16a",
+        [KZ_CAUSE_DECLINED] = "R18",
+        [KZ_CAUSE_UNUSED] = "R27",
+        [KZ_CAUSE_LAPSED] = "R23",
+        [KZ_CAUSE_PAUSE_OVER] = "R23",
+        [KZ_CAUSE_READY] = "R18a",
+        [KZ_CAUSE_OWED] = "R20",
+        [KZ_CAUSE_PLACED] = "R25",
+        [KZ_CAUSE_TWIN] = "R35",
+        [KZ_CAUSE_REVOKED] = "R37",
+        [KZ_CAUSE_REDATED] = "R38",
+        [KZ_CAUSE_RATIO] = "R11",
+        [KZ_CAUSE_OWN_JOINED] = "R14",
+        [KZ_CAUSE_OWN_CALLED] = "R25",
+        [KZ_CAUSE_OWN_CLAIMED] = "R17",
+        [KZ_CAUSE_OWN_ENROLLED] = "R21",
+        [KZ_CAUSE_OWN_DECLINED] = "R18",
+        [KZ_CAUSE_OWN_UNUSED] = "R27",
+        [KZ_CAUSE_OWN_LAPSED] = "R23",
+        [KZ_CAUSE_OWN_PAUSED] = "R23",
+        [KZ_CAUSE_OWN_PAUSE_OVER] = "R23",
+        [KZ_CAUSE_OWN_RESTING] = "R27",
+        [KZ_CAUSE_OWN_READY] = "R18a",
+        [KZ_CAUSE_OWN_OWED] = "R20",
+        [KZ_CAUSE_OWN_RECLASSIFIED] = "R15",
+        [KZ_CAUSE_OWN_CORRECTED] = "R15a",
+        [KZ_CAUSE_OWN_WITHDREW] = "R16",
+        [KZ_CAUSE_OWN_REINSTATED] = "R16a",
+        [KZ_CAUSE_OWN_PLACED] = "R25",
+        [KZ_CAUSE_OWN_TWIN] = "R35",
+        [KZ_CAUSE_OWN_REVOKED] = "R37",
+        [KZ_CAUSE_OWN_REDATED] = "R38",
+    };
+    KZ_ASSERT(rules[cause] != NULL);
+    return rules[cause];
+}
+
+/* Adds what the cause's sentence has in braces, besides the count. */
+static void add_values(const struct kz_move *move, json_t *object)
+{
+    char old[24];
+    char now[24];
+
+    (void)snprintf(old, sizeof old, "%" PRIu32 ":%" PRIu32, move->old_first_priority,
+                   move->old_general);
+    (void)snprintf(now, sizeof now, "%" PRIu32 ":%" PRIu32, move->first_priority, move->general);
+    if (move->cause == KZ_CAUSE_JOINED_GENERAL)
+        (void)json_object_set_new(object, "ratio", json_string(now));
+    if (move->cause == KZ_CAUSE_RATIO) {
+        (void)json_object_set_new(object, "old", json_string(old));
+        (void)json_object_set_new(object, "new", json_string(now));
+    }
+    if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED) {
+        (void)json_object_set_new(object, "category",
+                                  json_string(kz_word(&kz_category_words, move->category)));
+    }
+}
+
+static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
+{
+    const struct kz_move *move = &cause->move;
+    char time[KZ_INSTANT_SIZE];
+    bool is_secret = move->cause == KZ_CAUSE_OWN_RESTING && !with_family;
+
+    json_t *object =
+        json_pack("{ss sI si si si sI sI ss ss sb}", "cause", kz_cause_name(move->cause), "count",
+                  (json_int_t)(is_secret ? 0 : move->count), "by", (int)cause->by, "before",
+                  (int)cause->before, "after", (int)cause->after, "first_index",
+                  (json_int_t)cause->first_index, "last_index", (json_int_t)cause->last_index,
+                  "time", kz_instant_write(cause->time, cause->utc_offset_minutes, time), "rule",
+                  rule_of(move->cause), "between", (int)cause->has_between);
+    add_values(move, object);
+    return object;
+}
+
+/* Makes a day of COUNT causes. */
+static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with_family)
+{
+    json_t *moves = json_array();
+
+    for (size_t i = 0; i < count; i++)
+        (void)json_array_append_new(moves, move_of(&causes[i], with_family));
+    return json_pack("{so si si so}", "date", kz_json_date(causes->date), "before",
+                     (int)causes->before, "after", (int)causes[count - 1].after, "moves", moves);
+}
+
+json_t *kz_changes_days(const struct kz_days *changes, int32_t from, bool with_family,
+                        bool *out_more)
+{
+    const struct kz_day_cause *causes = changes->causes;
+    json_t *days = json_array();
+    size_t end = changes->count;
+
+    while (end > 0 && causes[end - 1].date >= from) {
+        size_t begin = end - 1;
+        while (begin > 0 && causes[begin - 1].date == causes[end - 1].date)
+            begin--;
+        (void)json_array_append_new(days, day_of(&causes[begin], end - begin, with_family));
+        end = begin;
+    }
+    *out_more = end > 0;
+    return days;
+}
+
+uint32_t kz_changes_position(const struct kz_days *changes, int32_t date, int32_t *out_date)
+{
+    size_t i = 0;
+
+    if (changes->count == 0) return 0;
+    while (i < changes->count && changes->causes[i].date < date)
+        i++;
+    if (i == 0) { /* it joined after that */
+        *out_date = changes->causes[0].date;
+        return (uint32_t)changes->causes[0].after;
+    }
+    *out_date = date;
+    return (uint32_t)changes->causes[i - 1].after;
+}

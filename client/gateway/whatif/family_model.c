@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/whatif/family_model.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+#define DAY_MS INT64_C(86400000)
+
+/* ---- The heap ---- */
+
+static bool is_before(const struct kz_act *a, const struct kz_act *b)
+{
+    if (a->time != b->time) return a->time < b->time;
+    if (a->index != b->index) return a->index < b->index;
+    return a->doing < b->doing;
+}
+
+static void push(struct kz_families *families, struct kz_act act)
+{
+    if (families->count == families->capacity) {
+        families->capacity = families->capacity == 0 ? 1024 : 2 * families->capacity;
+        families->acts = realloc(families->acts, families->capacity * sizeof *families->acts);
+        KZ_ASSERT(families->acts != NULL);
+    }
+    uint32_t place = families->count++;
+    for (; place > 0 && is_before(&act, &families->acts[(place - 1) / 2]); place = (place - 1) / 2)
+        families->acts[place] = families->acts[(place - 1) / 2];
+    families->acts[place] = act;
+}
+
+static struct kz_act pop(struct kz_families *families)
+{
+    struct kz_act *acts = families->acts;
+    struct kz_act first = acts[0];
+    struct kz_act last = acts[--families->count];
+    uint32_t place = 0;
+
+    for (;;) {
+        uint32_t child = 2 * place + 1;
+        if (child + 1 < families->count && is_before(&acts[child + 1], &acts[child])) child++;
+        if (child >= families->count || !is_before(&acts[child], &last)) break;
+        acts[place] = acts[child];
+        place = child;
+    }
+    acts[place] = last;
+    return first;
+}
+
+const struct kz_act *kz_families_next(const struct kz_families *families)
+{
+    return families->count == 0 ? NULL : &families->acts[0];
+}
+
+/* ---- What a family did, and does again ---- */
+
+/* Returns: whether an entry of TYPE ends a call or a referral by the family's will, and not by a
+ * morning, say. Then ACT does so again. */
+static bool answers(struct kz_act *act, uint8_t type)
+{
+    switch (type) {
+    case KZ_CLAIM: act->doing = KZ_TAKES_ITS_TURN; return true;
+    case KZ_ENROL: act->doing = KZ_ENROLS; return true;
+    case KZ_DECLINE: act->doing = KZ_GIVES_BACK; return true;
+    default: return false;
+    }
+}
+
+/* Finds the next time that APPLICATION got to STATE and did not live again yet; else the last time.
+ * Returns: NULL if it never did. */
+static struct kz_event *remember(const struct kz_lives *lives, uint64_t application, uint8_t state)
+{
+    struct kz_event *found = NULL;
+    struct kz_event *event = kz_lives_find(lives, application, 0);
+
+    for (; event != NULL; event = kz_lives_next(lives, event)) {
+        if (event->state != state) continue;
+        found = event;
+        if (!event->is_lived_again) break;
+    }
+    if (found != NULL) found->is_lived_again = true;
+    return found;
+}
+
+/* Plans what APPLICATION does, which just got to STATE: it was called, or got a place. */
+static void plan(struct kz_families *families, uint64_t application, uint8_t state, int64_t now)
+{
+    struct kz_event **example = state == KZ_CALLED ? &families->call : &families->referral;
+    struct kz_event *event = remember(families->lives, application, state);
+    struct kz_act act = {.time = now, .application = (uint32_t)application};
+
+    if (event != NULL && kz_lives_next(families->lives, event) != NULL) {
+        *example = event;
+        act.kindergarten = event[1].kindergarten;
+    } else if (event != NULL) {
+        act.time += families->lives->end - event->time; /* so long it did nothing */
+    }
+    if (*example == NULL) return;
+    const struct kz_event *answer = kz_lives_next(families->lives, *example);
+    act.time += answer->time - (*example)->time;
+    act.index = answer->index;
+    if (answers(&act, answer->type)) push(families, act);
+}
+
+void kz_families_look(struct kz_families *families, const struct kz_machine *machine)
+{
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+
+    while (kz_machine_next_change(machine, &cursor, &change)) {
+        uint8_t state = change.after.state;
+        if (change.after.queue.territory != families->lives->territory) continue;
+        if (change.before.state == state || (state != KZ_CALLED && state != KZ_REFERRED)) continue;
+        plan(families, kz_trial_numbers_was(families->numbers, change.application), state,
+             kz_machine_time(machine));
+    }
+}
+
+/* ---- The beginning ---- */
+
+static uint32_t find_administrator(const struct kz_machine *machine)
+{
+    struct kz_actor_fields actor;
+    for (uint32_t place = 1; kz_machine_actor_at(machine, place, &actor); place++)
+        if (actor.role == KZ_ADMINISTRATOR && actor.territory == 0) return actor.number;
+    return 0;
+}
+
+static bool gives_by_wishes(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy = {.by_wishes = KZ_SETTING_OFF};
+    (void)kz_machine_territory(machine, territory, &fields, &policy);
+    return policy.by_wishes == KZ_SETTING_ON;
+}
+
+void kz_families_join(struct kz_families *families, uint64_t application, int64_t now)
+{
+    struct kz_event *event = kz_lives_find(families->lives, application, 0);
+
+    while (event != NULL && event->state != KZ_REFERRED)
+        event = kz_lives_next(families->lives, event);
+    if (event == NULL || !families->tell_wishes) return;
+    push(families, (struct kz_act){.time = now,
+                                   .application = event->application,
+                                   .kindergarten = event->kindergarten,
+                                   .doing = KZ_TELLS_ITS_WISH});
+}
+
+void kz_families_begin(struct kz_families *families, const struct kz_lives *lives,
+                       const struct kz_trial_numbers *numbers, const struct kz_machine *machine,
+                       bool by_wishes)
+{
+    struct kz_application_view view;
+
+    *families = (struct kz_families){.lives = lives,
+                                     .numbers = numbers,
+                                     .tell_wishes =
+                                         by_wishes && !gives_by_wishes(machine, lives->territory),
+                                     .actor = find_administrator(machine)};
+    for (uint32_t i = 0; i < lives->count; i++) {
+        const struct kz_event *event = &lives->events[i];
+        struct kz_act act = {event->time, event->index, event->application, event->kindergarten,
+                             KZ_LOOKS};
+        if (event->state == KZ_REFERRED) push(families, act);
+        if (i > 0 && event[-1].application == event->application) continue;
+        if (!kz_machine_application(machine, event->application, &view)) continue;
+        kz_families_join(families, event->application, kz_machine_time(machine));
+        if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) && answers(&act, event->type))
+            push(families, act); /* it was called before, or had its place */
+    }
+}
+
+/* ---- Acting ---- */
+
+/* Returns: whether a claim of KINDERGARTEN would get a place; then it is OUT_ENTRY. */
+static bool can_claim(const struct kz_machine *machine, uint64_t application, uint32_t kindergarten,
+                      struct kz_entry *out_entry)
+{
+    out_entry->type = KZ_CLAIM;
+    out_entry->claim = (struct kz_claim_fields){application, kindergarten};
+    return kindergarten != 0 && kz_machine_judge(machine, out_entry) == KZ_RESULT_OK;
+}
+
+static bool take_turn(const struct kz_machine *machine, const struct kz_application_view *view,
+                      uint32_t kindergarten, struct kz_entry *out_entry)
+{
+    struct kz_places_view places;
+    uint64_t cursor = 0;
+
+    if (view->state != KZ_CALLED) return false;
+    if (can_claim(machine, view->number, kindergarten, out_entry)) return true;
+    for (unsigned i = 0; i < KZ_WISHES_MAX; i++)
+        if (can_claim(machine, view->number, view->wishes[i], out_entry)) return true;
+    while (kz_machine_next_places(machine, view->queue.territory, &cursor, &places)) {
+        if (places.bulletin == view->bulletin && places.birth_year == view->queue.birth_year &&
+            places.kind == view->queue.kind && !places.reported)
+            return can_claim(machine, view->number, places.kindergarten, out_entry);
+    }
+    return false;
+}
+
+/* Wishes that the family told itself stay. */
+static bool tell_wish(const struct kz_application_view *view, uint32_t kindergarten,
+                      struct kz_entry *out_entry)
+{
+    out_entry->type = KZ_WISH;
+    out_entry->wish = (struct kz_wish_fields){view->number, {kindergarten}};
+    return view->state == KZ_WAITING && view->wishes[0] == 0;
+}
+
+/* Who does not find its place looks again tomorrow. */
+static bool look(struct kz_families *families, const struct kz_machine *machine,
+                 const struct kz_application_view *view, struct kz_act act,
+                 struct kz_entry *out_entry)
+{
+    if (view->state == KZ_REFERRED || view->state == KZ_ENROLLED || view->state == KZ_WITHDRAWN)
+        return false;
+    if (view->state != KZ_CALLED && can_claim(machine, view->number, act.kindergarten, out_entry))
+        return true;
+    act.time += DAY_MS;
+    push(families, act);
+    out_entry->type = KZ_READY;
+    out_entry->application_only.application = view->number;
+    return view->state == KZ_RESTING;
+}
+
+bool kz_families_act(struct kz_families *families, const struct kz_machine *machine,
+                     struct kz_entry *out_entry)
+{
+    struct kz_act act = pop(families);
+    struct kz_application_view view;
+    int64_t now = kz_machine_time(machine);
+
+    *out_entry =
+        (struct kz_entry){.time = act.time < now ? now : act.time, .actor = families->actor};
+    if (!kz_machine_application(machine, kz_trial_numbers_is(families->numbers, act.application),
+                                &view))
+        return false;
+    switch (act.doing) {
+    case KZ_TELLS_ITS_WISH: return tell_wish(&view, act.kindergarten, out_entry);
+    case KZ_TAKES_ITS_TURN: return take_turn(machine, &view, act.kindergarten, out_entry);
+    case KZ_LOOKS: return look(families, machine, &view, act, out_entry);
+    case KZ_ENROLS: out_entry->type = KZ_ENROL; break;
+    case KZ_GIVES_BACK: out_entry->type = KZ_DECLINE; break;
+    }
+    out_entry->application_only.application = view.number;
+    return view.state == KZ_REFERRED;
+}
+
+void kz_families_finish(struct kz_families *families)
+{
+    free(families->acts);
+}

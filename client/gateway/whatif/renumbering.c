@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/gateway/whatif/renumbering.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+
+void kz_trial_numbers_add(struct kz_trial_numbers *numbers, uint64_t was, uint64_t is)
+{
+    if (numbers->count == numbers->capacity) {
+        numbers->capacity = numbers->capacity == 0 ? 1024 : 2 * numbers->capacity;
+        numbers->pairs = realloc(numbers->pairs, numbers->capacity * sizeof *numbers->pairs);
+        KZ_ASSERT(numbers->pairs != NULL);
+    }
+    numbers->pairs[numbers->count++] = (struct kz_number_pair){(uint32_t)was, (uint32_t)is};
+}
+
+static uint64_t find(const struct kz_trial_numbers *numbers, uint64_t number, bool is_own)
+{
+    uint32_t low = 0;
+    uint32_t high = numbers->count;
+
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        const struct kz_number_pair *pair = &numbers->pairs[middle];
+        if ((is_own ? pair->was : pair->is) < number)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    if (low == numbers->count) return number;
+    const struct kz_number_pair *pair = &numbers->pairs[low];
+    if ((is_own ? pair->was : pair->is) != number) return number;
+    return is_own ? pair->is : pair->was;
+}
+
+uint64_t kz_trial_numbers_is(const struct kz_trial_numbers *numbers, uint64_t was)
+{
+    return find(numbers, was, true);
+}
+
+uint64_t kz_trial_numbers_was(const struct kz_trial_numbers *numbers, uint64_t is)
+{
+    return find(numbers, is, false);
+}
+
+void kz_trial_numbers_finish(struct kz_trial_numbers *numbers)
+{
+    free(numbers->pairs);
+}

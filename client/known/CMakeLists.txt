@@ -1,4 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-kz_library(kz_known
-    cluster_file.c known.c
-    LINKS kz_fs kz_lines)

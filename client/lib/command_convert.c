@@ -1,0 +1,325 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A command as the caller has it (struct kezek_command) and as an entry. Both have the same fields
+ * by the same names, so one table and the schema bring one into the other. */
+#include "client/common/json/field_text.h"
+#include "client/lib/client.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/utf8.h"
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define STRANGER_SIZE 64
+#define LIST_SIZE     512
+
+/* ---- Members ---- */
+
+#define MEMBER(name)                                        \
+    {                                                       \
+#name, offsetof(struct kezek_command, name),        \
+            sizeof(((const struct kezek_command *)0)->name) \
+    }
+
+static const struct member {
+    const char *name;
+    size_t offset;
+    size_t size;
+} members[] = {
+    MEMBER(application),   MEMBER(kindergarten),   MEMBER(territory),
+    MEMBER(birth_year),    MEMBER(kind),           MEMBER(category),
+    MEMBER(child),         MEMBER(secret_hash),    MEMBER(evidence),
+    MEMBER(applied_at),    MEMBER(places),         MEMBER(bulletin),
+    MEMBER(date),          MEMBER(name),           MEMBER(number),
+    MEMBER(role),          MEMBER(key_hash),       MEMBER(utc_offset_minutes),
+    MEMBER(evening),       MEMBER(morning),        MEMBER(first_priority),
+    MEMBER(general),       MEMBER(access_days),    MEMBER(access_unit),
+    MEMBER(referral_days), MEMBER(stop_list_days), MEMBER(unused_limit),
+    MEMBER(open),          MEMBER(working),        MEMBER(register_closed),
+    MEMBER(by_wishes),     MEMBER(halted),         MEMBER(twin),
+    MEMBER(first),         MEMBER(second),         MEMBER(third),
+    MEMBER(fourth),        MEMBER(fifth),          MEMBER(last_day),
+};
+
+#define MEMBER_COUNT (sizeof members / sizeof members[0])
+
+static const struct member *member_of(const struct kz_field *field)
+{
+    unsigned i = 0;
+    while (strcmp(members[i].name, field->name) != 0) {
+        i++;
+        KZ_ASSERT(i < MEMBER_COUNT);
+    }
+    return &members[i];
+}
+
+static bool is_zero(const struct kezek_command *command, const struct member *member)
+{
+    static const uint8_t zeros[sizeof command->name]; /* the largest member */
+
+    KZ_ASSERT(member->size <= sizeof zeros);
+    return memcmp((const uint8_t *)command + member->offset, zeros, member->size) == 0;
+}
+
+/* Brings FIELD from MEMBER of the command into the entry. Returns: false when the entry can not
+ * hold it. */
+static bool put(const struct kz_field *field, const struct member *member,
+                const struct kezek_command *command, struct kz_entry *entry)
+{
+    const uint8_t *from = (const uint8_t *)command + member->offset;
+    uint8_t *to = (uint8_t *)entry + field->offset;
+
+    if (field->form == KZ_FORM_WORD) {
+        const char *word = *(const char *const *)(const void *)from;
+        return word != NULL && kz_word_find(field->words, word, strlen(word), to);
+    }
+    if (field->form == KZ_FORM_TEXT) {
+        const char *text = (const char *)from;
+        size_t size = strnlen(text, member->size);
+        return size < member->size && kz_field_parse(field, text, size, entry);
+    }
+    if (field->form == KZ_FORM_SETTING) {
+        *to = *(const bool *)from ? KZ_SETTING_ON : KZ_SETTING_OFF;
+        return true;
+    }
+    KZ_ASSERT(member->size == kz_forms[field->form].size);
+    memcpy(to, from, member->size);
+    if (field->form == KZ_FORM_TIME && field->optional) entry->application.has_applied_at = true;
+    return field->form != KZ_FORM_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
+}
+
+/* Brings FIELD from the entry into the command. */
+static void take(const struct kz_field *field, const struct kz_entry *entry,
+                 struct kezek_command *command)
+{
+    const struct member *member = member_of(field);
+    kz_contents_take(field, entry, (uint8_t *)command + member->offset, member->size);
+}
+
+/* ---- What a field may be ---- */
+
+/* Writes what no eye sees in the VALUE of a field that only has ASCII: a Cyrillic letter that looks
+ * like a Latin one. */
+static void describe_stranger(const struct kz_field *field, const char *value,
+                              char out[static STRANGER_SIZE])
+{
+    size_t begin = 0;
+    size_t size = 1;
+
+    out[0] = '\0';
+    while (value[begin] != '\0' && (value[begin] & 0x80) == 0)
+        begin++;
+    if (value[begin] == '\0' || field->form == KZ_FORM_TEXT) return;
+    if (!kz_utf8_is_text(value, strlen(value))) return;
+    while ((value[begin + size] & 0xc0) == 0x80)
+        size++;
+    (void)snprintf(out, STRANGER_SIZE, "; its \"%.*s\" is a letter of another alphabet", (int)size,
+                   value + begin);
+}
+
+/* ---- From text ---- */
+
+/* Finds the type's number. Returns: KEZEK_OK, or KEZEK_USAGE when clients write no such entry. */
+static enum kezek_code find_type(const struct kezek_command *command, uint8_t *out_type,
+                                 struct kezek_error *error)
+{
+    const char *type = command->type == NULL ? "" : command->type;
+
+    if (!kz_word_find(&kz_entry_type_words, type, strlen(type), out_type)) {
+        return kz_fail(error, KEZEK_USAGE, "\"%s\" is no type of entry", type);
+    }
+    if (kz_type_is_clock(*out_type) || kz_type_is_cluster(*out_type)) {
+        return kz_fail(error, KEZEK_USAGE, "only the cluster writes entries of type \"%s\"", type);
+    }
+    return KEZEK_OK;
+}
+
+enum kezek_code kezek_command_set(struct kezek_command *command, const char *name,
+                                  const char *value, struct kezek_error *error)
+{
+    uint8_t type;
+    struct kz_entry entry = {.time = 0};
+
+    if (command == NULL || name == NULL || value == NULL) return kz_fail_null(error);
+    enum kezek_code code = find_type(command, &type, error);
+    if (code != KEZEK_OK) return code;
+    const struct kz_schema *schema = kz_schema_of(type);
+    unsigned i = 0;
+    while (i < schema->count && strcmp(schema->fields[i].name, name) != 0)
+        i++;
+    if (i == schema->count) {
+        return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no field \"%s\"",
+                       command->type, name);
+    }
+    const struct kz_field *field = &schema->fields[i];
+    if (!kz_field_parse(field, value, strlen(value), &entry) || !kz_field_in_range(field, &entry)) {
+        char allowed[KZ_ALLOWED_SIZE];
+        char stranger[STRANGER_SIZE];
+        kz_field_describe(field, allowed);
+        describe_stranger(field, value, stranger);
+        return kz_fail(error, KEZEK_USAGE, "%s: %s, not \"%.48s\"%s", name, allowed, value,
+                       stranger);
+    }
+    take(field, &entry, command);
+    command->given |= 1u << i;
+    return KEZEK_OK;
+}
+
+/* ---- To an entry ---- */
+
+/* Names of fields, as many as fit. */
+struct list {
+    char text[LIST_SIZE];
+    size_t size;
+};
+
+static void add(struct list *list, const char *name, const char *allowed)
+{
+    size_t room = LIST_SIZE - list->size;
+    int size = snprintf(list->text + list->size, room, "%s%s%s%s", list->size == 0 ? "" : ", ",
+                        name, allowed[0] == '\0' ? "" : ": ", allowed);
+    list->size = (size_t)size < room ? list->size + (size_t)size : LIST_SIZE - 1;
+}
+
+/* Fills OUT with the fields of COMMAND. Returns: KEZEK_OK; KEZEK_USAGE with all that are wrong. */
+static enum kezek_code fill(const struct kezek_command *command, struct kz_entry *out,
+                            struct kezek_error *error)
+{
+    struct list missing = {.size = 0};
+    struct list wrong = {.size = 0};  /* out of its range */
+    struct list others = {.size = 0}; /* set, and no field of the type */
+    const struct kz_schema *schema = kz_schema_of(out->type);
+    uint64_t fields = 0; /* bit N: members[N] is one */
+
+    for (unsigned i = 0; i < schema->count; i++) {
+        const struct kz_field *field = &schema->fields[i];
+        const struct member *member = member_of(field);
+        char allowed[KZ_ALLOWED_SIZE];
+        fields |= UINT64_C(1) << (member - members);
+        if ((command->given & 1u << i) == 0 && is_zero(command, member)) {
+            if (!field->optional) add(&missing, field->name, "");
+        } else if (!put(field, member, command, out) || !kz_field_in_range(field, out)) {
+            kz_field_describe(field, allowed);
+            add(&wrong, field->name, allowed);
+        }
+    }
+    if (missing.size > 0 || wrong.size > 0) {
+        return kz_fail(error, KEZEK_USAGE, "%s%s%s%s", missing.size > 0 ? "missing: " : "",
+                       missing.text, missing.size > 0 && wrong.size > 0 ? "; " : "", wrong.text);
+    }
+    for (unsigned i = 0; i < MEMBER_COUNT; i++) {
+        bool is_field = (fields & UINT64_C(1) << i) != 0;
+        if (!is_field && !is_zero(command, &members[i])) add(&others, members[i].name, "");
+    }
+    if (others.size == 0) return KEZEK_OK;
+    return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no %s", command->type,
+                   others.text);
+}
+
+/* Looks at fields that are right by themselves and not together. */
+static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct kezek_error *error)
+{
+    bool needs_kindergarten = actor->role == KZ_ROLE_KINDERGARTEN;
+
+    if (needs_kindergarten != (actor->kindergarten != 0)) {
+        return kz_fail(error, KEZEK_USAGE, "kindergarten: %s",
+                       needs_kindergarten
+                           ? "the role kindergarten needs the number of one"
+                           : "it goes with the role kindergarten, and with no other");
+    }
+    if (!kz_actor_lacks_key(actor)) return KEZEK_OK;
+    return kz_fail(error, KEZEK_USAGE,
+                   "key_hash: every role but none needs a key. `kezek key show` prints the 64 "
+                   "digits of yours; another person types it and tells you theirs");
+}
+
+/* One of the two hours may be as it was, so both are told. */
+static enum kezek_code check_policy(const struct kz_policy_fields *policy,
+                                    struct kezek_error *error)
+{
+    char morning[KZ_HOUR_TEXT_SIZE];
+    char evening[KZ_HOUR_TEXT_SIZE];
+
+    if (policy->morning < policy->evening) return KEZEK_OK;
+    kz_hour_format(policy->morning, morning);
+    kz_hour_format(policy->evening, evening);
+    return kz_fail(error, KEZEK_USAGE,
+                   "the morning, %s, is to be earlier in the day than the evening, %s", morning,
+                   evening);
+}
+
+/* A family's code is stored as a hash, or sent beside what the family does. */
+static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
+                                struct kezek_error *error)
+{
+    uint8_t bytes[KZ_CODE_SIZE];
+    const char *digits = command->code;
+
+    switch (type) {
+    case KZ_APPLICATION:
+    case KZ_SECRET:
+        command->code = NULL;
+        return kezek_hash_code(digits, command->secret_hash, error);
+    case KZ_WITHDRAW:
+    case KZ_CLAIM:
+    case KZ_DECLINE:
+    case KZ_READY:
+    case KZ_REST:
+    case KZ_WISH: return kz_code_read(digits, bytes, error);
+    default:
+        return kz_fail(error, KEZEK_USAGE, "an entry of type \"%s\" has no code", command->type);
+    }
+}
+
+enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
+                                 struct kezek_error *error)
+{
+    uint8_t type;
+
+    enum kezek_code code = find_type(command, &type, error);
+    if (code == KEZEK_OK && command->code != NULL) code = use_code(command, type, error);
+    if (code != KEZEK_OK) return code;
+    memset(out, 0, sizeof *out);
+    out->type = type;
+    out->actor = command->actor;
+    memcpy(out->request, command->request, KZ_ID_SIZE);
+    code = fill(command, out, error);
+    if (code != KEZEK_OK) return code;
+    if (type == KZ_POLICY) return check_policy(&out->policy, error);
+    return type == KZ_ACTOR ? check_actor(&out->actor_entry, error) : KEZEK_OK;
+}
+
+/* ---- From an entry ---- */
+
+enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_command *out_command,
+                                 struct kezek_error *error)
+{
+    struct kezek_command command = {.size = 0};
+    struct kz_entry entry;
+
+    if (given == NULL || given->record == NULL || out_command == NULL) return kz_fail_null(error);
+    enum kezek_code code = kz_copy_sized(&command, sizeof command, out_command, error);
+    if (code != KEZEK_OK) return code;
+    if (kz_record_decode(given->record, given->size, &entry) != KZ_OK) {
+        return kz_fail(error, KEZEK_PROTOCOL,
+                       "entry %" PRIu64 " is of a later version than libkezek %s knows",
+                       given->index, kezek_version());
+    }
+    size_t size = command.size;
+    command = (struct kezek_command){
+        size,
+        .type = kz_word(&kz_entry_type_words, entry.type),
+        .actor = entry.actor,
+    };
+    memcpy(command.request, entry.request, KZ_ID_SIZE);
+    const struct kz_schema *schema = kz_schema_of(entry.type);
+    for (unsigned i = 0; !kz_type_is_cluster(entry.type) && i < schema->count; i++) {
+        const struct kz_field *field = &schema->fields[i];
+        if (!kz_field_is_given(field, &entry)) continue;
+        take(field, &entry, &command);
+        command.given |= 1u << i;
+    }
+    memcpy(out_command, &command, size < sizeof command ? size : sizeof command);
+    return KEZEK_OK;
+}

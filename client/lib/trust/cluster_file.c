@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/lib/trust/cluster_file.h"
+
+#include "client/common/json/value_parse.h"
+#include "log/files/atomic_file.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+#include "statemachine/base/utf8.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_MODE 0644 /* nothing in it is secret */
+
+static_assert(KZ_KNOWN_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
+                  KZ_CLUSTER_FILE_SIZE_MAX,
+              "a file has room for all nodes");
+
+bool kz_cluster_file_is_address(const char *text, size_t size)
+{
+    size_t colon = size;
+    while (colon > 0 && text[colon - 1] != ':')
+        colon--;
+    if (colon < 2 || colon == size || size - colon > 5 || size > KZ_ADDRESS_SIZE_MAX) return false;
+    if (!kz_utf8_is_printable(text, size)) return false;
+    for (size_t i = 0; i < colon; i++) {
+        if (strchr(" /\"\\", text[i]) != NULL) return false;
+    }
+
+    unsigned port = 0;
+    for (size_t i = colon; i < size; i++) {
+        if (text[i] < '0' || text[i] > '9') return false;
+        port = port * 10 + (unsigned)(text[i] - '0');
+    }
+    return port >= 1 && port <= 65535;
+}
+
+/* ---- From JSON ---- */
+
+/* Names the first key of JSON that is none of the space-separated NAMES. Returns: KZ_OK without
+ * one. */
+static enum kz_status check_names(json_t *json, const char *names, struct kz_error *error)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach(json, key, value)
+    {
+        const char *found = strstr(names, key);
+        size_t size = strlen(key);
+        bool whole = found != NULL && size > 0 && (found == names || found[-1] == ' ') &&
+                     (found[size] == ' ' || found[size] == '\0');
+        if (!whole)
+            return kz_error_set(error, KZ_MALFORMED, "\"%.48s\" is none of its fields: %s", key,
+                                names);
+    }
+    return KZ_OK;
+}
+
+static enum kz_status read_address(const json_t *value,
+                                   char out_address[static KZ_ADDRESS_SIZE_MAX + 1],
+                                   struct kz_error *error)
+{
+    if (!json_is_string(value) ||
+        !kz_cluster_file_is_address(json_string_value(value), json_string_length(value)))
+        return kz_value_fail("client", value, "HOST:PORT", error);
+    memcpy(out_address, json_string_value(value), json_string_length(value) + 1);
+    return KZ_OK;
+}
+
+static enum kz_status read_node(json_t *json, struct kz_known_node *out, struct kz_error *error)
+{
+    static const char *const needed[] = {"id", "client", "key"};
+    int64_t id = 0;
+    int64_t until = 0;
+
+    if (!json_is_object(json)) return kz_value_fail("nodes", json, "an object", error);
+    enum kz_status status = check_names(json, "id client key until", error);
+    for (unsigned i = 0; i < 3 && status == KZ_OK; i++) {
+        if (json_object_get(json, needed[i]) == NULL)
+            status = kz_value_fail_missing(needed[i], error);
+    }
+    if (status == KZ_OK)
+        status = kz_value_number("id", json_object_get(json, "id"), 1, INT64_MAX, &id, error);
+    if (status == KZ_OK) status = read_address(json_object_get(json, "client"), out->client, error);
+    if (status == KZ_OK)
+        status = kz_value_hex("key", json_object_get(json, "key"), KZ_KEY_SIZE, out->key, error);
+    const json_t *last = json_object_get(json, "until");
+    if (status == KZ_OK && last != NULL)
+        status = kz_value_number("until", last, 1, INT64_MAX, &until, error);
+    if (status != KZ_OK) return status;
+
+    out->id = (uint64_t)id;
+    out->until = (uint64_t)until;
+    return KZ_OK;
+}
+
+static enum kz_status read_cluster(json_t *json, struct kz_known_cluster *out,
+                                   struct kz_error *error)
+{
+    const json_t *id = json_object_get(json, "cluster");
+    const json_t *nodes = json_object_get(json, "nodes");
+
+    if (!json_is_object(json)) return kz_value_fail("cluster file", json, "an object", error);
+    enum kz_status status = check_names(json, "cluster nodes", error);
+    if (status != KZ_OK) return status;
+    if (id == NULL) return kz_value_fail_missing("cluster", error);
+    if (nodes == NULL) return kz_value_fail_missing("nodes", error);
+    status = kz_value_hex("cluster", id, KZ_ID_SIZE, out->id, error);
+    if (status != KZ_OK) return status;
+
+    size_t count = json_array_size(nodes);
+    if (count < 1 || count > KZ_KNOWN_NODES_MAX)
+        return kz_error_set(error, KZ_MALFORMED, "\"nodes\" is no list of 1 to %d nodes",
+                            KZ_KNOWN_NODES_MAX);
+    for (; out->count < count; out->count++) {
+        struct kz_error inner;
+        status = read_node(json_array_get(nodes, out->count), &out->nodes[out->count], &inner);
+        if (status != KZ_OK)
+            return kz_error_set(error, status, "node %u of the list: %.400s", out->count + 1,
+                                inner.text);
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *name,
+                                     struct kz_known_cluster *out_cluster, struct kz_error *error)
+{
+    struct kz_known_cluster cluster = {.count = 0};
+    struct kz_error inner;
+    json_error_t reason;
+
+    json_t *json = kz_value_load(text, size, &reason);
+    if (json == NULL)
+        return kz_error_set(error, KZ_MALFORMED,
+                            "%s, line %d: %s. A cluster file is what `kezek cluster describe` "
+                            "writes",
+                            name, reason.line, reason.text);
+    enum kz_status status = read_cluster(json, &cluster, &inner);
+    json_decref(json);
+    if (status != KZ_OK) return kz_error_set(error, status, "%s: %s", name, inner.text);
+    *out_cluster = cluster;
+    return KZ_OK;
+}
+
+/* ---- To JSON ---- */
+
+static json_t *to_json(const struct kz_known_node *node)
+{
+    char key[2 * KZ_KEY_SIZE + 1];
+    json_t *json = json_pack("{s:I, s:s, s:s}", "id", (json_int_t)node->id, "client", node->client,
+                             "key", kz_hex_write(node->key, KZ_KEY_SIZE, key));
+
+    if (node->until > 0)
+        (void)json_object_set_new(json, "until", json_integer((json_int_t)node->until));
+    return json;
+}
+
+static int compare(const void *a, const void *b)
+{
+    const struct kz_known_node *first = a;
+    const struct kz_known_node *second = b;
+    if (first->id != second->id) return first->id < second->id ? -1 : 1;
+    if (first->until != second->until) return first->until < second->until ? -1 : 1;
+    return memcmp(first->key, second->key, KZ_KEY_SIZE);
+}
+
+size_t kz_cluster_file_format(const struct kz_known_cluster *cluster,
+                              char out_text[static KZ_CLUSTER_FILE_SIZE_MAX])
+{
+    char id[2 * KZ_ID_SIZE + 1];
+    size_t size = (size_t)sprintf(out_text, "{\"cluster\": \"%s\", \"nodes\": [",
+                                  kz_hex_write(cluster->id, KZ_ID_SIZE, id));
+
+    struct kz_known_cluster sorted = *cluster;
+    qsort(sorted.nodes, sorted.count, sizeof sorted.nodes[0], compare);
+    for (unsigned i = 0; i < sorted.count; i++) {
+        json_t *node = to_json(&sorted.nodes[i]);
+        size += (size_t)sprintf(out_text + size, "%s\n  ", i == 0 ? "" : ",");
+        size += json_dumpb(node, out_text + size, KZ_CLUSTER_FILE_SIZE_MAX - size, 0);
+        json_decref(node);
+        KZ_ASSERT(size < KZ_CLUSTER_FILE_SIZE_MAX - sizeof "]}\n");
+    }
+    return size + (size_t)sprintf(out_text + size, "]}\n");
+}
+
+/* ---- On disk ---- */
+
+static enum kz_status fail_to_read(const char *path, int code, struct kz_error *error)
+{
+    enum kz_status status =
+        kz_error_set(error, code == ENOENT ? KZ_NOT_FOUND : KZ_IO,
+                     "cannot read the cluster file %s: %s", path, strerror(code));
+    errno = code;
+    return status;
+}
+
+enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *out_cluster,
+                                    struct kz_error *error)
+{
+    char text[KZ_CLUSTER_FILE_SIZE_MAX + 1];
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return fail_to_read(path, errno, error);
+    size_t size = fread(text, 1, sizeof text, file);
+    bool has_failed = ferror(file) != 0;
+    int code = errno;
+    (void)fclose(file);
+    if (has_failed) return fail_to_read(path, code, error);
+    if (size == 0)
+        return kz_error_set(error, KZ_MALFORMED,
+                            "the cluster file %s is empty. Make it anew; type: kezek --endpoints "
+                            "HOST:PORT cluster describe > new.cluster && mv new.cluster %s",
+                            path, path);
+    if (size == sizeof text)
+        return kz_error_set(error, KZ_MALFORMED, "%s is no cluster file: it has over %d bytes",
+                            path, KZ_CLUSTER_FILE_SIZE_MAX);
+    return kz_cluster_file_parse(text, size, path, out_cluster, error);
+}
+
+enum kz_status kz_cluster_file_write(const char *path, const struct kz_known_cluster *cluster,
+                                     struct kz_error *error)
+{
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+    size_t size = kz_cluster_file_format(cluster, text);
+    const struct kz_atomic_file file = {.bytes = text, .size = size, .mode = FILE_MODE};
+
+    return kz_atomic_file_write(path, &file, error);
+}

@@ -1,4 +1,0 @@
-# SPDX-License-Identifier: Apache-2.0
-kz_library(kz_proof
-    examiner.c proof_text.c prove.c reader.c signed_checkpoint.c
-    LINKS kz_known kz_log kz_tls kz_waiting)

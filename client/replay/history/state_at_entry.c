@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/history/state_at_entry.h"
+
+#include "client/replay/history/state_images.h"
+
+#include <inttypes.h>
+
+#define PIECE_COUNT_MAX 4096
+#define PIECE_SIZE_MAX  ((size_t)1 << 20)
+#define AHEAD           16 /* entries decoded before the first of them is applied */
+
+static enum kz_status apply(struct kz_machine *machine, uint64_t index,
+                            const struct kz_entry *entry, struct kz_error *error)
+{
+    struct kz_outcome outcome;
+    enum kz_status status = kz_machine_apply(machine, index, entry, &outcome);
+    if (status == KZ_NEWER) {
+        return kz_error_set(error, status,
+                            "entry %" PRIu64 " begins rules %" PRIu32
+                            ", and this program knows rules %" PRIu32 ": use a later version of it",
+                            index, entry->version.rules, kz_rules_known());
+    }
+    if (status != KZ_OK)
+        return kz_error_set(error, KZ_CORRUPT,
+                            "entry %" PRIu64 " is bad: its time is before the previous entry's",
+                            index);
+    return KZ_OK;
+}
+
+static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_batch *batch,
+                                  kz_past_visit visit, void *context, struct kz_error *error)
+{
+    struct kz_entry entries[AHEAD];
+    enum kz_status status = KZ_OK;
+    for (uint32_t from = 0; from < batch->count && status == KZ_OK;) {
+        uint32_t count = 0;
+        for (; count < AHEAD && from + count < batch->count; count++) {
+            uint32_t size = 0;
+            const uint8_t *record = kz_batch_record(batch, from + count, &size);
+            if (kz_record_decode(record, size, &entries[count]) != KZ_OK) break;
+        }
+        uint64_t index = batch->first_index + from;
+        if (count == 0)
+            return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: not a record", index);
+        kz_machine_prefetch(machine, entries, count);
+        for (uint32_t i = 0; i < count && status == KZ_OK; i++) {
+            status = apply(machine, index + i, &entries[i], error);
+            if (status == KZ_OK && visit != NULL)
+                status = visit(context, machine, &entries[i], error);
+        }
+        from += count;
+    }
+    return status;
+}
+
+enum kz_status kz_past_state_advance(struct kz_past_state *state, struct kz_log *log, uint64_t to,
+                                     kz_past_visit visit, void *context, struct kz_error *error)
+{
+    struct kz_machine *machine = state->machine;
+    enum kz_status status = KZ_OK;
+    while (status == KZ_OK && kz_machine_applied(machine) < to) {
+        struct kz_batch *batch = NULL;
+        uint64_t left = to - kz_machine_applied(machine);
+        uint32_t count = left < PIECE_COUNT_MAX ? (uint32_t)left : PIECE_COUNT_MAX;
+        status =
+            kz_log_read(log, kz_machine_applied(machine) + 1, count, PIECE_SIZE_MAX, &batch, error);
+        if (status != KZ_OK) return status;
+        status = apply_batch(machine, batch, visit, context, error);
+        kz_batch_release(batch);
+    }
+    return status;
+}
+
+bool kz_past_state_near(const char *data, struct kz_log *log, uint64_t at,
+                        struct kz_past_state *out_state)
+{
+    struct kz_past_image image;
+    struct kz_past_state state = {.arena = kz_arena_create()};
+    if (!kz_past_image_open(data, log, at, state.arena, &image, NULL)) {
+        kz_arena_destroy(state.arena);
+        return false;
+    }
+    kz_examiner_destroy(image.examiner);
+    kz_tiles_destroy(image.tiles);
+    state.machine = image.machine;
+    *out_state = state;
+    return true;
+}
+
+enum kz_status kz_past_state_open(const char *data, struct kz_log *log, uint64_t at,
+                                  struct kz_past_state *out_state, struct kz_error *error)
+{
+    struct kz_past_state state;
+    if (!kz_past_state_near(data, log, at, &state)) {
+        state.arena = kz_arena_create();
+        state.machine = kz_machine_create(&state.arena->allocator, 1);
+    }
+    enum kz_status status = kz_past_state_advance(&state, log, at, NULL, NULL, error);
+    if (status != KZ_OK) {
+        kz_past_state_close(&state);
+        return status;
+    }
+    *out_state = state;
+    return KZ_OK;
+}
+
+void kz_past_state_close(struct kz_past_state *state)
+{
+    kz_arena_destroy(state->arena); /* and with it the machine */
+    *state = (struct kz_past_state){0};
+}

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/history/state_images.h"
+
+#include "log/files/image_files.h"
+#include "log/tlog_tiles.h"
+
+#include <string.h>
+
+#define TAG_PLACE 0x32434c50U /* "PLC2" */
+#define TAG_TILES 0x31534c54U /* "TLS1" */
+
+struct place {
+    struct kz_beside ledger;
+    uint64_t index;
+    uint64_t term;
+    struct kz_hash128 record;
+    uint8_t state[KZ_ID_SIZE]; /* the digest */
+};
+
+/* ---- Saving ---- */
+
+/* Writes the roots of all full tiles of leaves, a tile of them in each block. */
+static void save_tiles(struct kz_tiles *tiles, struct kz_image_writer *writer)
+{
+    uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
+    uint64_t full = kz_tiles_size(tiles) / KZ_TILE_WIDTH;
+    for (uint64_t first = 0; first < full; first += KZ_TILE_WIDTH) {
+        uint64_t left = full - first;
+        struct kz_tile tile = {.level = 1,
+                               .number = first / KZ_TILE_WIDTH,
+                               .width = left < KZ_TILE_WIDTH ? (uint32_t)left : KZ_TILE_WIDTH};
+        enum kz_status status = kz_tiles_read(tiles, &tile, hashes);
+        if (status != KZ_OK) writer->status = status;
+        kz_image_write(writer, TAG_TILES, hashes, tile.width * sizeof hashes[0]);
+    }
+}
+
+enum kz_status kz_past_image_save(const void *what, void *context,
+                                  enum kz_status (*write)(void *context, const void *bytes,
+                                                          size_t size))
+{
+    const struct kz_past_image *image = what;
+    struct kz_image_writer writer;
+    struct place place = {.ledger = image->ledger,
+                          .index = image->index,
+                          .term = image->term,
+                          .record = image->record};
+    kz_machine_digest(image->machine, place.state);
+    kz_image_writer_init(&writer, context, write, image->seed);
+    kz_image_write(&writer, TAG_PLACE, &place, sizeof place);
+    save_tiles(image->tiles, &writer);
+    kz_examiner_save(image->examiner, &writer);
+    kz_machine_save(image->machine, &writer);
+    return kz_image_writer_finish(&writer);
+}
+
+/* ---- Opening ---- */
+
+/* Returns: whether PLACE names the ledger LOG of DATA, and its entry INDEX. */
+static bool stands(const struct place *place, const char *data, struct kz_log *log, uint64_t index,
+                   struct kz_error *error)
+{
+    struct kz_batch *batch = NULL;
+    struct kz_beside ledger;
+    uint32_t size = 0;
+    if (kz_beside_read(data, &ledger, error) != KZ_OK ||
+        memcmp(&ledger, &place->ledger, sizeof ledger) != 0 || place->index != index ||
+        kz_log_read(log, index, 1, SIZE_MAX, &batch, error) != KZ_OK)
+        return false;
+    const uint8_t *record = kz_batch_record(batch, 0, &size);
+    struct kz_hash128 hash = kz_hash128(record, size);
+    bool is_same = place->term == kz_batch_term(batch, 0) && hash.low == place->record.low &&
+                   hash.high == place->record.high;
+    kz_batch_release(batch);
+    return is_same;
+}
+
+/* Reads the full tiles, and takes the leaves behind them from LOG. */
+static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_log *log,
+                       struct kz_tiles *tiles, struct kz_error *error)
+{
+    uint64_t full = size / KZ_TILE_WIDTH;
+    for (uint64_t first = 0; first < full; first += KZ_TILE_WIDTH) {
+        uint64_t count = full - first < KZ_TILE_WIDTH ? full - first : KZ_TILE_WIDTH;
+        const uint8_t *hashes = kz_image_read(reader, TAG_TILES, count * KZ_LEAF_HASH_SIZE);
+        if (hashes == NULL) return false;
+        for (uint64_t i = 0; i < count; i++)
+            kz_tiles_add_full(tiles, hashes + i * KZ_LEAF_HASH_SIZE);
+    }
+    uint8_t leaves[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
+    uint32_t rest = (uint32_t)(size % KZ_TILE_WIDTH);
+    if (rest > 0 && kz_log_read_leaves(log, full * KZ_TILE_WIDTH + 1, rest, leaves, error) != KZ_OK)
+        return false;
+    for (uint32_t i = 0; i < rest; i++)
+        kz_tiles_add(tiles, leaves[i]);
+    return true;
+}
+
+static bool open_machine(struct kz_image_reader *reader, const struct place *place,
+                         struct kz_arena *arena, struct kz_past_image *image)
+{
+    uint8_t state[KZ_ID_SIZE];
+    if (kz_machine_open(&arena->allocator, image->seed, reader, &image->machine) != KZ_OK)
+        return false;
+    kz_machine_digest(image->machine, state);
+    return kz_image_reader_finish(reader) == KZ_OK &&
+           kz_machine_applied(image->machine) == place->index &&
+           memcmp(state, place->state, sizeof state) == 0;
+}
+
+static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
+                       struct kz_past_image *image, struct kz_error *error)
+{
+    struct kz_state_file file;
+    struct kz_image_reader reader;
+    if (kz_state_files_read(data, index, arena, &file, error) != KZ_OK ||
+        kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
+        return false;
+    const struct place *place = kz_image_read(&reader, TAG_PLACE, sizeof *place);
+    if (place == NULL || !stands(place, data, log, index, error)) return false;
+    image->index = index;
+    image->term = place->term;
+    image->record = place->record;
+    return kz_published_tiles(log, 0, &image->tiles, error) == KZ_OK &&
+           open_tiles(&reader, index, log, image->tiles, error) &&
+           (image->examiner = kz_examiner_create(NULL)) != NULL &&
+           kz_examiner_restore(image->examiner, &reader) &&
+           open_machine(&reader, place, arena, image);
+}
+
+bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struct kz_arena *arena,
+                        struct kz_past_image *out_image, struct kz_error *warning)
+{
+    uint64_t indexes[KZ_STATE_FILES_MAX];
+    unsigned count = kz_state_files_list(data, indexes, warning);
+    for (unsigned i = 0; i < count; i++) {
+        struct kz_past_image image = {.index = 0};
+        struct kz_error error = {.status = KZ_OK};
+        if (indexes[i] > at) continue;
+        if (open_image(data, log, indexes[i], arena, &image, &error)) {
+            *out_image = image;
+            return true;
+        }
+        if (error.status == KZ_IO && warning != NULL) *warning = error;
+        kz_examiner_destroy(image.examiner);
+        kz_tiles_destroy(image.tiles);
+        kz_arena_reset(arena);
+    }
+    return false;
+}

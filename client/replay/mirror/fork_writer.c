@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the copy runs comes after a fork of a process with threads: every call is
+ * async-signal-safe. */
+#include "client/replay/mirror/fork_writer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdint.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+#define BUFFER_SIZE ((size_t)1 << 20)
+/* The copy syncs after so many bytes, then rests for as long as they took. So the ledger's own
+ * syncs find the disk free at least half of the time, and never wait for more than this. */
+#define SYNC_SIZE ((size_t)4 << 20)
+#define COPY_FILE 3 /* its descriptor in the copy, the only one left */
+/* Behind its parent, but not behind everything else: while it runs, memory is held twice. */
+#define LOW_NICE 10
+
+static struct output {
+    size_t size; /* in the buffer */
+    size_t unsynced;
+    int64_t begun_ns; /* when the first of them was written */
+    uint8_t buffer[BUFFER_SIZE];
+} output;
+
+static enum kz_status status_of_errno(void)
+{
+    return errno == ENOSPC || errno == EDQUOT || errno == EFBIG ? KZ_NO_SPACE : KZ_IO;
+}
+
+static int64_t now_ns(void)
+{
+    struct timespec now = {0};
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
+}
+
+/* Syncs what was written since the last time, and rests. */
+static enum kz_status sync_and_rest(void)
+{
+    if (fdatasync(COPY_FILE) != 0) return status_of_errno();
+    int64_t took_ns = now_ns() - output.begun_ns;
+    struct timespec rest = {took_ns / 1000000000, took_ns % 1000000000};
+    (void)nanosleep(&rest, NULL);
+    output.unsynced = 0;
+    output.begun_ns = now_ns();
+    return KZ_OK;
+}
+
+static enum kz_status write_all(const uint8_t *bytes, size_t size)
+{
+    while (size > 0) {
+        ssize_t written = write(COPY_FILE, bytes, size < SYNC_SIZE ? size : SYNC_SIZE);
+        if (written < 0 && errno == EINTR) continue;
+        if (written < 0) return status_of_errno();
+        bytes += written;
+        size -= (size_t)written;
+        output.unsynced += (size_t)written;
+        if (output.unsynced < SYNC_SIZE) continue;
+        enum kz_status status = sync_and_rest();
+        if (status != KZ_OK) return status;
+    }
+    return KZ_OK;
+}
+
+static enum kz_status flush(void)
+{
+    size_t size = output.size;
+    output.size = 0;
+    return write_all(output.buffer, size);
+}
+
+static enum kz_status put(void *context, const void *bytes, size_t size)
+{
+    (void)context;
+    if (size > BUFFER_SIZE - output.size) {
+        enum kz_status status = flush();
+        if (status != KZ_OK) return status;
+    }
+    if (size > BUFFER_SIZE) return write_all(bytes, size);
+    memcpy(output.buffer + output.size, bytes, size);
+    output.size += size;
+    return KZ_OK;
+}
+
+/* Lets go of all that is the parent's: a lock or a socket that is held here would outlive it. */
+static void part(int file, int parent)
+{
+    (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() != parent) _exit(KZ_IO);
+    if (file != COPY_FILE && dup2(file, COPY_FILE) != COPY_FILE) _exit(KZ_IO);
+    if (syscall(SYS_close_range, COPY_FILE + 1, ~0U, 0) != 0) _exit(KZ_IO);
+}
+
+/* Asks to be served last, and killed first. */
+static void be_humble(void)
+{
+    (void)setpriority(PRIO_PROCESS, 0, LOW_NICE);
+    int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+    if (file < 0) return;
+    (void)!write(file, "1000", 4);
+    (void)close(file);
+}
+
+static _Noreturn void run(int file, int parent, kz_forked_save *save, const void *what)
+{
+    part(file, parent);
+    be_humble();
+    output.begun_ns = now_ns();
+    enum kz_status status = save(what, NULL, put);
+    if (status == KZ_OK) status = flush();
+    if (status == KZ_OK && fsync(COPY_FILE) != 0) status = status_of_errno();
+    _exit((int)status);
+}
+
+/* All signals are blocked in the copy, whose handlers would write into the parent's pipes. */
+pid_t kz_forked_begin(int file, kz_forked_save *save, const void *what)
+{
+    sigset_t all;
+    sigset_t before;
+    pid_t parent = getpid();
+
+    (void)sigfillset(&all);
+    (void)pthread_sigmask(SIG_BLOCK, &all, &before);
+    pid_t child = fork();
+    if (child == 0) run(file, parent, save, what);
+    int code = errno;
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    errno = code;
+    return child;
+}

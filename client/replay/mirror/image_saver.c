@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/mirror/image_saver.h"
+
+#include "client/replay/mirror/fork_writer.h"
+#include "log/files/image_files.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define EVERY ((uint64_t)500000)
+#define ROOM  ((uint64_t)256 << 20) /* of the disk, for the ledger */
+
+/* Lists the images, and reports a directory that cannot be read. */
+static unsigned list_images(const struct kz_state_saver *saver,
+                            uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+{
+    struct kz_error error = {.status = KZ_OK};
+    unsigned count = kz_state_files_list(saver->data, out_indexes, &error);
+    if (error.status != KZ_OK) saver->on_error(saver->context, &error);
+    return count;
+}
+
+/* Removes every second image, the newest not among them. Returns: whether there was one. */
+static bool thin_out(const struct kz_state_saver *saver)
+{
+    uint64_t indexes[KZ_STATE_FILES_MAX];
+    unsigned count = list_images(saver, indexes);
+    for (unsigned i = 1; i < count; i += 2)
+        kz_state_files_remove(saver->data, indexes[i]);
+    return count > 1;
+}
+
+/* Reports that the new image is lost, and removes its file. */
+static void give_up(struct kz_state_saver *saver, const struct kz_error *error)
+{
+    kz_state_files_remove_new(saver->data);
+    saver->on_error(saver->context, error);
+}
+
+static void on_ended(uv_signal_t *signal, int number)
+{
+    struct kz_state_saver *saver = signal->data;
+    int code = 0;
+    (void)number;
+    if (saver->child == 0 || waitpid(saver->child, &code, WNOHANG) != saver->child) return;
+    saver->child = 0;
+    saver->is_written = WIFEXITED(code) && WEXITSTATUS(code) == KZ_OK;
+    if (!saver->is_written) {
+        struct kz_error error;
+        const char *reason = WIFEXITED(code) ? kz_status_text((enum kz_status)WEXITSTATUS(code))
+                                             : strsignal(WTERMSIG(code));
+        (void)kz_error_set(&error, KZ_IO, "cannot save a state image in %s: %s", saver->data,
+                           reason);
+        give_up(saver, &error);
+    }
+    kz_state_saver_settle(saver, saver->stored);
+    saver->on_free(saver->context);
+}
+
+void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const char *data,
+                          uint64_t every, uint64_t last)
+{
+    saver->data = data;
+    saver->every = every == 0 ? EVERY : every;
+    saver->last = last;
+    while (saver->last / saver->every >= KZ_SAVED_MAX)
+        saver->every *= 2;
+    kz_state_files_remove_new(data);
+    (void)uv_signal_init(loop, &saver->ended);
+    saver->ended.data = saver;
+    (void)uv_signal_start(&saver->ended, on_ended, SIGCHLD);
+}
+
+bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index)
+{
+    return saver->child == 0 && !saver->is_written && index >= saver->last + saver->every;
+}
+
+void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_image *image)
+{
+    int file = -1;
+    struct kz_error error;
+    uint64_t size = kz_machine_bytes(image->machine);
+    saver->last = image->index;
+    while (!kz_state_files_have_room(saver->data, size, ROOM)) {
+        if (!thin_out(saver)) return; /* the ledger's own writes report a full disk */
+    }
+    if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) {
+        give_up(saver, &error);
+        return;
+    }
+    pid_t child = kz_forked_begin(file, kz_past_image_save, image);
+    if (child > 0) {
+        saver->child = child;
+    } else {
+        (void)kz_error_set(&error, KZ_IO, "cannot fork to save a state image: %s", strerror(errno));
+        give_up(saver, &error);
+    }
+    (void)close(file);
+}
+
+void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
+{
+    uint64_t bytes = 0;
+    struct kz_error error;
+    uint64_t indexes[KZ_STATE_FILES_MAX];
+    saver->stored = stored;
+    if (!saver->is_written || stored < saver->last) return;
+    saver->is_written = false;
+    if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
+        give_up(saver, &error);
+    } else if (list_images(saver, indexes) > KZ_SAVED_MAX) {
+        (void)thin_out(saver);
+        saver->every *= 2;
+    }
+}
+
+void kz_state_saver_finish(struct kz_state_saver *saver)
+{
+    if (saver->child != 0) {
+        (void)kill(saver->child, SIGKILL);
+        (void)waitpid(saver->child, NULL, 0);
+        saver->child = 0;
+    }
+    kz_state_files_remove_new(saver->data);
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/mirror/index_waits.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+void kz_waits_add(struct kz_waits *waits, struct kz_wait wait)
+{
+    if (waits->count == waits->capacity) {
+        waits->capacity = waits->capacity == 0 ? 16 : 2 * waits->capacity;
+        waits->items = realloc(waits->items, waits->capacity * sizeof *waits->items);
+        KZ_ASSERT(waits->items != NULL);
+    }
+    waits->items[waits->count++] = wait;
+}
+
+void kz_waits_end(struct kz_waits *waits, uint64_t applied)
+{
+    for (uint32_t i = 0; i < waits->count;) {
+        if (waits->items[i].index > applied) {
+            i++;
+            continue;
+        }
+        struct kz_wait wait = waits->items[i];
+        waits->items[i] = waits->items[--waits->count];
+        wait.callback(wait.data);
+        i = 0;
+    }
+}
+
+void kz_waits_cancel(struct kz_waits *waits, const void *data)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < waits->count; i++) {
+        if (waits->items[i].data != data) waits->items[kept++] = waits->items[i];
+    }
+    waits->count = kept;
+}
+
+void kz_waits_finish(struct kz_waits *waits)
+{
+    free(waits->items);
+    *waits = (struct kz_waits){0};
+}

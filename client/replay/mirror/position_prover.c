@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/mirror/position_prover.h"
+
+#include "statemachine/base/assert.h"
+
+#include <string.h>
+
+/* Works out the positions that the checkpoint should have had. */
+static void correct(struct kz_prover *prover)
+{
+    const struct kz_waiting_copy *waiting = &prover->waiting;
+    prover->own = prover->checkpoint;
+    prover->own.count = 0; /* nobody signed it */
+    prover->own.queues = waiting->count;
+    memset(prover->own.positions, 0, sizeof prover->own.positions);
+    if (waiting->count > 0)
+        kz_positions_root(waiting->queues, waiting->count, prover->own.positions);
+}
+
+static void make(uv_work_t *work)
+{
+    struct kz_prover *prover = work->data;
+    prover->error = (struct kz_error){.status = KZ_OK};
+    (void)kz_proved_positions_create(prover->cluster, &prover->checkpoint, &prover->waiting,
+                                     &kz_allocator_system, &prover->made, &prover->error);
+    if (prover->error.status == KZ_MISMATCH) correct(prover);
+}
+
+static void on_made(uv_work_t *work, int status)
+{
+    struct kz_prover *prover = work->data;
+    (void)status;
+    prover->is_busy = false;
+    kz_waiting_release(&prover->waiting, &kz_allocator_system);
+    if (prover->error.status == KZ_OK) {
+        kz_proved_positions_destroy(prover->positions);
+        prover->positions = prover->made;
+        prover->entry = prover->entry_made;
+        prover->made = NULL;
+    }
+    prover->on_made(prover->data, &prover->error);
+}
+
+void kz_prover_take(struct kz_prover *prover, const struct kz_vouched *vouched,
+                    struct kz_waiting_copy *waiting)
+{
+    if (prover->is_busy) return;
+    prover->is_busy = true;
+    prover->entry_made = vouched->entry;
+    prover->checkpoint = vouched->checkpoint;
+    memcpy(prover->cluster, vouched->cluster, sizeof prover->cluster);
+    prover->waiting = *waiting;
+    *waiting = (struct kz_waiting_copy){0};
+    prover->work.data = prover;
+    int queued = uv_queue_work(prover->loop, &prover->work, make, on_made);
+    KZ_ASSERT(queued == 0);
+}
+
+void kz_prover_finish(struct kz_prover *prover)
+{
+    kz_proved_positions_destroy(prover->positions);
+}

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/mirror/receiver.h"
+
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define AGAIN_MS 10000 /* what is wrong with keys or files is not mended in a moment */
+
+static void connect_later(struct kz_receiver *receiver);
+
+/* ---- Entries ---- */
+
+static uint8_t result_of(const char *word)
+{
+    uint8_t result = KZ_RESULT_NONE;
+    (void)kz_word_find(&kz_result_words, word, strlen(word), &result);
+    return result;
+}
+
+/* Returns: the node's ENTRY beside what stands in its place here, if anything does. */
+static struct kz_difference compare(const struct kz_receiver *receiver,
+                                    const struct kezek_entry *entry, const char *text)
+{
+    const struct kz_batch *last = receiver->last;
+    struct kz_difference difference = {.index = entry->index,
+                                       .text = text,
+                                       .node = receiver->node,
+                                       .sent = {.term = entry->term,
+                                                .record = entry->record,
+                                                .size = (uint32_t)entry->size,
+                                                .result = (enum kz_result)result_of(entry->result)},
+                                       .own = {.result = KZ_RESULT_NONE}};
+    if (last != NULL && entry->index < kz_batch_end(last)) {
+        difference.own.term = kz_batch_term(last, last->count - 1);
+        difference.own.record = kz_batch_record(last, last->count - 1, &difference.own.size);
+    }
+    return difference;
+}
+
+/* ENTRY can not stand behind the last one that is here. */
+static void refuse(struct kz_receiver *receiver, const struct kezek_entry *entry)
+{
+    char text[200];
+    (void)snprintf(text, sizeof text,
+                   "entry %" PRIu64 " has an earlier term than the one before it", entry->index);
+    const struct kz_difference difference = compare(receiver, entry, text);
+    kz_receiver_stop(receiver);
+    receiver->on_difference(receiver->data, &difference);
+}
+
+static void take(struct kz_receiver *receiver, const struct kezek_entry *entries, uint32_t count)
+{
+    size_t size = 0;
+    uint8_t results[256];
+    KZ_ASSERT(count <= sizeof results);
+    uint64_t term =
+        receiver->last == NULL ? 1 : kz_batch_term(receiver->last, receiver->last->count - 1);
+    for (uint32_t i = 0; i < count; i++) {
+        size += KZ_ENTRY_PREFIX_SIZE + entries[i].size;
+        results[i] = result_of(entries[i].result);
+        if (entries[i].term < term) {
+            refuse(receiver, &entries[i]);
+            return;
+        }
+        term = entries[i].term;
+    }
+    struct kz_batch *batch = kz_batch_create(entries[0].index, count, size);
+    for (uint32_t i = 0; i < count; i++) {
+        uint8_t *room = kz_batch_add(batch, entries[i].term, (uint32_t)entries[i].size);
+        memcpy(room, entries[i].record, entries[i].size);
+    }
+    kz_receiver_note(receiver, batch);
+    receiver->on_batch(receiver->data, batch, results);
+}
+
+/* The watch has ended. It is tried again later, as somebody may have put things right. */
+static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
+{
+    if (end->code != KEZEK_OTHER_LEDGER) {
+        receiver->on_event(receiver->data, KZ_FOLLOWER_WARNING,
+                           "the cluster does not let this key watch its entries: it needs an actor "
+                           "with the role auditor or portal");
+    } else if (end->other == NULL) {
+        receiver->on_apart(receiver->data, end->ledger_end, NULL);
+    } else {
+        const struct kz_difference difference = compare(receiver, end->other, end->text);
+        receiver->on_apart(receiver->data, 0, &difference);
+    }
+    kz_receiver_stop(receiver);
+    if (!receiver->is_finished) connect_later(receiver);
+}
+
+static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
+{
+    struct kz_receiver *receiver = data;
+    if (receiver->handle == NULL) return; /* stopped, and its last frame is still read */
+    if (entries == NULL) {
+        on_end(receiver, kezek_client_watch_end(kezek_uv_client(receiver->handle)));
+    } else if (count == 0) { /* later ones come as soon as they are applied */
+        receiver->is_current = true;
+        receiver->on_current(receiver->data);
+    } else {
+        take(receiver, entries, count);
+    }
+}
+
+/* ---- Connections ---- */
+
+static void on_state(void *data, const struct kezek_state *state)
+{
+    struct kz_receiver *receiver = data;
+    if (receiver->handle == NULL) return;
+    if (!state->ready) receiver->is_current = false;
+    if (state->ready && strcmp(receiver->node, state->address) == 0) return;
+    (void)snprintf(receiver->node, sizeof receiver->node, "%s", state->ready ? state->address : "");
+    receiver->on_event(receiver->data, state->ready ? KZ_FOLLOWER_NOTE : KZ_FOLLOWER_WARNING,
+                       state->text);
+}
+
+static enum kezek_code watch(struct kz_receiver *receiver, struct kezek_client *client)
+{
+    uint32_t size = 0;
+    struct kezek_entry last = {.index = 0};
+    const struct kz_batch *batch = receiver->last;
+    if (batch == NULL) return kezek_client_watch(client, 1, on_entries, receiver, NULL);
+    last.index = kz_batch_end(batch) - 1;
+    last.record = kz_batch_record(batch, batch->count - 1, &size);
+    last.size = size;
+    return kezek_client_watch_after(client, &last, on_entries, receiver, NULL);
+}
+
+static void open_client(struct kz_receiver *receiver)
+{
+    struct kezek_error error;
+    receiver->handle = kezek_uv_open(receiver->timer.loop, &receiver->options, &error);
+    if (receiver->handle == NULL) {
+        receiver->on_event(receiver->data, KZ_FOLLOWER_WARNING, error.text);
+        connect_later(receiver);
+        return;
+    }
+    enum kezek_code code = watch(receiver, kezek_uv_client(receiver->handle));
+    KZ_ASSERT(code == KEZEK_OK);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+    struct kz_receiver *receiver = timer->data;
+    if (receiver->handle == NULL) open_client(receiver);
+}
+
+static void connect_later(struct kz_receiver *receiver)
+{
+    (void)uv_timer_start(&receiver->timer, on_timer, AGAIN_MS, 0);
+}
+
+static struct kezek_options connection_options(const struct kz_follower_options *options)
+{
+    return (struct kezek_options){
+        .size = sizeof(struct kezek_options),
+        .cluster_file = options->cluster_file,
+        .endpoints = options->endpoints,
+        .key_file = options->key_file,
+        .any_node = true,
+    };
+}
+
+enum kz_status kz_receiver_check(const struct kz_follower_options *options, struct kz_error *error)
+{
+    struct kezek_error trouble;
+    const struct kezek_options nodes = connection_options(options);
+    struct kezek_client *client = kezek_client_create(&nodes, &trouble);
+    if (client == NULL) return kz_error_set(error, KZ_USAGE, "%s", trouble.text);
+    kezek_client_destroy(client);
+    return KZ_OK;
+}
+
+void kz_receiver_init(struct kz_receiver *receiver, uv_loop_t *loop,
+                      const struct kz_follower_options *options)
+{
+    (void)uv_timer_init(loop, &receiver->timer);
+    receiver->timer.data = receiver;
+    receiver->options = connection_options(options);
+    receiver->options.on_state = on_state;
+    receiver->options.data = receiver;
+}
+
+void kz_receiver_note(struct kz_receiver *receiver, struct kz_batch *batch)
+{
+    kz_batch_release(receiver->last);
+    receiver->last = kz_batch_retain(batch);
+}
+
+void kz_receiver_start(struct kz_receiver *receiver)
+{
+    KZ_ASSERT(receiver->handle == NULL && !receiver->is_finished);
+    open_client(receiver);
+}
+
+static void on_uv_closed(void *data)
+{
+    struct kz_receiver *receiver = data;
+    receiver->closing--;
+    if (receiver->is_finished && receiver->closing == 0) receiver->on_closed(receiver->data);
+}
+
+void kz_receiver_stop(struct kz_receiver *receiver)
+{
+    (void)uv_timer_stop(&receiver->timer);
+    receiver->is_current = false;
+    if (receiver->handle == NULL) return;
+    receiver->closing++;
+    kezek_uv_close(receiver->handle, on_uv_closed, receiver);
+    receiver->handle = NULL;
+}
+
+bool kz_receiver_finish(struct kz_receiver *receiver)
+{
+    if (!receiver->is_finished) {
+        receiver->is_finished = true;
+        kz_receiver_stop(receiver);
+        kz_batch_release(receiver->last);
+        receiver->last = NULL;
+    }
+    return receiver->closing > 0;
+}

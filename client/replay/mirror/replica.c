@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/mirror/replica.h"
+
+#include "statemachine/base/assert.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/random.h>
+
+#define AHEAD      16    /* entries decoded before the first of them is applied */
+#define SEAL_EVERY 65536 /* entries whose steps a crash may cost */
+
+static uint64_t draw_seed(void)
+{
+    uint64_t seed = 0;
+    ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
+    return size == (ssize_t)sizeof seed ? seed : 1; /* no harm: only an attacker would care */
+}
+
+void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
+                     struct kz_trail *trail, struct kz_error *warning)
+{
+    struct kz_past_image image;
+    struct kz_error error;
+    enum kz_status status = KZ_OK;
+    *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = trail};
+    uint64_t end = kz_log_last_index(log) < trail->end ? kz_log_last_index(log) : trail->end;
+    if (kz_past_image_open(data, log, end, replica->state.arena, &image, warning)) {
+        replica->seed = image.seed;
+        replica->state.machine = image.machine;
+        replica->examiner = image.examiner;
+        replica->tiles = image.tiles;
+    } else {
+        replica->seed = draw_seed();
+        replica->state.machine = kz_machine_create(&replica->state.arena->allocator, replica->seed);
+        replica->examiner = kz_examiner_create(NULL);
+        status = kz_published_tiles(log, 0, &replica->tiles, &error);
+    }
+    KZ_ASSERT(status == KZ_OK && replica->examiner != NULL);
+}
+
+void kz_replica_finish(struct kz_replica *replica)
+{
+    kz_waiting_release(&replica->waiting, &kz_allocator_system);
+    kz_examiner_destroy(replica->examiner);
+    kz_tiles_destroy(replica->tiles);
+    kz_steps_finish(&replica->steps);
+    kz_past_state_close(&replica->state);
+    *replica = (struct kz_replica){0};
+}
+
+static enum kz_status decode(const struct kz_batch *batch, uint32_t place,
+                             struct kz_entry *out_entry, struct kz_error *error)
+{
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(batch, place, &size);
+    enum kz_status status = kz_record_decode(record, size, out_entry);
+    if (status == KZ_OK) return KZ_OK;
+
+    uint64_t index = batch->first_index + place;
+    if (status == KZ_NEWER) {
+        return kz_error_set(error, status,
+                            "entry %" PRIu64 " is of a later format than this program knows: use a "
+                            "later version of it",
+                            index);
+    }
+    return kz_error_set(error, KZ_MISMATCH, "entry %" PRIu64 " is not a record", index);
+}
+
+/* Applies ENTRY of INDEX, and compares its result. */
+static enum kz_status apply(struct kz_replica *replica, uint64_t index,
+                            const struct kz_entry *entry, uint8_t result, struct kz_error *error)
+{
+    struct kz_outcome outcome;
+    enum kz_status status = kz_machine_apply(replica->state.machine, index, entry, &outcome);
+    if (status == KZ_NEWER) {
+        return kz_error_set(error, KZ_NEWER,
+                            "entry %" PRIu64 " begins rules %" PRIu32
+                            ", and this program knows rules %" PRIu32 ": use a later version of it",
+                            index, entry->version.rules, kz_rules_known());
+    }
+    if (status != KZ_OK) {
+        return kz_error_set(error, KZ_MISMATCH,
+                            "entry %" PRIu64 " can not follow the one before: its time is earlier",
+                            index);
+    }
+    replica->result = outcome.result;
+    if (result == outcome.result) return KZ_OK;
+    return kz_error_set(
+        error, KZ_MISMATCH, "entry %" PRIu64 " came with the result %s, and the rules give %s",
+        index, kz_word(&kz_result_words, result), kz_word(&kz_result_words, outcome.result));
+}
+
+static void copy_waiting(struct kz_replica *replica, uint64_t index)
+{
+    if (!replica->copies_waiting) return;
+    if (!kz_examiner_wants_positions(replica->examiner, replica->state.machine)) return;
+    kz_waiting_release(&replica->waiting, &kz_allocator_system);
+    kz_waiting_take(replica->state.machine, &kz_allocator_system, &replica->waiting);
+    replica->waiting_at = index;
+}
+
+/* Adds the entry to the Merkle tree. LEAF may be NULL. Then compares, if it is a checkpoint. */
+static enum kz_status examine(struct kz_replica *replica, const struct kz_follower_entry *applied,
+                              const uint8_t *leaf, struct kz_error *error)
+{
+    uint8_t hash[KZ_LEAF_HASH_SIZE];
+    uint8_t root[KZ_LEAF_HASH_SIZE];
+    const struct kz_entry *entry = applied->entry;
+    if (leaf == NULL) {
+        kz_hash_leaf(entry->record, entry->record_size, hash);
+        leaf = hash;
+    }
+    kz_tiles_add(replica->tiles, leaf);
+    if (entry->type == KZ_BARRIER) kz_tiles_root(replica->tiles, root);
+    const struct kz_examined examined = {
+        .index = applied->index,
+        .entry = entry,
+        .result = applied->result,
+        .machine = replica->state.machine,
+        .root = root,
+    };
+    enum kz_status status = kz_examiner_take(replica->examiner, &examined, error);
+    if (status == KZ_CORRUPT)
+        status = error->status = KZ_MISMATCH; /* what is here is not damaged */
+    if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
+    return status;
+}
+
+/* Remembers and tells what the last entry did. */
+static enum kz_status note(struct kz_replica *replica, const struct kz_follower_entry *applied,
+                           struct kz_error *error)
+{
+    struct kz_follower_entry told = *applied;
+    bool is_new = applied->index > replica->trail->end;
+    if (!is_new && replica->on_entry == NULL) return KZ_OK;
+    if (!kz_steps_read(&replica->steps, replica->state.machine, applied->entry))
+        return kz_error_set(error, KZ_NO_MEMORY, "no memory for a morning's changes");
+    told.steps = replica->steps.items;
+    told.step_count = replica->steps.count;
+    enum kz_status status = KZ_OK;
+    if (is_new) status = kz_trail_add(replica->trail, told.steps, told.step_count, error);
+    if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &told);
+    return status;
+}
+
+/* Decodes up to AHEAD entries of BATCH, beginning with FROM. OUT_COUNT: how many were good. */
+static enum kz_status decode_ahead(const struct kz_batch *batch, uint32_t from,
+                                   struct kz_entry out_entries[static AHEAD], uint32_t *out_count,
+                                   struct kz_error *error)
+{
+    enum kz_status status = KZ_OK;
+    *out_count = 0;
+    while (*out_count < AHEAD && from + *out_count < batch->count) {
+        status = decode(batch, from + *out_count, &out_entries[*out_count], error);
+        if (status != KZ_OK) return status;
+        (*out_count)++;
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch *batch,
+                               const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
+                               uint32_t *out_taken, struct kz_error *error)
+{
+    struct kz_entry entries[AHEAD];
+    enum kz_status decoded = KZ_OK;
+    enum kz_status status = KZ_OK;
+    *out_taken = 0;
+    while (*out_taken < batch->count && decoded == KZ_OK) {
+        uint32_t from = *out_taken;
+        uint32_t count = 0;
+        decoded = decode_ahead(batch, from, entries, &count, error);
+        kz_machine_prefetch(replica->state.machine, entries, count);
+        for (uint32_t i = from; i < from + count; i++) {
+            const struct kz_follower_entry applied = {.index = batch->first_index + i,
+                                                      .term = kz_batch_term(batch, i),
+                                                      .entry = &entries[i - from],
+                                                      .result = results[i]};
+            status = apply(replica, applied.index, applied.entry, results[i], error);
+            if (status == KZ_OK)
+                status = examine(replica, &applied, leaves == NULL ? NULL : leaves[i], error);
+            if (status == KZ_OK) status = note(replica, &applied, error);
+            if (status != KZ_OK) return status;
+            (*out_taken)++;
+        }
+    }
+    if (decoded != KZ_OK || kz_batch_end(batch) <= replica->trail->end + SEAL_EVERY) return decoded;
+    return kz_trail_seal(replica->trail, batch, error);
+}
+
+struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
+                                 const struct kz_version *sent,
+                                 uint8_t room[static KZ_RECORD_SIZE_MAX])
+{
+    struct kz_entry entry;
+    struct kz_version own = {.term = sent->term, .result = replica->result};
+    const struct kz_checkpoint_fields *values = kz_examiner_own(replica->examiner);
+    bool is_applied = kz_machine_applied(replica->state.machine) == index;
+    if (!is_applied || kz_record_decode(sent->record, sent->size, &entry) != KZ_OK) return own;
+    if (entry.type == KZ_CHECKPOINT) entry.checkpoint = *values;
+    if (entry.type == KZ_DIGEST) {
+        entry.digest = (struct kz_digest_fields){.at = values->at, .version = values->version};
+        memcpy(entry.digest.state, values->state, KZ_ID_SIZE);
+        memcpy(entry.digest.results, values->results, KZ_HASH_SIZE);
+    }
+    own.size = (uint32_t)kz_record_encode(&entry, room, KZ_RECORD_SIZE_MAX);
+    own.record = own.size > 0 ? room : NULL;
+    return own;
+}
+
+struct kz_past_image kz_replica_image(const struct kz_replica *replica,
+                                      const struct kz_batch *batch)
+{
+    uint32_t size = 0;
+    const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);
+    return (struct kz_past_image){
+        .ledger = replica->trail->ledger,
+        .index = kz_batch_end(batch) - 1,
+        .term = kz_batch_term(batch, batch->count - 1),
+        .record = kz_hash128(record, size),
+        .seed = replica->seed,
+        .machine = replica->state.machine,
+        .examiner = replica->examiner,
+        .tiles = replica->tiles,
+    };
+}

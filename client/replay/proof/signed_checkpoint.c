@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/proof/signed_checkpoint.h"
+
+#include "log/merkle/sha256.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/base64.h"
+#include "statemachine/base/hex.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NAME_SIZE (sizeof "kezek/" - 1 + 2 * KZ_ID_SIZE) /* without a closing zero */
+#define DASH      "\xe2\x80\x94 "                        /* U+2014, and a space */
+
+static void write_name(const uint8_t *cluster, char out_name[static NAME_SIZE + 1])
+{
+    memcpy(out_name, "kezek/", sizeof "kezek/");
+    (void)kz_hex_write(cluster, KZ_ID_SIZE, out_name + 6);
+}
+
+static void make_key_id(const char *name, const uint8_t *key, uint8_t out_id[static KZ_KEY_ID_SIZE])
+{
+    uint8_t text[NAME_SIZE + 2 + KZ_KEY_SIZE];
+    uint8_t hash[KZ_SHA256_SIZE];
+
+    memcpy(text, name, NAME_SIZE);
+    text[NAME_SIZE] = '\n';
+    text[NAME_SIZE + 1] = 1; /* Ed25519 */
+    memcpy(text + NAME_SIZE + 2, key, KZ_KEY_SIZE);
+    kz_sha256(text, sizeof text, hash);
+    memcpy(out_id, hash, KZ_KEY_ID_SIZE);
+}
+
+/* ---- As text ---- */
+
+size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
+                                   const struct kz_checkpoint_fields *checkpoint,
+                                   char out[static KZ_SIGNED_CHECKPOINT_SIZE])
+{
+    char name[NAME_SIZE + 1];
+    size_t size = kz_checkpoint_text(cluster, checkpoint, out, KZ_SIGNED_CHECKPOINT_SIZE);
+
+    write_name(cluster, name);
+    out[size++] = '\n';
+    for (unsigned i = 0; i < checkpoint->count; i++) {
+        uint8_t bytes[KZ_KEY_ID_SIZE + KZ_SIGNATURE_SIZE];
+        char text[KZ_BASE64_SIZE(sizeof bytes) + 1];
+
+        make_key_id(name, checkpoint->signatures[i].key, bytes);
+        memcpy(bytes + KZ_KEY_ID_SIZE, checkpoint->signatures[i].signature, KZ_SIGNATURE_SIZE);
+        (void)kz_base64_write(bytes, sizeof bytes, text);
+        size += (size_t)snprintf(out + size, KZ_SIGNED_CHECKPOINT_SIZE - size, DASH "%s %s\n", name,
+                                 text);
+        KZ_ASSERT(size < KZ_SIGNED_CHECKPOINT_SIZE);
+    }
+    out[size] = '\0';
+    return size;
+}
+
+static void read_text(struct kz_proof_reader *reader, struct kz_signed_checkpoint *out)
+{
+    struct kz_checkpoint_fields *fields = &out->fields;
+
+    kz_proof_reader_skip(reader, "kezek/");
+    kz_proof_reader_hex(reader, out->cluster, KZ_ID_SIZE);
+    kz_proof_reader_skip(reader, "\n");
+    fields->at = kz_proof_reader_number(reader);
+    kz_proof_reader_skip(reader, "\n");
+    kz_proof_reader_base64(reader, fields->root, KZ_HASH_SIZE);
+    kz_proof_reader_skip(reader, "\nstate ");
+    uint64_t version = kz_proof_reader_number(reader);
+    kz_proof_reader_skip(reader, " ");
+    kz_proof_reader_hex(reader, fields->state, KZ_ID_SIZE);
+    kz_proof_reader_skip(reader, " ");
+    kz_proof_reader_hex(reader, fields->results, KZ_HASH_SIZE);
+    kz_proof_reader_skip(reader, "\n");
+    uint64_t queues = 0;
+    if (kz_proof_reader_sees(reader, "positions ")) {
+        kz_proof_reader_skip(reader, "positions ");
+        queues = kz_proof_reader_number(reader);
+        kz_proof_reader_skip(reader, " ");
+        kz_proof_reader_base64(reader, fields->positions, KZ_HASH_SIZE);
+        kz_proof_reader_skip(reader, "\n");
+        if (queues == 0) reader->failed = true;
+    }
+    if (fields->at == 0 || version > UINT32_MAX || queues > UINT32_MAX) reader->failed = true;
+    fields->version = (uint32_t)version;
+    fields->queues = (uint32_t)queues;
+}
+
+/* Reads one line. Those of other names, and of other kinds of keys, are for others. */
+static void read_signature(struct kz_proof_reader *reader, struct kz_signed_checkpoint *out)
+{
+    char name[NAME_SIZE + 1];
+    uint8_t bytes[KZ_KEY_ID_SIZE + KZ_SIGNATURE_SIZE];
+    size_t size = 0;
+    size_t read = 0;
+
+    write_name(out->cluster, name);
+    kz_proof_reader_skip(reader, DASH);
+    const char *line = kz_proof_reader_line(reader, &size);
+    if (line == NULL) return;
+    if (size != NAME_SIZE + 1 + KZ_BASE64_SIZE(sizeof bytes) || memcmp(line, name, NAME_SIZE) != 0)
+        return;
+    if (line[NAME_SIZE] != ' ' || out->count >= KZ_MEMBERS_MAX ||
+        !kz_base64_read(line + NAME_SIZE + 1, size - NAME_SIZE - 1, bytes, sizeof bytes, &read) ||
+        read != sizeof bytes) {
+        reader->failed = true;
+        return;
+    }
+    struct kz_note_signature *signature = &out->signatures[out->count++];
+    memcpy(signature->key_id, bytes, KZ_KEY_ID_SIZE);
+    memcpy(signature->bytes, bytes + KZ_KEY_ID_SIZE, KZ_SIGNATURE_SIZE);
+}
+
+void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
+                               struct kz_signed_checkpoint *out_checkpoint)
+{
+    *out_checkpoint = (struct kz_signed_checkpoint){.count = 0};
+    read_text(reader, out_checkpoint);
+    kz_proof_reader_skip(reader, "\n");
+    while (!reader->failed && reader->next != reader->end)
+        read_signature(reader, out_checkpoint);
+}
+
+/* ---- Checking ---- */
+
+/* What became of the signatures. */
+struct tally {
+    uint64_t signers[KZ_KNOWN_NODES_MAX]; /* ids, each once */
+    unsigned count;
+    unsigned known; /* signatures by keys of the cluster file, retired ones too */
+    const struct kz_known_node *retired; /* signed after its last index */
+};
+
+static void note_signer(struct tally *tally, uint64_t id)
+{
+    for (unsigned i = 0; i < tally->count; i++) {
+        if (tally->signers[i] == id) return;
+    }
+    tally->signers[tally->count++] = id;
+}
+
+bool kz_signers_are_majority(const struct kz_signers *signers)
+{
+    return signers->nodes > 0 && 2 * signers->signers > signers->nodes;
+}
+
+static bool may_sign(const struct kz_known_node *node, uint64_t at)
+{
+    return node->until == 0 || at <= node->until;
+}
+
+struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
+                                   const struct kz_known_cluster *known)
+{
+    struct tally tally = {.count = 0};
+    struct kz_signers signers = {0};
+
+    for (unsigned i = 0; i < known->count; i++) {
+        const struct kz_known_node *node = &known->nodes[i];
+        signers.nodes += node->until == 0;
+        for (unsigned j = 0; j < checkpoint->count && may_sign(node, checkpoint->at); j++) {
+            if (memcmp(checkpoint->signatures[j].key, node->key, KZ_KEY_SIZE) == 0)
+                note_signer(&tally, node->id);
+        }
+    }
+    signers.signers = tally.count;
+    return signers;
+}
+
+/* Looks for a signature by the key of NODE. Returns: false if it is there and wrong. */
+static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char *text,
+                       size_t text_size, const struct kz_known_node *node, struct tally *tally)
+{
+    char name[NAME_SIZE + 1];
+    uint8_t key_id[KZ_KEY_ID_SIZE];
+    uint8_t spki[KZ_KEY_SPKI_SIZE];
+
+    write_name(checkpoint->cluster, name);
+    make_key_id(name, node->key, key_id);
+    kz_key_spki(node->key, spki);
+    for (unsigned i = 0; i < checkpoint->count; i++) {
+        const struct kz_note_signature *signature = &checkpoint->signatures[i];
+        if (memcmp(signature->key_id, key_id, KZ_KEY_ID_SIZE) != 0) continue;
+        if (!kz_signature_is_right(spki, sizeof spki, text, text_size, signature->bytes))
+            return false;
+        tally->known++;
+        if (may_sign(node, checkpoint->fields.at))
+            note_signer(tally, node->id);
+        else
+            tally->retired = node;
+    }
+    return true;
+}
+
+static enum kz_status too_few(const struct kz_signed_checkpoint *checkpoint,
+                              const struct tally *tally, const struct kz_signers *signers,
+                              struct kz_error *error)
+{
+    char why[160] = "";
+
+    if (tally->retired != NULL)
+        (void)snprintf(why, sizeof why,
+                       "; the key that node %" PRIu64
+                       " signed with was retired after entry %" PRIu64,
+                       tally->retired->id, tally->retired->until);
+    else if (tally->known < checkpoint->count)
+        (void)snprintf(
+            why, sizeof why,
+            "; %u signed with keys that the cluster file does not name: a newer file may",
+            checkpoint->count - tally->known);
+    return kz_error_set(error, KZ_CORRUPT,
+                        "the checkpoint of entry %" PRIu64
+                        " is signed by %u of %u nodes, which is no majority%s",
+                        checkpoint->fields.at, signers->signers, signers->nodes, why);
+}
+
+enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
+                                          const struct kz_known_cluster *known,
+                                          struct kz_signers *out_signers, struct kz_error *error)
+{
+    char text[KZ_CHECKPOINT_TEXT_SIZE];
+    struct tally tally = {.count = 0};
+    struct kz_signers signers = {0};
+    size_t size = kz_checkpoint_text(checkpoint->cluster, &checkpoint->fields, text, sizeof text);
+
+    if (memcmp(checkpoint->cluster, known->id, KZ_ID_SIZE) != 0) {
+        char own[2 * KZ_ID_SIZE + 1];
+        char other[2 * KZ_ID_SIZE + 1];
+        return kz_error_set(error, KZ_MISMATCH,
+                            "the checkpoint is of the cluster %s, and the cluster file of %s",
+                            kz_hex_write(checkpoint->cluster, KZ_ID_SIZE, own),
+                            kz_hex_write(known->id, KZ_ID_SIZE, other));
+    }
+    for (unsigned i = 0; i < known->count; i++) {
+        const struct kz_known_node *node = &known->nodes[i];
+        signers.nodes += node->until == 0;
+        if (check_node(checkpoint, text, size, node, &tally)) continue;
+        return kz_error_set(error, KZ_CORRUPT,
+                            "the signature of node %" PRIu64
+                            " is not that of this checkpoint: one of them was changed",
+                            node->id);
+    }
+    signers.signers = tally.count;
+    *out_signers = signers;
+    if (kz_signers_are_majority(&signers)) return KZ_OK;
+    return too_few(checkpoint, &tally, &signers, error);
+}

@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: Apache-2.0
+# The style becomes an array of bytes in a header: a report needs no files beside it.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS style.css)
+file(READ style.css bytes HEX)
+string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
+file(CONFIGURE OUTPUT include/client/replay/report/style.h
+    CONTENT "static const unsigned char style[] = {${bytes}};\n" @ONLY)
+
+kz_library(kz_report
+    action_text.c actions.c charts.c count_map.c csv.c findings.c findings_section.c html_report.c html_writer.c
+    place_flow.c place_flow_section.c sections.c statistics.c statistics_csv.c
+    LINKS kz_statemachine kz_catalogue)
+target_include_directories(kz_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/report/html_writer.h"
+
+#include "statemachine/record/date.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* ---- Phrases ---- */
+
+void kz_paper_number(const struct kz_paper *paper, uint64_t number, char out[static KZ_PHRASE_SIZE])
+{
+    uint64_t power = 1;
+    while (number / power >= 1000)
+        power *= 1000;
+    (void)snprintf(out, KZ_PHRASE_SIZE, "%" PRIu64, number / power);
+    for (power /= 1000; power > 0; power /= 1000) {
+        char rest[4];
+        char longer[KZ_PHRASE_SIZE];
+        (void)snprintf(rest, sizeof rest, "%03u", (unsigned)(number / power % 1000));
+        const struct kz_filling fillings[] = {{"thousands", out}, {"rest", rest}};
+        kz_catalogue_say(paper->catalogue, "number", "thousands", fillings, 2, longer,
+                         sizeof longer);
+        memcpy(out, longer, sizeof longer);
+    }
+}
+
+void kz_paper_date(const struct kz_paper *paper, int32_t date, char out[static KZ_PHRASE_SIZE])
+{
+    int year = 0;
+    int month = 0;
+    int day = 0;
+    char years[12];
+    char number[12];
+    char days[12];
+    char name[KZ_PHRASE_SIZE];
+    kz_date_to_civil(date, &year, &month, &day);
+    (void)snprintf(years, sizeof years, "%d", year);
+    (void)snprintf(number, sizeof number, "%d", month);
+    (void)snprintf(days, sizeof days, "%d", day);
+    kz_catalogue_say(paper->catalogue, "month", number, NULL, 0, name, sizeof name);
+    const struct kz_filling fillings[] = {{"year", years}, {"month", name}, {"day", days}};
+    kz_catalogue_say(paper->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
+}
+
+void kz_paper_share(const struct kz_paper *paper, uint64_t part, uint64_t whole,
+                    char out[static KZ_PHRASE_SIZE])
+{
+    char percent[24];
+    (void)snprintf(percent, sizeof percent, "%" PRIu64, (part * 200 + whole) / (2 * whole));
+    const struct kz_filling filling = {"n", percent};
+    kz_catalogue_say(paper->catalogue, "number", "percent", &filling, 1, out, KZ_PHRASE_SIZE);
+}
+
+/* ---- Elements ---- */
+
+void kz_paper_text(const struct kz_paper *paper, const char *text, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        switch (text[i]) {
+        case '&': (void)fputs("&amp;", paper->out); break;
+        case '<': (void)fputs("&lt;", paper->out); break;
+        case '>': (void)fputs("&gt;", paper->out); break;
+        case '"': (void)fputs("&quot;", paper->out); break;
+        default: (void)fputc(text[i], paper->out);
+        }
+    }
+}
+
+void kz_paper_put(const struct kz_paper *paper, const char *tag, const char *text)
+{
+    (void)fprintf(paper->out, "<%s>", tag);
+    kz_paper_text(paper, text, strlen(text));
+    (void)fprintf(paper->out, "</%.*s>\n", (int)strcspn(tag, " "), tag);
+}
+
+void kz_paper_figure(const struct kz_paper *paper, const char *tag, uint64_t number)
+{
+    char text[KZ_PHRASE_SIZE];
+    kz_paper_number(paper, number, text);
+    kz_paper_put(paper, tag, text);
+}
+
+void kz_paper_fill(const struct kz_paper *paper, const char *tag, const char *name,
+                   const struct kz_filling *fillings, size_t count)
+{
+    char text[KZ_SENTENCE_SIZE];
+    kz_catalogue_say(paper->catalogue, "report", name, fillings, count, text, sizeof text);
+    kz_paper_put(paper, tag, text);
+}
+
+void kz_paper_say(const struct kz_paper *paper, const char *tag, const char *name)
+{
+    kz_paper_fill(paper, tag, name, NULL, 0);
+}
+
+void kz_paper_count(const struct kz_paper *paper, const char *tag, const char *name,
+                    uint64_t number)
+{
+    char text[KZ_PHRASE_SIZE];
+    kz_paper_number(paper, number, text);
+    const struct kz_filling filling = {"n", text};
+    kz_paper_fill(paper, tag, name, &filling, 1);
+}

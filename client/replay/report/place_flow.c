@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/report/place_flow.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdlib.h>
+
+/* ---- Territories and kindergartens ---- */
+
+/* Makes room for one more of COUNT items of SIZE bytes; there is room up to each power of two.
+ * Returns: the list; NULL without memory, and the old one is still there. */
+static void *extend(void *list, uint32_t count, size_t size)
+{
+    if ((count & (count - 1)) != 0) return list;
+    return realloc(list, (count == 0 ? 1 : 2 * (size_t)count) * size);
+}
+
+struct kz_town *kz_places_town(struct kz_places *places, uint32_t number)
+{
+    uint32_t *place = kz_counts_at(&places->town_of, number);
+    if (place == NULL) return NULL;
+    if (*place == 0) {
+        struct kz_town *towns = extend(places->towns, places->town_count, sizeof *towns);
+        if (towns == NULL) return NULL;
+        places->towns = towns;
+        towns[places->town_count++] = (struct kz_town){.number = number};
+        *place = places->town_count;
+    }
+    return &places->towns[*place - 1];
+}
+
+/* Takes a `kindergarten` entry. Closing takes back all free places (R13). */
+static bool take_home(struct kz_places *places, const struct kz_kindergarten_fields *fields)
+{
+    struct kz_town *town = kz_places_town(places, fields->territory);
+    uint32_t *place = kz_counts_at(&places->home_of, fields->kindergarten);
+    if (town == NULL || place == NULL) return false;
+    if (*place == 0) {
+        struct kz_home *homes = extend(places->homes, places->home_count, sizeof *homes);
+        if (homes == NULL) return false;
+        places->homes = homes;
+        homes[places->home_count++] = (struct kz_home){.town = (uint32_t)(town - places->towns)};
+        *place = places->home_count;
+    }
+    struct kz_home *home = &places->homes[*place - 1];
+    home->is_open = fields->open;
+    if (!home->is_open) {
+        town->flow.free -= home->free;
+        town->flow.returned += home->free;
+        home->free = 0;
+    }
+    return true;
+}
+
+/* ---- Places ---- */
+
+/* Takes a `vacancy` or a `retract`. */
+static bool take_report(struct kz_places *places, const struct kz_places_fields *fields,
+                        bool is_retract)
+{
+    const uint32_t *place = kz_counts_at(&places->home_of, fields->kindergarten);
+    if (place == NULL) return false;
+    KZ_ASSERT(*place != 0 && fields->places > 0);
+
+    struct kz_home *home = &places->homes[*place - 1];
+    struct kz_flow *flow = &places->towns[home->town].flow;
+    uint64_t count = (uint64_t)fields->places;
+    if (is_retract) {
+        home->free -= count;
+        flow->free -= count;
+        flow->returned += count;
+    } else {
+        home->free += count;
+        flow->free += count;
+        flow->reported += count;
+    }
+    return true;
+}
+
+/* A claim takes a place, and so does a call of somebody who has wishes. */
+static bool refer(struct kz_places *places, const struct kz_machine *machine, uint64_t application)
+{
+    struct kz_application_view view;
+    if (!kz_machine_application(machine, application, &view) || view.state != KZ_REFERRED)
+        return true;
+    const uint32_t *place = kz_counts_at(&places->home_of, view.kindergarten);
+    if (place == NULL) return false;
+    uint32_t number = *place;
+    uint32_t *referral = kz_counts_at(&places->referral, (uint32_t)application);
+    if (referral == NULL) return false;
+
+    struct kz_home *home = &places->homes[number - 1];
+    struct kz_flow *flow = &places->towns[home->town].flow;
+    *referral = number;
+    home->free--;
+    flow->free--;
+    flow->referred++;
+    return true;
+}
+
+/* A referral ends: the child is enrolled, or the place goes back (R24), unless it never was
+ * (R37). */
+static bool end_referral(struct kz_places *places, uint64_t application, bool is_enrolled,
+                         bool is_revoked)
+{
+    uint32_t *referral = kz_counts_at(&places->referral, (uint32_t)application);
+    if (referral == NULL) return false;
+    KZ_ASSERT(*referral != 0);
+
+    struct kz_home *home = &places->homes[*referral - 1];
+    struct kz_flow *flow = &places->towns[home->town].flow;
+    *referral = 0;
+    flow->referred--;
+    if (is_enrolled) {
+        flow->enrolled++;
+    } else if (home->is_open && !is_revoked) {
+        home->free++;
+        flow->free++;
+    } else {
+        flow->returned++;
+    }
+    return true;
+}
+
+static bool end_referrals(struct kz_places *places, const struct kz_machine *machine,
+                          enum kz_entry_type type)
+{
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+    while (kz_machine_next_change(machine, &cursor, &change)) {
+        bool is_over = change.before.queue.territory != 0 && change.before.state == KZ_REFERRED &&
+                       change.after.state != KZ_REFERRED;
+        if (is_over && !end_referral(places, change.application, change.after.state == KZ_ENROLLED,
+                                     type == KZ_REVOKE))
+            return false;
+    }
+    return true;
+}
+
+bool kz_places_take(struct kz_places *places, const struct kz_machine *machine,
+                    const struct kz_entry *entry)
+{
+    switch (entry->type) {
+    case KZ_TERRITORY: return kz_places_town(places, entry->territory.territory) != NULL;
+    case KZ_KINDERGARTEN: return take_home(places, &entry->kindergarten);
+    case KZ_VACANCY: return take_report(places, &entry->places, false);
+    case KZ_RETRACT: return take_report(places, &entry->places, true);
+    case KZ_CLAIM:
+    case KZ_GRANT: return refer(places, machine, kz_record_application(entry));
+    default: return end_referrals(places, machine, entry->type);
+    }
+}
+
+void kz_places_begin(struct kz_places *places)
+{
+    for (uint32_t i = 0; i < places->town_count; i++) {
+        struct kz_flow *flow = &places->towns[i].flow;
+        *flow = (struct kz_flow){
+            .before = flow->free + flow->referred, .free = flow->free, .referred = flow->referred};
+    }
+}
+
+void kz_places_finish(struct kz_places *places)
+{
+    kz_counts_finish(&places->town_of);
+    kz_counts_finish(&places->home_of);
+    kz_counts_finish(&places->referral);
+    free(places->towns);
+    free(places->homes);
+    *places = (struct kz_places){0};
+}

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "client/replay/report/statistics.h"
+
+#include <string.h>
+
+#define MINUTE_MS INT64_C(60000)
+#define DAY_MS    INT64_C(86400000)
+
+/* ---- Time ---- */
+
+static int32_t offset_of(const struct kz_machine *machine, uint32_t territory)
+{
+    struct kz_territory_fields fields;
+    struct kz_policy_fields policy;
+    return kz_machine_territory(machine, territory, &fields, &policy) ? fields.utc_offset_minutes
+                                                                      : 0;
+}
+
+/* Returns: the month of DATE, counted from January of KZ_FIRST_YEAR; the nearest one that counts.
+ */
+static uint32_t month_of(int32_t date)
+{
+    int year = 0;
+    int month = 0;
+    int day = 0;
+    kz_date_to_civil(date, &year, &month, &day);
+    int months = (year - KZ_FIRST_YEAR) * 12 + month - 1;
+    if (months < 0) return 0;
+    return months < KZ_MONTHS ? (uint32_t)months : KZ_MONTHS - 1;
+}
+
+/* Returns: the whole months between two dates, at most KZ_WAITS − 1. */
+static uint32_t months_between(int32_t from, int32_t to)
+{
+    int year[2];
+    int month[2];
+    int day[2];
+    kz_date_to_civil(from, &year[0], &month[0], &day[0]);
+    kz_date_to_civil(to, &year[1], &month[1], &day[1]);
+    int months = (year[1] - year[0]) * 12 + month[1] - month[0] - (day[1] < day[0]);
+    if (months < 0) return 0;
+    return months < KZ_WAITS ? (uint32_t)months : KZ_WAITS - 1;
+}
+
+/* ---- Applications ---- */
+
+/* A call ends: by a choice, or by a morning that finds it unused (R23 c). What ends otherwise, by a
+ * withdrawal, say, is neither. */
+static void end_call(struct kz_period *period, const struct kz_machine_change *change,
+                     enum kz_entry_type type, int32_t date)
+{
+    struct kz_month *month = &period->months[month_of(date)];
+    if (change->after.state == KZ_REFERRED) month->used++;
+    if (type == KZ_MORNING) month->unused++;
+}
+
+static void take_change(struct kz_figures *figures, const struct kz_machine *machine,
+                        const struct kz_entry *entry, const struct kz_machine_change *change)
+{
+    const struct kz_machine_standing *before = &change->before;
+    const struct kz_machine_standing *after = &change->after;
+    bool is_new = before->queue.territory == 0;
+    if (!is_new && before->state == KZ_WAITING) figures->waiting[before->category]--;
+    if (after->state == KZ_WAITING) figures->waiting[after->category]++;
+    if (is_new || before->state == after->state) return;
+
+    struct kz_period *period = &figures->period;
+    int32_t offset = offset_of(machine, after->queue.territory);
+    int32_t minutes = 0;
+    int32_t date = kz_date_at(entry->time, offset, &minutes);
+    bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED; /* by its wishes */
+    if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
+    if (after->state == KZ_ENROLLED) {
+        uint32_t months = months_between(kz_date_at(change->applied_at, offset, &minutes), date);
+        period->enrolled[after->category]++;
+        period->waits[after->category][months]++;
+    }
+}
+
+/* Counts a call, and whether the ratio decided it: nobody went before the two categories (R6), and
+ * both waited. */
+static void take_call(struct kz_period *period, const struct kz_machine *machine)
+{
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+    struct kz_calling calling;
+    if (!kz_machine_next_change(machine, &cursor, &change)) return;
+
+    uint8_t category = change.before.category;
+    period->called[category]++;
+    if (change.before.owed || category == KZ_OUT_OF_TURN) return;
+    if (!kz_machine_calling(machine, change.before.queue, &calling)) return;
+    calling.waiting[category]++; /* as before the call */
+    if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
+
+    period->in_turn++;
+    period->in_turn_first += category == KZ_FIRST_PRIORITY;
+    period->in_turn_by_rule += (uint64_t)calling.first_priority * KZ_SHARE_WHOLE /
+                               (calling.first_priority + calling.general);
+}
+
+/* ---- Mornings ---- */
+
+static void take_late(struct kz_period *period, int32_t date, int32_t minutes)
+{
+    struct kz_late_date *late = &period->late_dates[date - KZ_DATE_MIN];
+    if (late->minutes < minutes) late->minutes = minutes;
+    late->towns++;
+    period->late++;
+}
+
+/* A territory's first morning is never late: its territory may be made in the middle of a day. */
+static bool take_morning(struct kz_figures *figures, const struct kz_machine *machine,
+                         const struct kz_entry *entry)
+{
+    struct kz_territory_fields territory;
+    struct kz_policy_fields policy;
+    struct kz_town *town = kz_places_town(&figures->places, entry->clock.territory);
+    if (town == NULL) return false;
+    if (!kz_machine_territory(machine, town->number, &territory, &policy)) return true;
+
+    struct kz_period *period = &figures->period;
+    int32_t date = entry->clock.date;
+    int64_t due = date * DAY_MS + (policy.morning - territory.utc_offset_minutes) * MINUTE_MS;
+    int32_t minutes = (int32_t)((entry->time - due) / MINUTE_MS);
+    period->mornings++;
+    if (town->last_morning != 0) {
+        period->missed += (uint64_t)(date - town->last_morning - 1);
+        if (minutes >= KZ_LATE_MINUTES) take_late(period, date, minutes);
+    }
+    town->last_morning = date;
+    return true;
+}
+
+/* ---- All ---- */
+
+bool kz_figures_take(struct kz_figures *figures, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result)
+{
+    figures->last_index = kz_machine_applied(machine);
+    figures->last_time = entry->time;
+    if (figures->period.first_time == 0) figures->period.first_time = entry->time;
+    if (result != KZ_RESULT_OK) return true;
+
+    uint32_t cursor = 0;
+    struct kz_machine_change change;
+    while (kz_machine_next_change(machine, &cursor, &change))
+        take_change(figures, machine, entry, &change);
+    if (entry->type == KZ_GRANT) take_call(&figures->period, machine);
+    if (entry->type == KZ_MORNING && !take_morning(figures, machine, entry)) return false;
+    return kz_places_take(&figures->places, machine, entry);
+}
+
+void kz_figures_begin(struct kz_figures *figures)
+{
+    memset(&figures->period, 0, sizeof figures->period);
+    kz_places_begin(&figures->places);
+}
+
+uint32_t kz_figures_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
+{
+    uint64_t all = 0;
+    uint32_t months = 0;
+    for (uint32_t i = 0; i < KZ_WAITS; i++)
+        all += waits[i];
+    if (all < KZ_WAITS_ENOUGH) return 0;
+    for (uint64_t sum = 0; sum * 10 < all * tenths; months++)
+        sum += waits[months];
+    return months;
+}
+
+void kz_figures_finish(struct kz_figures *figures)
+{
+    kz_places_finish(&figures->places);
+}

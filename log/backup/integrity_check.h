@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a whole ledger and checks what can be checked without the rules: every checksum, term and
+ * record. */
+#ifndef KZ_SURVEY_H
+#define KZ_SURVEY_H
+
+#include "log/backup/ledger_copy.h"
+
+/* A ledger's last entry; all zero: it has none. */
+struct kz_ledger_end {
+    uint64_t index;
+    uint64_t term;
+    int64_t time;
+    uint32_t rules; /* the highest version that an entry names; 0: none */
+    uint32_t actor; /* the highest number of an actor; 0: there is none */
+};
+
+/* Reads LOG to its end. The entries go to COPY too, unless it is NULL. VERB tells on a terminal
+ * what is done with them: "checked". Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index),
+ * KZ_IO, KZ_NO_MEMORY, those of kz_copy_add(). */
+enum kz_status kz_survey_run(struct kz_log *log, const char *verb, struct kz_copy *copy,
+                             struct kz_ledger_end *out_end, struct kz_error *error);
+
+#endif

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/backup/move_aside.h"
+
+#include "log/files/node_files.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define FOLDERS_MAX 1000
+
+/* And the identity. */
+static const char *const parts[] = {"ledger", "journal", "reached", "state", "trail"};
+
+#define PART_COUNT (sizeof parts / sizeof parts[0])
+
+bool kz_aside_is_own(const char *name)
+{
+    return strcmp(name, "identity") == 0 || strcmp(name, "ledger") == 0 || strcmp(name, "key") == 0;
+}
+
+static enum kz_status make_folder(const char *directory, char out_path[static KZ_PATH_SIZE],
+                                  struct kz_error *error)
+{
+    char name[32];
+    for (int number = 1; number <= FOLDERS_MAX; number++) {
+        (void)snprintf(name, sizeof name, "before-restore-%d", number);
+        enum kz_status status = kz_path_join(directory, name, out_path, error);
+        if (status != KZ_OK) return status;
+        if (mkdir(out_path, 0700) == 0) return KZ_OK;
+        if (errno != EEXIST) return kz_file_fail("make", out_path, error);
+    }
+    return kz_error_set(error, KZ_IO, "%s has %d folders before-restore-…: remove old ones",
+                        directory, FOLDERS_MAX);
+}
+
+/* Moves the file NAME of DIRECTORY, if there is one, into FOLDER, which is made first. */
+static enum kz_status move(const char *directory, const char *name,
+                           char folder[static KZ_PATH_SIZE], struct kz_error *error)
+{
+    char from[KZ_PATH_SIZE];
+    char to[KZ_PATH_SIZE];
+    struct stat file;
+    enum kz_status status = kz_path_join(directory, name, from, error);
+    if (status != KZ_OK) return status;
+    if (lstat(from, &file) != 0) return errno == ENOENT ? KZ_OK : kz_file_fail("read", from, error);
+
+    if (folder[0] == '\0') status = make_folder(directory, folder, error);
+    if (status == KZ_OK) status = kz_path_join(folder, name, to, error);
+    if (status == KZ_OK) status = kz_file_rename(directory, from, to, error);
+    return status == KZ_OK ? kz_directory_sync(folder, error) : status;
+}
+
+/* Returns: whether DIRECTORY has the identity that makes kezekd refuse it: nobody's. */
+static bool is_nobodys(const char *directory)
+{
+    struct kz_identity identity;
+    struct kz_vote vote;
+    return kz_identity_read(directory, &identity, &vote, NULL) == KZ_OK && identity.id == 0 &&
+           !kz_has_request(identity.cluster);
+}
+
+enum kz_status kz_aside_move(const char *directory, char out_path[static KZ_PATH_SIZE],
+                             struct kz_error *error)
+{
+    const struct kz_identity nobody = {.id = 0};
+    const struct kz_vote none = {.term = 0};
+    enum kz_status status = KZ_OK;
+
+    out_path[0] = '\0';
+    if (!is_nobodys(directory)) {
+        status = move(directory, "identity", out_path, error);
+        if (status == KZ_OK) status = kz_identity_write(directory, &nobody, &none, error);
+    }
+    for (size_t i = 0; i < PART_COUNT && status == KZ_OK; i++)
+        status = move(directory, parts[i], out_path, error);
+    return status;
+}

@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/files/image_files.h"
+
+#include "log/files/directory.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#define PREFIX         "image-"
+#define READ_SIZE      ((size_t)8 << 20)
+#define FILE_MODE      0600
+#define DIRECTORY_MODE 0700
+
+/* ---- Names ---- */
+
+static void path_of(const char *directory, const char *name, char out_path[static KZ_PATH_SIZE])
+{
+    (void)snprintf(out_path, KZ_PATH_SIZE, "%s/state/%s", directory, name);
+}
+
+static void path_of_image(const char *directory, uint64_t index, char out_path[static KZ_PATH_SIZE])
+{
+    (void)snprintf(out_path, KZ_PATH_SIZE, "%s/state/" PREFIX "%" PRIu64, directory, index);
+}
+
+/* Returns: the index in an image's file name; 0 for any other name. */
+static uint64_t index_of(const char *name)
+{
+    char *end = NULL;
+
+    if (strncmp(name, PREFIX, strlen(PREFIX)) != 0) return 0;
+    const char *digits = name + strlen(PREFIX);
+    if (digits[0] < '1' || digits[0] > '9') return 0;
+    uint64_t index = strtoull(digits, &end, 10);
+    return *end == '\0' ? index : 0;
+}
+
+static int compare_newest_first(const void *a, const void *b)
+{
+    uint64_t x = *(const uint64_t *)a;
+    uint64_t y = *(const uint64_t *)b;
+    return x < y ? 1 : x > y ? -1 : 0;
+}
+
+unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX],
+                             struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    unsigned count = 0;
+
+    path_of(directory, "", path);
+    DIR *state = opendir(path);
+    if (state == NULL && errno != ENOENT) (void)kz_file_fail("list", path, error);
+    if (state == NULL) return 0;
+    while (count < KZ_STATE_FILES_MAX) {
+        errno = 0;
+        const struct dirent *entry = readdir(state);
+        if (entry == NULL && errno != 0) (void)kz_file_fail("list", path, error);
+        if (entry == NULL) break;
+        uint64_t index = index_of(entry->d_name);
+        if (index != 0) out_indexes[count++] = index;
+    }
+    (void)closedir(state);
+    qsort(out_indexes, count, sizeof out_indexes[0], compare_newest_first);
+    return count;
+}
+
+/* ---- Reading ---- */
+
+static enum kz_status read_file(int file, const char *path, struct kz_arena *arena,
+                                struct kz_state_file *out_file, struct kz_error *error)
+{
+    struct stat state;
+    if (fstat(file, &state) != 0) return kz_file_fail("read", path, error);
+    if (state.st_size <= 0) return kz_error_set(error, KZ_CORRUPT, "it is damaged");
+    size_t size = (size_t)state.st_size;
+    uint8_t *area = kz_arena_map(arena, size);
+    if (area == NULL) return kz_error_set(error, KZ_NO_MEMORY, "there is no memory for it");
+    for (size_t done = 0; done < size;) {
+        ssize_t got = read(file, area + done, size - done < READ_SIZE ? size - done : READ_SIZE);
+        if (got < 0 && errno == EINTR) continue;
+        if (got < 0) return kz_file_fail("read", path, error);
+        if (got == 0) return kz_error_set(error, KZ_CORRUPT, "it is damaged");
+        done += (size_t)got;
+    }
+    *out_file = (struct kz_state_file){area, size, (double)state.st_mtime};
+    return KZ_OK;
+}
+
+enum kz_status kz_state_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
+                                   struct kz_state_file *out_file, struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    path_of_image(directory, index, path);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0) return kz_file_fail("open", path, error);
+    enum kz_status status = read_file(file, path, arena, out_file, error);
+    (void)close(file);
+    return status;
+}
+
+/* ---- Saving ---- */
+
+bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t room)
+{
+    struct statvfs disk;
+    if (statvfs(directory, &disk) != 0) return true; /* writing will tell */
+    return (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * size + room;
+}
+
+enum kz_status kz_state_files_create(const char *directory, int *out_file, struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+
+    path_of(directory, "", path);
+    if (mkdir(path, DIRECTORY_MODE) != 0 && errno != EEXIST)
+        return kz_file_fail("make", path, error);
+    path_of(directory, "new", path);
+    int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+    if (file < 0) return kz_file_fail("create", path, error);
+    *out_file = file;
+    return KZ_OK;
+}
+
+enum kz_status kz_state_files_keep(const char *directory, uint64_t index, uint64_t *out_bytes,
+                                   struct kz_error *error)
+{
+    char state[KZ_PATH_SIZE];
+    char from[KZ_PATH_SIZE];
+    char to[KZ_PATH_SIZE];
+
+    path_of(directory, "", state);
+    path_of(directory, "new", from);
+    path_of_image(directory, index, to);
+    struct stat file;
+    if (stat(from, &file) != 0) return kz_file_fail("find", from, error);
+    enum kz_status status = kz_file_rename(state, from, to, error);
+    if (status == KZ_OK) status = kz_directory_sync(directory, error);
+    if (status != KZ_OK) return status;
+    *out_bytes = (uint64_t)file.st_size;
+    return KZ_OK;
+}
+
+void kz_state_files_remove(const char *directory, uint64_t index)
+{
+    char path[KZ_PATH_SIZE];
+
+    path_of_image(directory, index, path);
+    (void)unlink(path);
+}
+
+void kz_state_files_remove_new(const char *directory)
+{
+    char path[KZ_PATH_SIZE];
+
+    path_of(directory, "new", path);
+    (void)unlink(path);
+}

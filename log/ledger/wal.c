@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/ledger/wal.h"
+
+#include "statemachine/base/assert.h"
+#include "statemachine/base/bytes.h"
+#include "statemachine/base/checksum.h"
+
+#include <string.h>
+
+#define STEP          ((size_t)4096)
+#define HEADER_SIZE   ((size_t)32)
+#define CHECKSUM_SIZE 8
+
+enum kz_status kz_journal_open(const char *directory, bool to_write, struct kz_journal *out_journal,
+                               struct kz_error *error)
+{
+    kz_journal_begin(out_journal);
+    out_journal->file.descriptor = -1;
+    return kz_journal_file_open(&out_journal->file, directory, to_write, error);
+}
+
+void kz_journal_close(struct kz_journal *journal)
+{
+    kz_progress_close(&journal->file);
+}
+
+void kz_journal_begin(struct kz_journal *journal)
+{
+    journal->end = 0;
+    journal->count = 0;
+}
+
+static size_t round_up(size_t size)
+{
+    return (size + STEP - 1) & ~(STEP - 1);
+}
+
+enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
+                                 const struct kz_log_write *write, struct kz_error *error)
+{
+    uint32_t count = 0;
+    size_t size = HEADER_SIZE + write->result_count;
+    for (uint32_t i = 0; i < write->batch_count; i++) {
+        count += write->batches[i]->count;
+        size += write->batches[i]->size;
+    }
+    size_t room = round_up(size);
+    if (size > KZ_JOURNAL_RECORD_MAX || room > journal->file.size - journal->end)
+        return KZ_TOO_LARGE;
+
+    uint8_t *buffer = journal->buffer;
+    struct kz_writer writer = kz_writer_init(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE);
+    kz_write_u32(&writer, (uint32_t)size);
+    kz_write_u32(&writer, journal->count);
+    kz_write_u64(&writer, count == 0 ? 0 : write->batches[0]->first_index);
+    kz_write_u32(&writer, count);
+    kz_write_u32(&writer, write->result_count);
+    for (uint32_t i = 0; i < write->batch_count; i++)
+        kz_write_bytes(&writer, write->batches[i]->bytes, write->batches[i]->size);
+    kz_write_bytes(&writer, write->results, write->result_count);
+    KZ_ASSERT(!writer.failed);
+    kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head));
+    memset(buffer + size, 0, room - size);
+    enum kz_status status =
+        kz_journal_file_write(&journal->file, journal->end, buffer, room, error);
+    if (status == KZ_OK) status = kz_journal_file_sync(&journal->file, error);
+    if (status != KZ_OK) return status;
+    journal->end += room;
+    journal->count++;
+    return KZ_OK;
+}
+
+/* Reads the record at OFFSET into the buffer. Errors: KZ_NOT_FOUND (the bytes there are not a valid
+ * record that follows HEAD), KZ_IO. */
+static enum kz_status read_at(struct kz_journal *journal, uint64_t head, size_t offset,
+                              size_t *out_size, struct kz_error *error)
+{
+    const struct kz_progress_file *file = &journal->file;
+    uint8_t *buffer = journal->buffer;
+    if (offset + STEP > file->size) return KZ_NOT_FOUND;
+    enum kz_status status = kz_journal_file_read(file, offset, STEP, buffer, error);
+    if (status != KZ_OK) return status;
+
+    size_t size = kz_get_u32(buffer + CHECKSUM_SIZE);
+    if (size < HEADER_SIZE || size > KZ_JOURNAL_RECORD_MAX || size > file->size - offset)
+        return KZ_NOT_FOUND;
+    if (size > STEP)
+        status = kz_journal_file_read(file, offset + STEP, size - STEP, buffer + STEP, error);
+    if (status != KZ_OK) return status;
+    if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head) != kz_get_u64(buffer))
+        return KZ_NOT_FOUND;
+    *out_size = size;
+    return KZ_OK;
+}
+
+/* Decides what the bad record at the journal's end means, by reading the rest of the file. Returns:
+ * KZ_NOT_FOUND if it is the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
+static enum kz_status check_end(struct kz_journal *journal, uint64_t head, struct kz_error *error)
+{
+    size_t size = 0;
+    enum kz_status status = KZ_NOT_FOUND;
+    for (size_t at = journal->end + STEP; at < journal->file.size && status == KZ_NOT_FOUND;
+         at += STEP)
+        status = read_at(journal, head, at, &size, error);
+    return status == KZ_OK ? KZ_CORRUPT : status;
+}
+
+/* Reads the SIZE bytes of a whole record. */
+static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number,
+                             struct kz_journal_record *out_record)
+{
+    struct kz_reader reader = kz_reader_init(record + 12, HEADER_SIZE - 12);
+    bool is_next = kz_read_u32(&reader) == number;
+    uint64_t first = kz_read_u64(&reader);
+    uint32_t count = kz_read_u32(&reader);
+    uint32_t result_count = kz_read_u32(&reader);
+    if (!is_next || result_count > size - HEADER_SIZE || (count == 0) != (first == 0))
+        return KZ_CORRUPT;
+
+    *out_record = (struct kz_journal_record){.result_count = result_count,
+                                             .results = record + size - result_count};
+    if (count == 0) return size == HEADER_SIZE + result_count ? KZ_OK : KZ_CORRUPT;
+    return kz_batch_parse(first, count, record + HEADER_SIZE, size - HEADER_SIZE - result_count,
+                          &out_record->entries);
+}
+
+enum kz_status kz_journal_next(struct kz_journal *journal, uint64_t head,
+                               struct kz_journal_record *out_record, struct kz_error *error)
+{
+    size_t size = 0;
+    enum kz_status status = read_at(journal, head, journal->end, &size, error);
+    if (status == KZ_OK)
+        status = decode(journal->buffer, size, journal->count, out_record);
+    else if (status == KZ_NOT_FOUND)
+        status = check_end(journal, head, error);
+    if (status == KZ_NOT_FOUND || status == KZ_IO) return status;
+    if (status == KZ_NEWER)
+        return kz_error_set(error, status,
+                            "the journal has entries of a later version: start that one again");
+    if (status != KZ_OK)
+        return kz_error_set(error, KZ_CORRUPT, "record %u of the journal is damaged",
+                            journal->count);
+    journal->end += round_up(size);
+    journal->count++;
+    return KZ_OK;
+}

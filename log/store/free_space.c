@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "log/store/free_space.h"
+
+#include "log/store/fault_guard.h"
+#include "log/store/lmdb.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define TABLE_OF_FREE 0 /* LMDB's own table, which its tool mdb_stat reads too */
+#define FIRST_PAGE    2 /* the two before it are LMDB's meta pages */
+#define FILE_STEP_MIN (UINT64_C(256) << 10)
+#define FILE_STEP_MAX (UINT64_C(64) << 20)
+
+/* ---- Free pages ---- */
+
+/* A row holds the count of its pages, then their numbers, the highest first. Returns: false when
+ * ROW has another size. */
+static bool read_count(const MDB_val *row, size_t *out_count)
+{
+    if (row->mv_size < sizeof *out_count) return false;
+    memcpy(out_count, row->mv_data, sizeof *out_count);
+    return *out_count == row->mv_size / sizeof *out_count - 1;
+}
+
+/* Marks the pages of ROW in MARKS, one bit each. Returns: false when ROW is damaged. */
+static bool mark(const MDB_val *row, uint64_t last_page, uint8_t *marks)
+{
+    const uint8_t *bytes = row->mv_data;
+    size_t count = 0;
+    size_t above = (size_t)last_page + 1;
+    if (!read_count(row, &count)) return false;
+    for (size_t i = 1; i <= count; i++) {
+        size_t page = 0;
+        memcpy(&page, bytes + i * sizeof page, sizeof page);
+        if (page < FIRST_PAGE || page >= above) return false;
+        if ((marks[page / 8] >> page % 8 & 1) != 0) return false;
+        marks[page / 8] |= (uint8_t)(1U << page % 8);
+        above = page;
+    }
+    return true;
+}
+
+int kz_free_pages_check(const struct kz_store *store, MDB_txn *txn)
+{
+    MDB_val key;
+    MDB_val row;
+    MDB_cursor *cursor = NULL;
+    uint64_t last_page = kz_store_used_bytes(store) / store->page_size - 1;
+    uint8_t *marks = calloc(1, last_page / 8 + 1);
+    int code = marks == NULL ? ENOMEM : mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    while (code == MDB_SUCCESS) {
+        code = kz_guarded_get(cursor, &key, &row, MDB_NEXT);
+        if (code == MDB_SUCCESS && !mark(&row, last_page, marks)) code = MDB_CORRUPTED;
+    }
+    if (cursor != NULL) mdb_cursor_close(cursor);
+    free(marks);
+    return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
+}
+
+/* Counts the pages that the transactions FIRST … END − 1 freed, and stops at COUNT_MAX or more.
+ * Returns: an LMDB code. */
+static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_max,
+                      uint64_t *out_count)
+{
+    size_t number = first;
+    MDB_val key = {sizeof number, &number};
+    MDB_val row;
+    MDB_cursor *cursor = NULL;
+    int code = mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    if (code != MDB_SUCCESS) return code;
+
+    *out_count = 0;
+    code = kz_guarded_get(cursor, &key, &row, MDB_SET_RANGE);
+    while (code == MDB_SUCCESS && *out_count < count_max) {
+        size_t pages = 0;
+        if (key.mv_size != sizeof number || !read_count(&row, &pages)) {
+            code = MDB_CORRUPTED;
+            break;
+        }
+        memcpy(&number, key.mv_data, sizeof number);
+        if (number >= end) break;
+        *out_count += pages;
+        code = kz_guarded_get(cursor, &key, &row, MDB_NEXT);
+    }
+    mdb_cursor_close(cursor);
+    return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
+}
+
+/* ---- Readers ---- */
+
+struct oldest {
+    int64_t process;
+    uint64_t transaction; /* the last one that it sees; UINT64_MAX: nobody reads */
+};
+
+/* LINE is "process thread transaction", the thread in hexadecimal. The heading has no numbers, and
+ * a place that nobody uses has a dash for the transaction: both are skipped. */
+static int compare_line(const char *line, void *context)
+{
+    struct oldest *oldest = context;
+    char *process_end = NULL;
+    char *thread_end = NULL;
+    char *end = NULL;
+    int64_t process = strtoll(line, &process_end, 10);
+    (void)strtoull(process_end, &thread_end, 16);
+    uint64_t transaction = strtoull(thread_end, &end, 10);
+    if (process_end == line || thread_end == process_end || end == thread_end) return 0;
+    if (transaction < oldest->transaction) *oldest = (struct oldest){process, transaction};
+    return 0;
+}
+
+static struct oldest oldest_reader(const struct kz_store *store)
+{
+    struct oldest oldest = {.process = 0, .transaction = UINT64_MAX};
+    (void)mdb_reader_list(store->environment, compare_line, &oldest);
+    return oldest;
+}
+
+enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_readers,
+                               struct kz_error *error)
+{
+    int dead_count = 0;
+    uint64_t count = 0;
+    MDB_txn *txn = NULL;
+    int code = mdb_reader_check(store->environment, &dead_count);
+    if (code == MDB_SUCCESS) code = kz_lmdb_begin_read(store, &txn);
+    if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
+
+    struct oldest oldest = oldest_reader(store);
+    uint64_t last = mdb_txn_id(txn);
+    uint64_t count_max = KZ_HELD_BYTES_MAX / store->page_size;
+    bool holds = oldest.transaction < last;
+    if (holds) code = count_free(txn, oldest.transaction, last, count_max, &count);
+    mdb_txn_abort(txn);
+    if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
+    *out_readers = (struct kz_readers){holds ? oldest.process : 0, count * store->page_size};
+    return KZ_OK;
+}
+
+/* ---- Reserving ---- */
+
+static uint64_t smaller(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* Makes the data file SIZE bytes long, with blocks where the file system can reserve them. Returns:
+ * 0 or an errno. */
+static int extend(const struct kz_store *store, uint64_t old_size, uint64_t size)
+{
+    if (fallocate(store->file, 0, (off_t)old_size, (off_t)(size - old_size)) == 0) return 0;
+    if (errno != EOPNOTSUPP) return errno;
+    return ftruncate(store->file, (off_t)size) == 0 ? 0 : errno;
+}
+
+/* Makes the data file at least NEED bytes long, from HAVE bytes, and STEP longer if there is space.
+ * Returns: 0 or an errno; ENOSPC at the end of the map too. */
+static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint64_t step)
+{
+    if (need > store->map_size) return ENOSPC;
+    if (need <= have) return 0;
+    int code = extend(store, have, smaller(need + step, store->map_size));
+    return kz_lmdb_status(code) == KZ_NO_SPACE ? extend(store, have, need) : code;
+}
+
+/* Counts the bytes of the free pages that the next write may use, until there are SIZE. Returns: an
+ * LMDB code. */
+static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_t *out_bytes)
+{
+    MDB_txn *txn = NULL;
+    uint64_t count = 0;
+    int code = kz_lmdb_begin_read(store, &txn);
+    if (code != MDB_SUCCESS) return code;
+    uint64_t end = oldest_reader(store).transaction; /* TXN, unless there is an older one */
+    code = count_free(txn, 0, end, size / store->page_size + 1, &count);
+    mdb_txn_abort(txn);
+    if (code == MDB_SUCCESS) *out_bytes = count * store->page_size;
+    return code;
+}
+
+/* Reserves NEED bytes when the full reserve is no longer available. Returns: an LMDB code. */
+static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
+{
+    uint64_t free = 0;
+    int code = count_free_bytes(store, need + store->room, &free);
+    if (code != MDB_SUCCESS) return code;
+    uint64_t end = smaller(used + need, store->map_size);
+    store->has_room = free >= need + store->room;
+    if (free < need) return grow(store, have, end, 0);
+    /* LMDB may take a page behind the end and give it back unwritten: the file must reach it. */
+    return end <= have || ftruncate(store->file, (off_t)end) == 0 ? 0 : errno;
+}
+
+enum kz_status kz_room_reserve(struct kz_store *store, uint64_t size, struct kz_error *error)
+{
+    struct stat file;
+    if (fstat(store->file, &file) != 0) return kz_lmdb_fail(store, errno, error);
+    uint64_t have = (uint64_t)file.st_size;
+    uint64_t used = kz_store_used_bytes(store);
+    if (used > have || used < store->used_before) {
+        return kz_error_set(error, KZ_CORRUPT, "ledger %s: the first pages of its file are damaged",
+                            store->path);
+    }
+    store->used_before = used;
+
+    uint64_t need = 2 * size + 32 * store->page_size; /* LMDB copies each page that it changes */
+    uint64_t step = smaller(used / 8 > FILE_STEP_MIN ? used / 8 : FILE_STEP_MIN, FILE_STEP_MAX);
+    int code = grow(store, have, used + need + store->room, step);
+    store->has_room = code == 0;
+    if (kz_lmdb_status(code) == KZ_NO_SPACE) code = take_from_room(store, have, used, need);
+    return code == 0 ? KZ_OK : kz_lmdb_fail(store, code, error);
+}

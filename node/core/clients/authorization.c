@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Invariant: nobody acts for somebody else. An entry's actor is that of the key which signed it
+ * (staff) or of the connection that it came on (a portal). A portal acts on an application only
+ * with the code of its family. */
+#include "node/core/clients/authorization.h"
+
+#include "client/common/crypto/key.h"
+#include "log/merkle/sha256.h"
+#include "node/core/clients/inflight.h"
+#include "node/core/limits.h"
+#include "node/core/log_events.h"
+#include "node/core/state.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+
+#include <string.h>
+
+static const uint8_t rights_of[KZ_ROLE_END] = {
+    [KZ_ADMINISTRATOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_CLERK] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_ROLE_KINDERGARTEN] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
+    [KZ_PORTAL] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_AUDITOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_OPERATOR] = KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH | KZ_MAY_CHANGE | KZ_MAY_ACCEPT_CLOCKS,
+};
+
+/* ---- Who it is ---- */
+
+/* Returns: whether ACTOR is an administrator of all territories. While the clocks let nothing be
+ * written it could not make an operator, so it may accept them itself. */
+static bool is_chief(const struct kz_actor_fields *actor)
+{
+    return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
+}
+
+static struct kz_asker look_up(const struct kz_core *core,
+                               const uint8_t key_hash[static KZ_HASH_SIZE])
+{
+    struct kz_asker asker = {.as_of = core->actors_index,
+                             .has_actors = kz_machine_has_actors(core->machine)};
+    struct kz_actor_fields actor = {.number = 0};
+    while (kz_machine_next_actor_of_key(core->machine, key_hash, actor.number, &actor)) {
+        if (asker.actors++ == 0) {
+            asker.actor = actor.number;
+            asker.role = actor.role;
+        }
+        asker.rights |= rights_of[actor.role];
+        if (actor.role == KZ_OPERATOR && asker.operator_number == 0)
+            asker.operator_number = actor.number;
+        if (!is_chief(&actor)) continue;
+        asker.rights |= KZ_MAY_ACCEPT_CLOCKS;
+        if (asker.chief_number == 0) asker.chief_number = actor.number;
+    }
+    return asker;
+}
+
+const struct kz_asker *kz_askers_who(const struct kz_core *core, struct kz_link_state *link)
+{
+    if (link->asker.as_of != core->actors_index) link->asker = look_up(core, link->key_hash);
+    return &link->asker;
+}
+
+static bool is_known(const struct kz_asker *asker, bool is_local)
+{
+    return asker->has_actors ? asker->actors > 0 : is_local;
+}
+
+bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+                        bool is_local)
+{
+    uint8_t hash[KZ_HASH_SIZE];
+
+    if (core->phase != KZ_RUNNING || core->role != KZ_LEADER) return false;
+    kz_key_hash(key, hash);
+    const struct kz_asker asker = look_up(core, hash);
+    return is_known(&asker, is_local);
+}
+
+uint32_t kz_askers_share(const struct kz_core *core, struct kz_link_state *link, uint32_t bound)
+{
+    return is_known(kz_askers_who(core, link), link->is_local) ? bound : bound / 4;
+}
+
+/* ---- Questions, entries, members ---- */
+
+enum kz_reason kz_askers_demand(struct kz_core *core, struct kz_link_state *link,
+                                enum kz_right right)
+{
+    const struct kz_asker *asker = kz_askers_who(core, link);
+    if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* not all actors are known yet */
+    if (asker->has_actors ? (asker->rights & right) != 0 : link->is_local) return KZ_REASON_NONE;
+
+    enum kz_reason reason = asker->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
+    if (!asker->has_actors) reason = KZ_REASON_NOT_LOCAL;
+    kz_askers_refused(core, link, asker->actor, reason);
+    return reason;
+}
+
+/* ---- Commands ---- */
+
+static const struct kz_objection none = {.result = KZ_RESULT_OK};
+
+static struct kz_objection object(enum kz_reason reason)
+{
+    bool is_of_signature = reason == KZ_REASON_SIGNATURE || reason == KZ_REASON_SIGNED_AT ||
+                           reason == KZ_REASON_NO_REQUEST;
+    return (struct kz_objection){reason, KZ_RESULT_NOT_ALLOWED, !is_of_signature};
+}
+
+/* A signature goes into the ledger, so it is right whoever signed. */
+static struct kz_objection judge_signature(const struct kz_entry *entry, enum kz_check checked)
+{
+    if (!kz_has_request(entry->request)) return object(KZ_REASON_NO_REQUEST);
+    if (checked == KZ_CHECK_STALE) return object(KZ_REASON_SIGNED_AT);
+    return checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);
+}
+
+static bool signed_by(const struct kz_signature *signature, const struct kz_actor_fields *actor)
+{
+    uint8_t hash[KZ_SHA256_SIZE];
+    kz_sha256(signature->key, signature->key_size, hash);
+    return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;
+}
+
+/* Returns: whether a portal needs the family's code for ENTRY. */
+static bool needs_code(const struct kz_entry *entry)
+{
+    switch (entry->type) {
+    case KZ_CLAIM:
+    case KZ_WITHDRAW:
+    case KZ_DECLINE:
+    case KZ_READY:
+    case KZ_REST:
+    case KZ_WISH: return true;
+    default: return false;
+    }
+}
+
+/* An application that does not exist yet may do so when the entry is applied, and then nobody would
+ * have asked for its code: so this is no entry either. */
+static struct kz_objection judge_code(const struct kz_core *core, const struct kz_entry *entry,
+                                      const uint8_t *code)
+{
+    uint8_t secret[KZ_ID_SIZE]; /* the beginning of the hash */
+    uint8_t hash[KZ_SHA256_SIZE];
+    if (!needs_code(entry)) return none;
+    if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))
+        return (struct kz_objection){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
+    if (code == NULL) return object(KZ_REASON_CODE);
+    kz_sha256(code, KZ_CODE_SIZE, hash);
+    return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? none : object(KZ_REASON_CODE);
+}
+
+static struct kz_objection judge_actor(const struct kz_core *core, const struct kz_link_state *link,
+                                       const struct kz_entry *entry, const uint8_t *code)
+{
+    const struct kz_signature *signature = &entry->signature;
+    struct kz_actor_fields actor;
+    if (!kz_machine_actor(core->machine, entry->actor, &actor)) return object(KZ_REASON_OTHER_KEY);
+    if (signature->key_size > 0 && !signed_by(signature, &actor))
+        return object(KZ_REASON_OTHER_KEY);
+    switch ((enum kz_role)actor.role) {
+    case KZ_ADMINISTRATOR:
+    case KZ_CLERK:
+    case KZ_ROLE_KINDERGARTEN: return signature->key_size > 0 ? none : object(KZ_REASON_NOT_SIGNED);
+    case KZ_PORTAL:
+        if (memcmp(link->key_hash, actor.key_hash, KZ_HASH_SIZE) != 0)
+            return object(KZ_REASON_OTHER_KEY);
+        return judge_code(core, entry, code);
+    default: return object(KZ_REASON_ROLE);
+    }
+}
+
+struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_state *link,
+                                     const struct kz_submitted *asked, const struct kz_entry *entry)
+{
+    const struct kz_asker *asker = kz_askers_who(core, link);
+    struct kz_objection objection = none;
+    if (!asker->has_actors && !link->is_local) return object(KZ_REASON_NOT_LOCAL);
+    if (asker->has_actors && asker->actors == 0) return object(KZ_REASON_NO_ACTOR);
+    if (asker->has_actors) objection = judge_actor(core, link, entry, asked->command.code);
+    if (objection.result != KZ_RESULT_OK || entry->signature.key_size == 0) return objection;
+    return judge_signature(entry, asked->checked);
+}
+
+/* ---- Refused ---- */
+
+void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, uint32_t actor,
+                       enum kz_reason reason)
+{
+    struct kz_refused_askers *refused = &core->refused_askers;
+    core->figures.refused_askers[reason]++;
+    refused->untold++;
+    if (core->now_ms < refused->tell_ms) return; /* with the next one */
+
+    char key[2 * 8 + 1];
+    kz_hex_write(link->key_hash, 8, key); /* as `kezek actor list` begins it */
+    kz_core_notice(core, KZ_NOTICE_WARNING,
+                   "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
+                   (unsigned long long)refused->untold, actor, key, link->is_local ? "yes" : "no",
+                   kz_reason_text((uint8_t)reason));
+    refused->untold = 0;
+    refused->tell_ms = core->now_ms + KZ_REFUSED_AGAIN_MS;
+}
+
+/* ---- Quotas ---- */
+
+#define MINUTE_MS 60000
+
+static uint32_t counter_of(uint32_t actor)
+{
+    return actor == 0 ? 0 : 1 + actor % (KZ_QUOTA_COUNTERS - 1);
+}
+
+void kz_quota_init(struct kz_quota *quota, uint32_t per_minute)
+{
+    KZ_ASSERT(per_minute > 0);
+    memset(quota, 0, sizeof(*quota));
+    quota->per_minute = per_minute;
+}
+
+void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time)
+{
+    int64_t minute = time / MINUTE_MS;
+    KZ_ASSERT(minute >= quota->minute);
+    if (minute > quota->minute) memset(quota->refused, 0, sizeof(quota->refused));
+    quota->minute = minute;
+    quota->refused[counter_of(actor)]++;
+}
+
+uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time)
+{
+    bool is_over = quota->refused[counter_of(actor)] >= quota->per_minute;
+    if (!is_over || time / MINUTE_MS != quota->minute) return 0;
+    return (uint32_t)(MINUTE_MS - time % MINUTE_MS);
+}
+
+uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry)
+{
+    struct kz_actor_fields actor;
+    return kz_machine_actor(core->machine, entry->actor, &actor) ? entry->actor : 0;
+}

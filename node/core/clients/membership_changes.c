@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A change names the state that is wanted, so a client that lost its connection can ask the same
+ * again. It is judged when it comes:
+ *
+ *   it holds already        answered once its membership is applied here
+ *   it needs an entry       one is appended; answered once that is applied here
+ *   another leader          raft hands over; answered once the other node is known to lead
+ *   it can not be done      refused, once a majority has confirmed that this node leads
+ *   else                    to be asked again later
+ *
+ * What a change of the members or the leader comes to, membership_checks.c says. `kezek clock
+ * accept` appends a `version` entry with the version that holds, which changes nothing but the
+ * ledger's time. */
+#include "node/core/clients/membership_changes.h"
+
+#include "node/core/clients/answers.h"
+#include "node/core/clients/authorization.h"
+#include "node/core/clients/health.h"
+#include "node/core/clients/membership_checks.h"
+#include "node/core/clients/proposals.h"
+#include "node/core/clients/read_requests.h"
+#include "node/core/clients/sessions.h"
+#include "node/core/ledger/leader_preference.h"
+#include "node/core/ledger/timestamps.h"
+#include "node/core/limits.h"
+#include "node/core/peers/identity_pins.h"
+#include "node/core/peers/links.h"
+#include "node/core/peers/round_trip.h"
+#include "node/core/raft/driver.h"
+#include "node/core/state.h"
+
+#include <string.h>
+
+/* ---- Answers ---- */
+
+static void answer(struct kz_core *core, const struct kz_change_waiting *asked,
+                   struct kz_changed changed, const char *sentence)
+{
+    struct kz_link_state *link = kz_links_find(&core->links, asked->link);
+    if (link == NULL) return;
+
+    changed.leader = core->leader;
+    changed.sentence = (struct kz_text){sentence, (uint16_t)strlen(sentence)};
+    struct kz_writer writer = kz_links_writer(link, KZ_CHANGE_FRAME_SIZE_MAX);
+    kz_changed_encode(&writer, asked->tag, &changed);
+    kz_links_written(&core->links, link, &writer);
+}
+
+/* The change holds once entry INDEX is applied; 0: it needs none. */
+static struct kz_changed done(uint64_t index)
+{
+    return (struct kz_changed){.code = KZ_ANSWER_APPLIED, .index = index};
+}
+
+/* The client may ask again after a while. */
+static struct kz_changed not_now(enum kz_answer_code code, enum kz_reason reason)
+{
+    return (struct kz_changed){
+        .code = (uint8_t)code, .reason = (uint8_t)reason, .retry_ms = KZ_RETRY_MS};
+}
+
+static struct kz_changed refused(enum kz_reason reason, enum kz_result result)
+{
+    return (struct kz_changed){
+        .code = KZ_ANSWER_REFUSED, .reason = (uint8_t)reason, .result = (uint8_t)result};
+}
+
+/* ---- Who waits ---- */
+
+/* Returns: whether WAITING can be answered now. LOST: this node leads no more. */
+static bool is_settled(struct kz_core *core, const struct kz_change_waiting *waiting, bool lost,
+                       struct kz_changed *out_changed)
+{
+    *out_changed = waiting->changed;
+    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* another leader may know better */
+        if (kz_reads_confirmed_round(core) >= waiting->round) return true;
+        *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
+        return lost;
+    }
+    if (waiting->changed.index > 0) {
+        if (core->applied >= waiting->changed.index) return true;
+        *out_changed = not_now(KZ_ANSWER_UNKNOWN, KZ_REASON_NONE);
+        return lost && waiting->changed.index > kz_driver_committed(core->driver);
+    }
+    if (core->leader == waiting->node) return true;
+
+    *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
+    if (core->role != KZ_LEADER && core->leader != 0) return true;
+
+    *out_changed = not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_BEHIND);
+    return core->now_ms >= waiting->deadline_ms;
+}
+
+void kz_changes_settle(struct kz_core *core, bool lost)
+{
+    struct kz_changes *changes = &core->changes;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < changes->waiting_count; i++) {
+        const struct kz_change_waiting waiting = changes->waiting[i];
+        struct kz_changed changed;
+        if (is_settled(core, &waiting, lost, &changed))
+            answer(core, &waiting, changed,
+                   changed.code == KZ_ANSWER_REFUSED ? waiting.sentence : "");
+        else
+            changes->waiting[kept++] = waiting;
+    }
+    changes->waiting_count = kept;
+}
+
+/* ---- Judging: each returns the answer, which may have to wait ---- */
+
+static struct kz_changed propose(struct kz_core *core, const struct kz_entry *entry)
+{
+    if (kz_proposals_alone(core, entry)) return done(kz_driver_last_index(core->driver));
+    return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
+}
+
+/* Appends NEXT, unless an earlier change is on its way. It repeats the last entry's time (R1), so
+ * it needs no clock. */
+static struct kz_changed change_to(struct kz_core *core, uint32_t actor,
+                                   const struct kz_membership_fields *next)
+{
+    if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver))
+        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING);
+
+    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = kz_stamping_last(core), .actor = actor};
+    entry.membership = *next;
+    return propose(core, &entry);
+}
+
+static struct kz_changed move_leader(struct kz_core *core, uint64_t node)
+{
+    if (node == core->options.id) return done(0);
+    if (!kz_driver_transfer(core->driver, core->now_ms, node))
+        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
+
+    kz_succession_on_moved(core, node);
+    return done(0);
+}
+
+static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
+{
+    if (core->clock_trouble == KZ_REASON_NONE) return done(0);
+    if (core->clock_trouble != KZ_REASON_CLOCK_STEP)
+        return not_now(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
+
+    struct kz_entry entry = {
+        .type = KZ_VERSION_ENTRY, .time = kz_stamping_time(core), .actor = actor};
+    entry.version.rules = kz_machine_rules(core->machine);
+    return propose(core, &entry);
+}
+
+/* SENTENCE, which is empty, gets the words for what stands in the way, if there are any. */
+static struct kz_changed judge(struct kz_core *core, struct kz_link_state *link,
+                               const struct kz_change *change,
+                               char sentence[static KZ_CHANGE_SENTENCE_SIZE_MAX])
+{
+    /* The gate looks at the clock last, and a change needs none. */
+    const struct kz_gate gate = kz_gate_of(core);
+    enum kz_reason reason = gate.reason;
+    bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
+    if (gate.code != KZ_ANSWER_APPLIED && !lacks_clock) {
+        if (gate.node != 0) kz_reason_write((uint8_t)reason, gate.node, sentence);
+        return not_now(gate.code, reason);
+    }
+    if (core->inflight.actors > 0) /* they may say what this actor may do */
+        return not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
+
+    bool is_of_clock = change->what == KZ_CHANGE_CLOCK;
+    reason = kz_askers_demand(core, link, is_of_clock ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+    if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
+
+    const struct kz_asker *asker = kz_askers_who(core, link);
+    uint32_t actor = asker->operator_number != 0 ? asker->operator_number : asker->chief_number;
+    if (is_of_clock) return accept_clock(core, actor);
+
+    struct kz_verdict verdict;
+    kz_verdicts_judge(core, change, &verdict);
+    memcpy(sentence, verdict.sentence, sizeof(verdict.sentence));
+    reason = verdict.reason;
+    if (reason == KZ_REASON_BEHIND || reason == KZ_REASON_CHANGING || reason == KZ_REASON_NO_LEADER)
+        return not_now(KZ_ANSWER_UNAVAILABLE, reason); /* these pass by themselves */
+    if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_OK);
+    if (change->what == KZ_CHANGE_LEADER) return move_leader(core, change->node);
+    if (verdict.next.count > 0) return change_to(core, actor, &verdict.next);
+    return done(kz_driver_membership_index(core->driver));
+}
+
+void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+{
+    struct kz_changes *changes = &core->changes;
+    struct kz_change change;
+    if (kz_change_decode(frame, &change) != KZ_OK) {
+        kz_sessions_dismiss(core, link, "the CHANGE is malformed: see PROTOCOL.md");
+        return;
+    }
+    struct kz_change_waiting asked = {.link = link->number, .tag = frame->tag, .node = change.node};
+    asked.changed = judge(core, link, &change, asked.sentence);
+
+    bool is_refused = asked.changed.code == KZ_ANSWER_REFUSED;
+    bool is_under_way = asked.changed.index > 0 || (asked.changed.code == KZ_ANSWER_APPLIED &&
+                                                    change.what == KZ_CHANGE_LEADER);
+    if (!is_refused && !is_under_way) {
+        answer(core, &asked, asked.changed, asked.sentence);
+    } else if (changes->waiting_count >= kz_askers_share(core, link, KZ_CHANGES_MAX)) {
+        answer(core, &asked, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING), asked.sentence);
+    } else {
+        uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_distance_to(core, change.node);
+        asked.deadline_ms =
+            core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
+        if (is_refused) asked.round = kz_reads_order_round(core);
+        changes->waiting[changes->waiting_count++] = asked;
+    }
+}
+
+/* ---- What a leader changes by itself ---- */
+
+/* Returns: whether NEXT, the present membership, lacked a key that is known. It is filled in, one
+ * at a time, as memberships change. */
+static bool add_key(const struct kz_core *core, struct kz_membership_fields *next)
+{
+    for (unsigned i = 0; i < next->count; i++) {
+        struct kz_member *member = &next->members[i];
+        const uint8_t *key =
+            member->id == core->options.id ? core->options.self.key : kz_pins_key(core, member->id);
+        if (key == NULL || memcmp(member->key, key, KZ_PUBLIC_KEY_SIZE) == 0) continue;
+        memcpy(member->key, key, KZ_PUBLIC_KEY_SIZE);
+        return true;
+    }
+    return false;
+}
+
+/* What raft does not take now is tried again in the next step. */
+void kz_changes_complete(struct kz_core *core)
+{
+    if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;
+    if (!kz_driver_established(core->driver)) return;
+
+    struct kz_entry entry = {.time = kz_stamping_last(core)};
+    if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS) {
+        entry.type = KZ_VERSION_ENTRY;
+        entry.version.rules = KZ_RULES_WITH_CHECKPOINTS;
+        if (core->applied == kz_driver_last_index(core->driver)) kz_proposals_alone(core, &entry);
+    } else if (kz_driver_membership_index(core->driver) <= core->applied) {
+        entry.type = KZ_MEMBERSHIP;
+        entry.membership = *kz_driver_membership(core->driver);
+        if (add_key(core, &entry.membership)) kz_proposals_alone(core, &entry);
+    }
+}

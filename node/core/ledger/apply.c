@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Invariant: entries are applied in order, none above what is committed and stored here. */
+#include "node/core/ledger/apply.h"
+
+#include "node/core/ledger/state_comparison.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/members.h"
+#include "node/core/state.h"
+
+static void halt_at(struct kz_core *core, uint64_t index, enum kz_status status)
+{
+    if (status == KZ_NEWER) {
+        kz_core_halt(core, status,
+                     "entry %llu of the ledger is of a later version than this program, which "
+                     "knows rules %u: install a kezekd that the other nodes run, and start it on "
+                     "this directory",
+                     (unsigned long long)index, kz_rules_known());
+        return;
+    }
+    kz_core_halt(core, status,
+                 "entry %llu of the ledger can not be applied (%s): stop, and run kezek-audit "
+                 "verify on this node's directory",
+                 (unsigned long long)index, kz_status_text(status));
+}
+
+uint32_t kz_applying_decode(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
+                            uint32_t to, struct kz_entry out_entries[static KZ_AHEAD])
+{
+    uint32_t count = to - from < KZ_AHEAD ? to - from : KZ_AHEAD;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t size;
+        const uint8_t *record = kz_batch_record(batch, from + i, &size);
+        enum kz_status status = kz_record_decode(record, size, &out_entries[i]);
+        if (status == KZ_OK) continue;
+        halt_at(core, batch->first_index + from + i, status);
+        return 0;
+    }
+    kz_machine_prefetch(core->machine, out_entries, count);
+    return count;
+}
+
+bool kz_applying_apply(struct kz_core *core, uint64_t index, uint64_t term,
+                       const struct kz_entry *entry, struct kz_outcome *out_outcome)
+{
+    enum kz_status status = kz_machine_apply(core->machine, index, entry, out_outcome);
+    if (status != KZ_OK) {
+        halt_at(core, index, status);
+        return false;
+    }
+    core->applied = index;
+    core->applied_term = term;
+    if (entry->type == KZ_ACTOR) core->actors_index = index;
+    if (entry->type == KZ_MEMBERSHIP) kz_members_on_applied(core, index, &entry->membership);
+    return kz_agreement_applied(core, index, entry, out_outcome->result);
+}

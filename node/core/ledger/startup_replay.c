@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The start of a node with a ledger. Entries up to `applied` (after an image only those behind it)
+ * are loaded with their results and applied, and each result is compared with the stored one. Those
+ * behind are kept as batches for raft, which decides about them.
+ *
+ * Raft starts once every other member took this node's hello, or two election timeouts passed. If
+ * the directory is an older copy, a node that heard more refuses it in that time, before it votes.
+ */
+#include "node/core/ledger/startup_replay.h"
+
+#include "node/core/ledger/apply.h"
+#include "node/core/ledger/bootstrap.h"
+#include "node/core/ledger/storage_requests.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/peers.h"
+#include "node/core/raft/driver.h"
+#include "node/core/state.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
+
+#define PROGRESS_MS 2000 /* between two lines on a long replay */
+#define STRIDE      4096
+#define STRIDE_SIZE ((size_t)STRIDE * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX))
+
+/* ---- Loads ---- */
+
+/* Orders the next entries. They are read while those before them are applied. */
+static void load_next(struct kz_core *core)
+{
+    const struct kz_core_ledger *ledger = &core->options.ledger;
+    uint64_t next = core->replay.next;
+    bool with_results = next <= ledger->applied;
+    uint64_t left = (with_results ? ledger->applied : ledger->last_index) + 1 - next;
+    const struct kz_load_underway load = {
+        .purpose = KZ_LOAD_REPLAY,
+        .order = {.first = next,
+                  .count_max = left < STRIDE ? (uint32_t)left : STRIDE,
+                  .size_max = STRIDE_SIZE,
+                  .with_results = with_results}};
+    if (left == 0) return;
+    uint64_t ticket = kz_storing_load(core, &load);
+    KZ_ASSERT(ticket != 0);
+}
+
+static void keep_tail(struct kz_replay *replay, struct kz_batch *batch)
+{
+    replay->tail = kz_memory_room(replay->tail, replay->tail_count, &replay->tail_capacity,
+                                  sizeof(struct kz_batch *));
+    replay->tail[replay->tail_count++] = kz_batch_retain(batch);
+}
+
+/* Applies BATCH. The machine has to give the RESULTS that the ledger has. */
+static void replay_batch(struct kz_core *core, const struct kz_batch *batch, const uint8_t *results)
+{
+    struct kz_entry entries[KZ_AHEAD];
+    for (uint32_t i = 0; i < batch->count; i++) {
+        uint64_t index = batch->first_index + i;
+        uint32_t at = i % KZ_AHEAD;
+        struct kz_outcome outcome;
+        if (at == 0 && kz_applying_decode(core, batch, i, batch->count, entries) == 0) return;
+        if (!kz_applying_apply(core, index, kz_batch_term(batch, i), &entries[at], &outcome))
+            return;
+        if (outcome.result == results[i]) continue;
+        kz_core_halt(core, KZ_CORRUPT,
+                     "entry %llu gives %s, and the ledger says %s: run kezek-audit verify on this "
+                     "node's directory",
+                     (unsigned long long)index, kz_word(&kz_result_words, outcome.result),
+                     kz_word(&kz_result_words, results[i]));
+        return;
+    }
+}
+
+static void finish_replay(struct kz_core *core)
+{
+    struct kz_replay *replay = &core->replay;
+    const struct kz_core_ledger *ledger = &core->options.ledger;
+    const struct kz_driver_start start = {
+        .vote = core->vote,
+        .applied = core->applied,
+        .applied_time = kz_machine_time(core->machine),
+        .last_index = ledger->last_index,
+        .runs = ledger->runs,
+        .run_count = ledger->run_count,
+        .membership = core->applied > 0 ? core->members.record : NULL,
+        .membership_size = core->members.record_size,
+        .membership_index = core->members_index,
+        .tail = replay->tail,
+        .tail_count = replay->tail_count,
+    };
+    kz_core_notice(core, KZ_NOTICE_INFO, "replayed applied=%llu last=%llu",
+                   (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
+    kz_bootstrap_start_raft(core, &start);
+    kz_replaying_finish(core);
+}
+
+/* Tells the journal how far a long replay is, every few seconds. */
+static void tell_progress(struct kz_core *core)
+{
+    uint64_t last = core->options.ledger.last_index;
+    if (core->now_ms < core->replay.told_ms + PROGRESS_MS) return;
+
+    core->replay.told_ms = core->now_ms;
+    kz_core_notice(core, KZ_NOTICE_INFO, "replaying applied=%llu last=%llu percent=%llu",
+                   (unsigned long long)core->applied, (unsigned long long)last,
+                   (unsigned long long)(100 * core->applied / last));
+}
+
+void kz_replaying_on_loaded(struct kz_core *core, struct kz_batch *batch, const uint8_t *results)
+{
+    struct kz_replay *replay = &core->replay;
+    uint64_t first = replay->next;
+    if (batch == NULL || batch->first_index != first) {
+        kz_core_halt(core, KZ_IO, "the ledger can not be read from entry %llu on: look at the disk",
+                     (unsigned long long)first);
+        return;
+    }
+    replay->next = kz_batch_end(batch);
+    load_next(core);
+    if (first <= core->options.ledger.applied)
+        replay_batch(core, batch, results);
+    else
+        keep_tail(replay, batch);
+    tell_progress(core);
+}
+
+/* ---- Beginning and end ---- */
+
+/* Returns: whether the others had their say about this node. */
+static bool is_judged(struct kz_core *core)
+{
+    const struct kz_membership_fields *members = &core->dialed.fields;
+    uint64_t waited_ms = core->now_ms - core->replay.begun_ms;
+    if (waited_ms >= 2 * (uint64_t)core->options.election_timeout_ms) return true;
+    for (unsigned i = 0; i < members->count; i++) {
+        if (members->members[i].id == core->options.id) continue;
+        const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
+        if (peer == NULL || !(peer->has_answered || peer->calls_us_older)) return false;
+    }
+    return true;
+}
+
+void kz_replaying_run(struct kz_core *core)
+{
+    struct kz_replay *replay = &core->replay;
+    if (core->phase != KZ_REPLAYING) return;
+    if (replay->next == 0) {
+        replay->next = core->applied + 1;
+        replay->begun_ms = core->now_ms;
+        replay->told_ms = core->now_ms;
+        load_next(core);
+    }
+    if (!is_judged(core) || !kz_core_check(core, core->older.status, &core->older)) return;
+    if (replay->next > core->options.ledger.last_index) finish_replay(core);
+}
+
+void kz_replaying_finish(struct kz_core *core)
+{
+    struct kz_replay *replay = &core->replay;
+    for (uint32_t i = 0; i < replay->tail_count; i++)
+        kz_batch_release(replay->tail[i]);
+    free(replay->tail);
+    replay->tail = NULL;
+    replay->tail_count = 0;
+}

@@ -1,0 +1,271 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/core/ledger/storage_requests.h"
+
+#include "node/core/ledger/leader_preference.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/members.h"
+#include "node/core/peers/peers.h"
+#include "node/core/raft/driver.h"
+#include "node/core/state.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/memory.h"
+
+#include <string.h>
+
+#define RESULTS_RING    (UINT32_C(1) << 20)
+#define RESULTS_WAIT_MS 200
+#define LOOK_MS         1000 /* between two looks for room on a full disk */
+#define LOADS_RESERVED  20   /* places that watchers and peers leave to raft and the scrub */
+
+void kz_storing_init(struct kz_core *core, uint64_t applied)
+{
+    core->results.ring = kz_memory_resize(NULL, RESULTS_RING);
+    memset(core->results.ring, KZ_RESULT_NONE, RESULTS_RING);
+    core->results.ordered = applied;
+    core->results.stored = applied;
+}
+
+void kz_storing_finish(struct kz_core *core)
+{
+    for (uint32_t i = 0; i < core->storing.write_count; i++)
+        kz_batch_release(core->storing.writes[i].batch);
+    free(core->storing.writes);
+    free(core->storing.orders);
+    free(core->results.ring);
+}
+
+void kz_storing_begin_step(struct kz_core *core)
+{
+    core->storing.order_count = 0;
+    core->storing.load_order_count = 0;
+}
+
+/* ---- Writes ---- */
+
+void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
+{
+    struct kz_storing *storing = &core->storing;
+    storing->orders = kz_memory_room(storing->orders, storing->order_count,
+                                     &storing->order_capacity, sizeof(storing->orders[0]));
+    storing->writes = kz_memory_room(storing->writes, storing->write_count,
+                                     &storing->write_capacity, sizeof(storing->writes[0]));
+    if (batch != NULL) kz_batch_retain(batch);
+    uint64_t ticket = ++storing->last_ticket;
+    storing->orders[storing->order_count++] =
+        (struct kz_write_order){.ticket = ticket, .drop_from = drop_from, .batch = batch};
+    storing->writes[storing->write_count++] =
+        (struct kz_write_underway){.ticket = ticket, .batch = batch};
+}
+
+static void set_disk_full(struct kz_core *core, bool full, bool stands)
+{
+    core->own.disk_stands = stands;
+    if (full == core->own.disk_full) return;
+
+    core->own.disk_full = full;
+    core->storing.looked_ms = core->now_ms;
+    if (full) {
+        kz_core_notice(core, KZ_NOTICE_ERROR,
+                       "disk_full hint=\"make room on this node's disk; new commands are refused "
+                       "while the disks of most nodes are full\"");
+    } else {
+        kz_core_notice(core, KZ_NOTICE_INFO, "disk_has_room");
+    }
+}
+
+struct kz_batch *kz_storing_on_stored(struct kz_core *core, const struct kz_event *event)
+{
+    struct kz_storing *storing = &core->storing;
+    struct kz_batch *last = NULL;
+    uint32_t done = 0;
+    while (done < storing->write_count && storing->writes[done].ticket <= event->ticket) {
+        const struct kz_write_underway *write = &storing->writes[done++];
+        if (write->results_end > 0) core->results.stored = write->results_end - 1;
+        if (write->batch == NULL) continue;
+        kz_batch_release(last);
+        last = write->batch;
+    }
+    storing->write_count -= done;
+    memmove(storing->writes, storing->writes + done,
+            storing->write_count * sizeof(storing->writes[0]));
+    if (event->used_bytes > 0) core->used_bytes = event->used_bytes;
+    set_disk_full(core, event->status == KZ_NO_SPACE, false);
+    return last;
+}
+
+void kz_storing_on_failed(struct kz_core *core, const struct kz_event *event)
+{
+    if (event->status != KZ_NO_SPACE) {
+        kz_core_halt(core, event->status,
+                     "the ledger can not be written (%s): look at the disk; a restart checks the "
+                     "ledger and goes on",
+                     kz_status_text(event->status));
+        return;
+    }
+    set_disk_full(core, true, true);
+}
+
+static uint64_t state_bytes(const struct kz_core *core)
+{
+    return kz_machine_bytes(core->machine) + core->image_size;
+}
+
+/* Notices when the state has reached its share of the memory. */
+static void check_memory(struct kz_core *core)
+{
+    uint64_t used = state_bytes(core);
+    uint64_t max = core->options.state_bytes_max;
+    bool full = max != 0 && used >= max;
+    if (full == core->own.memory_full) return;
+
+    core->own.memory_full = full;
+    if (full) {
+        kz_core_notice(core, KZ_NOTICE_ERROR,
+                       "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
+                       "everything else goes on: give this machine more memory, or raise "
+                       "--state-memory\"",
+                       (unsigned long long)used, (unsigned long long)max);
+    } else {
+        kz_core_notice(core, KZ_NOTICE_INFO, "memory_has_room");
+    }
+}
+
+/* Returns: how node ID is, by its own word; NULL when it is not connected. */
+static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
+{
+    const struct kz_peer *peer = kz_peers_find(core, id);
+    if (id == core->options.id) return &core->own;
+    return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
+}
+
+/* A leader without room hands over (leader_preference.h). What is kept of the disks is for entries
+ * in flight and elections: so new ones wait while a majority uses it, or can not store them at all.
+ */
+uint64_t kz_storing_full_node(struct kz_core *core)
+{
+    const struct kz_membership_fields *members = kz_core_members(core);
+    const struct kz_peer_state *leader = state_of(core, core->leader);
+    unsigned majority = kz_member_voters(members) / 2 + 1;
+    unsigned with_room = 0;
+    unsigned storing = 0;
+    uint64_t full = 0;
+    uint64_t standing = 0;
+    if (leader != NULL && leader->disk_full) return core->leader;
+    for (unsigned i = 0; i < members->count; i++) {
+        const struct kz_member *member = &members->members[i];
+        if (member->role != KZ_VOTER) continue;
+        const struct kz_peer_state *state = state_of(core, member->id);
+        with_room += state == NULL || !state->disk_full;
+        storing += state != NULL && !state->disk_stands;
+        if (full == 0 && state != NULL && state->disk_full) full = member->id;
+        if (standing == 0 && state != NULL && state->disk_stands) standing = member->id;
+    }
+    if (with_room < majority) return full;
+    return storing < majority ? standing : 0;
+}
+
+bool kz_storing_lacks_memory(struct kz_core *core)
+{
+    const struct kz_membership_fields *members = kz_core_members(core);
+    unsigned voters = kz_member_voters(members);
+    unsigned full = 0;
+    if (core->own.memory_full) return true;
+    for (unsigned i = 0; i < members->count; i++) {
+        const struct kz_peer_state *state = state_of(core, members->members[i].id);
+        full += members->members[i].role == KZ_VOTER && state != NULL && state->memory_full;
+    }
+    return full > 0 && voters - full < voters / 2 + 1;
+}
+
+bool kz_storing_lacks_reserve(const struct kz_core *core)
+{
+    uint64_t max = core->options.state_bytes_max;
+    return max != 0 && state_bytes(core) >= max + max / 2;
+}
+
+void kz_storing_check(struct kz_core *core)
+{
+    struct kz_storing *storing = &core->storing;
+    check_memory(core);
+    bool full = core->own.disk_full || core->own.memory_full;
+    if (full && kz_driver_established(core->driver)) kz_succession_give_way(core);
+    if (!core->own.disk_full) return;
+
+    if (storing->write_count > 0 || core->now_ms - storing->looked_ms < LOOK_MS) return;
+    storing->looked_ms = core->now_ms;
+    kz_storing_write(core, 0, NULL);
+}
+
+/* ---- Results ---- */
+
+void kz_storing_result(struct kz_core *core, uint64_t index, enum kz_result result)
+{
+    struct kz_results *results = &core->results;
+    KZ_ASSERT(index - results->ordered < RESULTS_RING);
+    if (index == results->ordered + 1) results->waiting_since_ms = core->now_ms;
+    results->ring[index % RESULTS_RING] = (uint8_t)result;
+}
+
+bool kz_storing_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result)
+{
+    if (index > core->applied || core->applied - index >= RESULTS_RING) return false;
+    *out_result = core->results.ring[index % RESULTS_RING];
+    return *out_result != KZ_RESULT_NONE;
+}
+
+void kz_storing_flush(struct kz_core *core, bool now)
+{
+    struct kz_storing *storing = &core->storing;
+    struct kz_results *results = &core->results;
+    uint64_t count = core->applied - results->ordered;
+    if (core->phase != KZ_RUNNING || count == 0) return;
+    if (storing->order_count == 0) {
+        if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
+        kz_storing_write(core, 0, NULL);
+    }
+    struct kz_write_order *order = &storing->orders[storing->order_count - 1];
+    uint64_t first = results->ordered + 1;
+    order->result_first = first;
+    order->result_count = (uint32_t)count;
+    order->results = kz_memory_resize(NULL, count);
+    for (uint64_t i = 0; i < count; i++)
+        order->results[i] = results->ring[(first + i) % RESULTS_RING];
+    storing->writes[storing->write_count - 1].results_end = core->applied + 1;
+    results->ordered = core->applied;
+}
+
+/* ---- Loads ---- */
+
+uint64_t kz_storing_load(struct kz_core *core, const struct kz_load_underway *load)
+{
+    struct kz_storing *storing = &core->storing;
+    struct kz_load_underway *place = storing->loads;
+    const struct kz_load_underway *end = place + KZ_LOADS_MAX;
+    if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
+    while (place < end && place->order.ticket != 0)
+        place++;
+    if (place == end || storing->load_order_count == KZ_LOADS_MAX) return 0;
+
+    *place = *load;
+    place->order.ticket = ++storing->last_load;
+    storing->load_orders[storing->load_order_count++] = place->order;
+    return place->order.ticket;
+}
+
+struct kz_load_underway *kz_storing_find_load(struct kz_core *core, uint64_t ticket)
+{
+    struct kz_load_underway *load = core->storing.loads;
+    while (load->order.ticket != ticket) {
+        load++;
+        KZ_ASSERT(load < core->storing.loads + KZ_LOADS_MAX);
+    }
+    return load;
+}
+
+void kz_storing_repeat_load(struct kz_core *core, struct kz_load_underway *load)
+{
+    struct kz_storing *storing = &core->storing;
+    KZ_ASSERT(storing->load_order_count < KZ_LOADS_MAX); /* one for each place */
+    load->waits = false;
+    storing->load_orders[storing->load_order_count++] = load->order;
+}

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The time that entries carry. It never falls. A leader stamps an entry while
+ *   1. a majority of the voters' clocks agrees with its own (clock_skew.h), and
+ *   2. its clock shows at most 24 hours past the last entry, or a majority's clocks are
+ *      synchronized by the word of their kernels.
+ *
+ * Where only 2 fails, a person looks at the clocks and accepts the time (KZ_CHANGE_CLOCK). That
+ * appends an entry with the new time. Every node judges the leader's clock, so that each can say
+ * why nothing is written.
+ *
+ * Clocks that were ahead leave a ledger that is ahead of them: its entries repeat the last time,
+ * and nothing becomes due, until the clocks have reached it. So each node compares the last entry,
+ * and its own clock, with the clocks of a majority. */
+#include "node/core/ledger/timestamps.h"
+
+#include "node/core/ledger/leader_preference.h"
+#include "node/core/log_events.h"
+#include "node/core/peers/clock_skew.h"
+#include "node/core/peers/members.h"
+#include "node/core/raft/driver.h"
+#include "node/core/state.h"
+
+#define PATIENCE_MS 1000 /* of a leader whose clock is not trusted, before it hands over */
+#define LASTING_MS  5000 /* until the journal tells what may pass by itself */
+
+int64_t kz_stamping_last(const struct kz_core *core)
+{
+    int64_t applied = kz_machine_time(core->machine);
+    return core->stamped > applied ? core->stamped : applied;
+}
+
+int64_t kz_stamping_time(const struct kz_core *core)
+{
+    int64_t last = kz_stamping_last(core);
+    return core->wall_ms > last ? core->wall_ms : last;
+}
+
+static enum kz_reason judge(const struct kz_core *core)
+{
+    const struct kz_clock *clock = &core->clock;
+    const struct kz_membership_fields *members = kz_core_members(core);
+    uint64_t leader = core->role == KZ_LEADER ? core->options.id : core->leader;
+    if (leader == 0) return KZ_REASON_NONE;
+    if (!kz_clock_agrees(clock, core->now_ms, members, leader, false)) return KZ_REASON_CLOCK;
+
+    int64_t last = kz_stamping_last(core);
+    int64_t wall = core->wall_ms + kz_clock_read(clock, core->now_ms, leader)->ahead_ms;
+    if (last == 0 || core->options.demo_clock || wall - last <= KZ_STEP_MS_MAX)
+        return KZ_REASON_NONE;
+    return kz_clock_agrees(clock, core->now_ms, members, leader, true) ? KZ_REASON_NONE
+                                                                       : KZ_REASON_CLOCK_STEP;
+}
+
+int64_t kz_stamping_limit(const struct kz_core *core)
+{
+    if (core->options.demo_clock) return INT64_MAX;
+    int64_t time =
+        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
+    return time < INT64_MAX - KZ_STEP_MS_MAX ? time + KZ_STEP_MS_MAX : INT64_MAX;
+}
+
+void kz_stamping_follow(struct kz_core *core)
+{
+    int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
+    if (jumped == 0) return;
+    kz_core_notice(core, KZ_NOTICE_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
+    for (uint32_t i = 0; i < core->peer_count; i++)
+        core->peers[i].clock_asked_ms = 0;
+}
+
+/* ---- The ledger, and this node, beside a majority's clocks ---- */
+
+/* Returns: how far TIME is from the clocks of a majority; 0: it agrees, or too few are known. */
+static int64_t distance(const struct kz_core *core, int64_t time)
+{
+    int64_t clocks =
+        kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
+    int64_t tolerance = (int64_t)KZ_CLOCK_AGREE_MS * core->clock.rate;
+    if (clocks == INT64_MAX) return 0;
+    return time - clocks > tolerance || clocks - time > tolerance ? time - clocks : 0;
+}
+
+int64_t kz_stamping_ahead(const struct kz_core *core)
+{
+    int64_t ahead = distance(core, kz_stamping_last(core));
+    return ahead > 0 ? ahead : 0;
+}
+
+int64_t kz_stamping_off(const struct kz_core *core)
+{
+    return distance(core, core->wall_ms);
+}
+
+/* Returns: true once, when something HOLDS since LASTING_MS. */
+static bool begins_to_last(const struct kz_core *core, struct kz_lasting *lasting, bool holds)
+{
+    if (!holds) *lasting = (struct kz_lasting){0};
+    if (!holds || lasting->is_told) return false;
+    if (lasting->since_ms == 0) lasting->since_ms = core->now_ms;
+    lasting->is_told = core->now_ms - lasting->since_ms >= LASTING_MS;
+    return lasting->is_told;
+}
+
+static void tell_distances(struct kz_core *core)
+{
+    int64_t ahead = kz_stamping_ahead(core);
+    int64_t off = kz_stamping_off(core);
+    if (begins_to_last(core, &core->ledger_ahead, ahead != 0)) {
+        kz_core_notice(core, KZ_NOTICE_ERROR,
+                       "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now: "
+                       "until they reach the last entry, each new one gets its time, and no "
+                       "evening or morning comes: type `kezek clock show`\"",
+                       (long long)ahead / 1000);
+    }
+    if (begins_to_last(core, &core->clock_off, off != 0)) {
+        kz_core_notice(core, KZ_NOTICE_WARNING,
+                       "clock_off ahead_s=%lld hint=\"this node's clock differs from most others: "
+                       "type `kezek clock show`, and set the wrong ones right\"",
+                       (long long)off / 1000);
+    }
+}
+
+/* ---- Each step ---- */
+
+void kz_stamping_check(struct kz_core *core)
+{
+    enum kz_reason before = core->clock_trouble;
+    core->clock_trouble = judge(core);
+    tell_distances(core);
+    if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
+        kz_core_notice(core, KZ_NOTICE_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
+                       (long long)kz_stamping_last(core), (long long)core->wall_ms,
+                       kz_reason_text(KZ_REASON_CLOCK_STEP));
+    }
+    if (core->role != KZ_LEADER || core->clock_trouble != KZ_REASON_CLOCK) {
+        core->untrusted_since_ms = 0;
+        return;
+    }
+    if (core->untrusted_since_ms == 0) core->untrusted_since_ms = core->now_ms;
+    if (core->now_ms - core->untrusted_since_ms < PATIENCE_MS) return;
+    if (kz_succession_give_way(core))
+        kz_core_notice(core, KZ_NOTICE_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
+                       kz_reason_text(KZ_REASON_CLOCK));
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/core/log_events.h"
+
+#include "node/core/state.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+void kz_core_notice(struct kz_core *core, enum kz_notice_level level, const char *format, ...)
+{
+    if (core->notice_count == KZ_NOTICES_MAX) return;
+
+    struct kz_notice *notice = &core->notices[core->notice_count++];
+    notice->level = level;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(notice->text, sizeof(notice->text), format, arguments);
+    va_end(arguments);
+}
+
+void kz_core_halt(struct kz_core *core, enum kz_status status, const char *format, ...)
+{
+    if (core->halted) return;
+
+    core->halted = true;
+    core->halt.status = status;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(core->halt.text, sizeof(core->halt.text), format, arguments);
+    va_end(arguments);
+}
+
+bool kz_core_check(struct kz_core *core, enum kz_status status, const struct kz_error *error)
+{
+    if (status != KZ_OK) kz_core_halt(core, status, "%s", error->text);
+    return status == KZ_OK;
+}

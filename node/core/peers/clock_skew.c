@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/core/peers/clock_skew.h"
+
+#include "node/core/raft/member.h"
+
+void kz_clock_init(struct kz_clock *clock, uint64_t self, uint32_t rate)
+{
+    *clock = (struct kz_clock){.rate = rate > 0 ? rate : 1, .own = {.node = self}};
+}
+
+static bool is_within(int64_t value, int64_t tolerance)
+{
+    return value >= -tolerance && value <= tolerance;
+}
+
+int64_t kz_clock_check(struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms)
+{
+    uint64_t passed_ms = now_ms - clock->checked_ms;
+    int64_t expected = clock->checked_wall_ms + (int64_t)(passed_ms * clock->rate);
+    int64_t left = clock->started ? wall_ms - expected : 0;
+    bool jumped = !is_within(left, (int64_t)KZ_CLOCK_JUMP_MS * clock->rate);
+
+    if (!clock->started || jumped || passed_ms >= KZ_CLOCK_PERIOD_MS) {
+        clock->started = true;
+        clock->checked_ms = now_ms;
+        clock->checked_wall_ms = wall_ms;
+    }
+    if (jumped) clock->count = 0;
+    return jumped ? left : 0;
+}
+
+static struct kz_clock_reading *place_of(struct kz_clock *clock, uint64_t node)
+{
+    struct kz_clock_reading *oldest = &clock->others[0];
+    for (int i = 0; i < clock->count; i++) {
+        if (clock->others[i].node == node) return &clock->others[i];
+        if (clock->others[i].measured_ms < oldest->measured_ms) oldest = &clock->others[i];
+    }
+    return clock->count < KZ_MEMBERS_MAX ? &clock->others[clock->count++] : oldest;
+}
+
+void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized, uint64_t sent_ms,
+                       uint64_t now_ms, int64_t wall_ms, int64_t node_wall_ms)
+{
+    if (sent_ms > now_ms || now_ms - sent_ms > KZ_CLOCK_FRESH_MS) return;
+    if (!is_within(node_wall_ms, INT64_MAX / 4)) return; /* no clock shows that */
+
+    int64_t half_way = (int64_t)((now_ms - sent_ms) * clock->rate / 2);
+    *place_of(clock, node) =
+        (struct kz_clock_reading){node, node_wall_ms + half_way - wall_ms, now_ms, synchronized};
+}
+
+const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint64_t now_ms,
+                                             uint64_t id)
+{
+    if (id == clock->own.node) return &clock->own;
+    for (int i = 0; i < clock->count; i++) {
+        const struct kz_clock_reading *other = &clock->others[i];
+        if (other->node == id)
+            return now_ms - other->measured_ms <= KZ_CLOCK_FRESH_MS ? other : NULL;
+    }
+    return NULL;
+}
+
+bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
+                     const struct kz_membership_fields *members, uint64_t id, bool synchronized)
+{
+    const struct kz_clock_reading *judged = kz_clock_read(clock, now_ms, id);
+    unsigned agreeing = 0;
+    for (unsigned i = 0; i < members->count && judged != NULL; i++) {
+        if (members->members[i].role != KZ_VOTER) continue;
+        const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
+        if (voter == NULL || (synchronized && !voter->synchronized)) continue;
+        agreeing +=
+            is_within(voter->ahead_ms - judged->ahead_ms, (int64_t)KZ_CLOCK_AGREE_MS * clock->rate);
+    }
+    return agreeing * 2 > kz_member_voters(members);
+}
+
+int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
+                          const struct kz_membership_fields *members)
+{
+    int64_t sorted[KZ_MEMBERS_MAX]; /* how far the known clocks are ahead of ours */
+    unsigned known = 0;
+    for (unsigned i = 0; i < members->count; i++) {
+        if (members->members[i].role != KZ_VOTER) continue;
+        const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
+        if (voter == NULL) continue;
+        unsigned at = known++;
+        for (; at > 0 && sorted[at - 1] > voter->ahead_ms; at--)
+            sorted[at] = sorted[at - 1];
+        sorted[at] = voter->ahead_ms;
+    }
+    unsigned half = kz_member_voters(members) / 2;
+    return known > half ? wall_ms + sorted[half] : INT64_MAX;
+}

@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends libraft's AppendEntries. libraft names a range of entries and counts it as sent. The feed
+ * of each follower sends these ranges in order: from the tail cache, or else by one load at a time.
+ * Safety does not depend on this: a follower takes only entries that fit its log.
+ *
+ * Invariants:
+ * 1. Frames with entries leave in order and without a gap, until the stream breaks: by a rejection,
+ *    or because libraft goes back before its start or beyond its end.
+ * 2. Each append of libraft sends at least one frame, since it may be a heartbeat. If no entry can
+ *    be sent yet, the frame is empty and stands before the first entry that was not sent.
+ * 3. A follower that was silent for an election timeout is sent only empty frames. */
+#include "node/core/raft/driver_internal.h"
+
+#include "node/core/raft/member.h"
+#include "node/core/raft/raft_messages.h"
+
+#include <string.h>
+
+/* ---- Frames ---- */
+
+void kz_feed_send(struct kz_driver *driver, const struct raft_message *message, size_t entries_size)
+{
+    size_t size = kz_raft_message_encode(message, entries_size, driver->frame);
+    driver->sink.send(driver->sink.context, message->server_id, driver->frame, size);
+}
+
+/* Sends an append of the entries FIRST … END − 1, which may be none. They are SIZE bytes. */
+static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first, uint64_t end,
+                        size_t size)
+{
+    struct raft_message message = {.type = RAFT_APPEND_ENTRIES, .server_id = peer};
+    message.append_entries = (struct raft_append_entries){
+        .term = raft_current_term(&driver->raft),
+        .prev_log_index = first - 1,
+        .prev_log_term = kz_driver_term_at(driver, first - 1),
+        .leader_commit = raft_commit_index(&driver->raft),
+        .n_entries = (unsigned)(end - first),
+    };
+    kz_feed_send(driver, &message, size);
+}
+
+/* Returns: the end of the entries of BATCH that can go into one frame: from FIRST on, below LIMIT,
+ * and at most ROOM bytes. A membership ends them, except as entry FIRST if MEMBERSHIP_FITS. */
+static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_t limit,
+                           size_t room, bool membership_fits)
+{
+    uint32_t from = (uint32_t)(first - batch->first_index);
+    size_t start = kz_batch_offset(batch, from);
+    uint32_t i = from;
+    while (i < batch->count && batch->first_index + i < limit) {
+        if (kz_batch_offset(batch, i + 1) - start > room) break;
+        uint32_t size;
+        bool membership = kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP;
+        if (membership && !(i == from && membership_fits)) break;
+        i++;
+    }
+    return batch->first_index + i;
+}
+
+/* Sends PEER a frame of the entries from FIRST on, as many below LIMIT as fit. The first ones are
+ * in BATCH, the others in the cache. Returns: their end. */
+static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const struct kz_batch *batch,
+                             uint64_t first, uint64_t limit)
+{
+    uint8_t *entries = driver->frame + KZ_RAFT_APPEND_HEADER_SIZE;
+    size_t size = 0;
+    uint64_t end = first;
+
+    while (batch != NULL && end < limit) {
+        uint64_t next = end_of_run(batch, end, limit, KZ_RAFT_ENTRIES_SIZE_MAX - size, size == 0);
+        size_t from = kz_batch_offset(batch, (uint32_t)(end - batch->first_index));
+        size_t to = kz_batch_offset(batch, (uint32_t)(next - batch->first_index));
+        memcpy(entries + size, batch->bytes + from, to - from);
+        size += to - from;
+        end = next;
+        if (next < kz_batch_end(batch)) break;
+        batch = kz_tail_cache_find(&driver->cache, end);
+    }
+    KZ_ASSERT(end > first);
+    send_append(driver, peer, first, end, size);
+    return end;
+}
+
+/* ---- Streams ---- */
+
+void kz_feeds_reset(struct kz_driver *driver)
+{
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
+        struct kz_feed *feed = &driver->feeds[i];
+        *feed = (struct kz_feed){.peer = feed->peer, .heard = feed->heard, .broken = true};
+    }
+}
+
+static bool is_member(const struct kz_driver *driver, uint64_t id)
+{
+    return kz_member_find(kz_memberships_last(&driver->memberships), id) != NULL;
+}
+
+struct kz_feed *kz_feed_of(struct kz_driver *driver, uint64_t peer)
+{
+    struct kz_feed *spare = NULL;
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
+        struct kz_feed *feed = &driver->feeds[i];
+        if (feed->peer == peer) return feed;
+        if (spare == NULL && (feed->peer == 0 || !is_member(driver, feed->peer))) spare = feed;
+    }
+    if (spare == NULL || !is_member(driver, peer)) return NULL;
+    *spare = (struct kz_feed){.peer = peer, .broken = true};
+    return spare;
+}
+
+static void load(struct kz_driver *driver, struct kz_feed *feed)
+{
+    if (feed->loading != 0) return;
+
+    bool shared = false;
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++)
+        shared = shared || driver->feeds[i].loading == feed->next;
+    feed->loading = feed->next;
+    if (shared) return;
+
+    uint64_t count = feed->end - feed->next;
+    driver->sink.load(driver->sink.context, feed->next,
+                      count < UINT32_MAX ? (uint32_t)count : UINT32_MAX, KZ_RAFT_ENTRIES_SIZE_MAX);
+}
+
+/* Sends what is in the cache or in LOADED (may be NULL), and orders a load of the rest. */
+static void pump(struct kz_driver *driver, struct kz_feed *feed, const struct kz_batch *loaded)
+{
+    while (feed->next < feed->end) {
+        const struct kz_batch *batch = kz_tail_cache_find(&driver->cache, feed->next);
+        if (batch == NULL && loaded != NULL && feed->next >= loaded->first_index &&
+            feed->next < kz_batch_end(loaded))
+            batch = loaded;
+        if (batch == NULL) {
+            load(driver, feed);
+            return;
+        }
+        feed->next = send_entries(driver, feed->peer, batch, feed->next, feed->end);
+    }
+}
+
+static bool is_silent(const struct kz_driver *driver, const struct kz_feed *feed)
+{
+    return driver->now - feed->heard >= driver->raft.election_timeout;
+}
+
+void kz_feed_append(struct kz_driver *driver, const struct raft_message *message)
+{
+    const struct raft_append_entries *append = &message->append_entries;
+    uint64_t first = append->prev_log_index + 1;
+    uint64_t end = first + append->n_entries;
+    struct kz_feed *feed = kz_feed_of(driver, message->server_id);
+
+    KZ_ASSERT(feed != NULL);
+    if (feed->broken || first < feed->start || first > feed->end) {
+        feed->start = first;
+        feed->next = first;
+        feed->end = end;
+        feed->broken = false;
+    } else if (end > feed->end) {
+        feed->end = end;
+    }
+    uint64_t unsent = feed->next;
+    if (!is_silent(driver, feed)) pump(driver, feed, NULL);
+    if (feed->next == unsent) send_append(driver, feed->peer, unsent, unsent, 0);
+}
+
+/* Returns: whether BATCH is of this leader's log. If the term of its last entry is the same, then
+ * by Raft's log matching property all entries are. */
+static bool is_ours(struct kz_driver *driver, const struct kz_batch *batch)
+{
+    uint64_t term = kz_batch_term(batch, batch->count - 1);
+    return driver->led_term != 0 && kz_driver_term_at(driver, kz_batch_end(batch) - 1) == term;
+}
+
+void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
+                      struct kz_batch *batch)
+{
+    kz_driver_advance(driver, now);
+    bool usable = batch != NULL && is_ours(driver, batch);
+    for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
+        struct kz_feed *feed = &driver->feeds[i];
+        if (feed->peer == 0 || feed->loading != first) continue;
+        feed->loading = 0;
+        if (usable && !feed->broken && !is_silent(driver, feed)) pump(driver, feed, batch);
+    }
+}

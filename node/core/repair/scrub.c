@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/core/repair/scrub.h"
+
+#include "node/core/state.h"
+#include "statemachine/base/assert.h"
+
+#define PIECE_COUNT 1024
+#define PIECE_SIZE  (256u * 1024)
+#define AGAIN_MS    1000 /* until a piece that could not be read is tried again */
+
+/* Returns: milliseconds that COUNT entries of SIZE bytes may take. */
+static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
+{
+    uint64_t wait = UINT64_MAX;
+    if (core->options.scrub_pass_ms > 0)
+        wait = core->options.scrub_pass_ms / (core->results.stored / count + 1);
+    if (core->options.scrub_bytes_per_s == 0) return wait;
+    uint64_t at_rate = size * 1000 / core->options.scrub_bytes_per_s;
+    return at_rate < wait ? at_rate : wait;
+}
+
+void kz_scrubbing_run(struct kz_core *core)
+{
+    struct kz_scrub *scrub = &core->scrub;
+    bool is_on = core->options.scrub_pass_ms > 0 || core->options.scrub_bytes_per_s > 0;
+    if (!is_on || core->phase != KZ_RUNNING || core->results.stored == 0) return;
+    if (scrub->ticket != 0 || core->now_ms < scrub->due_ms) return;
+
+    if (scrub->next == 0 || scrub->next > core->results.stored) scrub->next = 1;
+    uint64_t left = core->results.stored + 1 - scrub->next;
+    const struct kz_load_underway load = {
+        .purpose = KZ_LOAD_SCRUB,
+        .order = {.first = scrub->next,
+                  .count_max = left < PIECE_COUNT ? (uint32_t)left : PIECE_COUNT,
+                  .size_max = PIECE_SIZE,
+                  .with_results = true}};
+    scrub->ticket = kz_storing_load(core, &load);
+    if (scrub->ticket == 0) scrub->due_ms = core->now_ms + AGAIN_MS;
+}
+
+void kz_scrubbing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                            const struct kz_batch *batch)
+{
+    struct kz_scrub *scrub = &core->scrub;
+    KZ_ASSERT(scrub->ticket == load->order.ticket);
+    scrub->ticket = 0;
+    if (batch == NULL) {
+        scrub->due_ms = core->now_ms + AGAIN_MS;
+        return;
+    }
+    scrub->next = kz_batch_end(batch);
+    if (core->now_ms > scrub->due_ms + AGAIN_MS) scrub->due_ms = core->now_ms;
+    scrub->due_ms += pace(core, batch->count, batch->size);
+    if (scrub->next <= core->results.stored) return;
+    core->figures.scrub_passes++;
+    core->figures.scrub_last_ms = core->wall_ms;
+}

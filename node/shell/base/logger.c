@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/shell/base/logger.h"
+
+#include "node/core/limits.h"
+
+#include <poll.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#define LINE_SIZE 1024 /* under PIPE_BUF: a pipe takes it whole */
+
+/* Of the second that is running. The loop's thread alone writes the journal. */
+static struct budget {
+    time_t second;
+    unsigned written;
+    unsigned long omitted;
+} budget;
+
+/* Returns: the level in front of a line that goes to systemd's journal (sd-daemon(3)), so that
+ * `journalctl -p warning` finds it. */
+static const char *priority_text(enum kz_notice_level level)
+{
+    static const char *const priorities[] = {"<6>", "<4>", "<3>"};
+    const char *stream = getenv("JOURNAL_STREAM");
+    unsigned long long device;
+    unsigned long long inode;
+    struct stat status;
+
+    if (stream == NULL || sscanf(stream, "%llu:%llu", &device, &inode) != 2) return "";
+    if (fstat(STDERR_FILENO, &status) != 0) return "";
+    return status.st_dev == device && status.st_ino == inode ? priorities[level] : "";
+}
+
+static void write_line(char *line, size_t size)
+{
+    struct pollfd room = {.fd = STDERR_FILENO, .events = POLLOUT};
+
+    if (size > LINE_SIZE - 1) size = LINE_SIZE - 1;
+    for (size_t i = 0; i < size; i++)
+        if (line[i] == '\n' || line[i] == '\r') line[i] = ' ';
+    line[size] = '\n';
+    if (poll(&room, 1, 0) != 1 || (room.revents & POLLOUT) == 0 ||
+        write(STDERR_FILENO, line, size + 1) < 0) {
+        budget.omitted++;
+    }
+}
+
+/* Writes a line unless this second has LINES_MAX of them. An error is always written. */
+__attribute__((format(printf, 3, 0))) static void
+tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list arguments)
+{
+    static const char *const levels[] = {"info", "warning", "error"};
+    char line[LINE_SIZE];
+    char time[32];
+    struct timespec now;
+    struct tm parts;
+
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (now.tv_sec != budget.second) {
+        unsigned long omitted = budget.omitted;
+        budget = (struct budget){.second = now.tv_sec};
+        if (omitted > 0) kz_journal(KZ_NOTICE_WARNING, "lines_omitted count=%lu", omitted);
+    }
+    if (budget.written >= lines_max && level != KZ_NOTICE_ERROR) {
+        budget.omitted++;
+        return;
+    }
+    if (level != KZ_NOTICE_ERROR) budget.written++;
+
+    strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
+    size_t size = (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
+                                   now.tv_nsec / 1000000, levels[level]);
+    int rest = vsnprintf(line + size, LINE_SIZE - size, format, arguments);
+    if (rest > 0) write_line(line, size + (size_t)rest);
+}
+
+void kz_journal(enum kz_notice_level level, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    tell(level, KZ_JOURNAL_LINES_MAX, format, arguments);
+    va_end(arguments);
+}
+
+void kz_journal_stranger(const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    tell(KZ_NOTICE_WARNING, KZ_JOURNAL_LINES_STRANGERS_MAX, format, arguments);
+    va_end(arguments);
+}

@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/shell/disk/data_directory.h"
+
+#include "node/core/limits.h"
+#include "node/core/peers/replacement_hint.h"
+#include "node/shell/base/logger.h"
+#include "node/shell/disk/failure_marker.h"
+#include "node/shell/disk/ledger_probe.h"
+#include "statemachine/base/assert.h"
+#include "statemachine/base/hex.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#define HEX_SIZE (2 * KZ_ID_SIZE + 1)
+#define KEY_NAME "key"
+
+static void draw_incarnation(struct kz_identity *identity)
+{
+    int failed = getentropy(identity->incarnation, KZ_ID_SIZE);
+    KZ_ASSERT(failed == 0);
+}
+
+/* Makes a new node in a directory without a ledger. */
+static enum kz_status make_identity(const struct kz_options *options,
+                                    struct kz_directory *directory, struct kz_error *error)
+{
+    if (options->id == 0 || !kz_has_request(options->cluster_id)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "%s: %s holds no ledger yet: a first start needs --id and --cluster-id",
+                            options->id == 0 ? "id" : "cluster-id", options->data);
+    }
+    directory->identity = (struct kz_identity){.id = options->id};
+    directory->vote = (struct kz_vote){.term = 0, .voted_for = 0};
+    memcpy(directory->identity.cluster, options->cluster_id, KZ_ID_SIZE);
+    draw_incarnation(&directory->identity);
+    return KZ_OK;
+}
+
+/* Gives --id to a ledger from `kezek-audit found`, on its first start. */
+static enum kz_status take_id(const struct kz_options *options, struct kz_identity *identity,
+                              struct kz_error *error)
+{
+    if (!kz_has_request(identity->cluster)) {
+        return kz_error_set(error, KZ_MISMATCH,
+                            "%s holds a ledger that belongs to no cluster (an import): make a "
+                            "cluster of it with kezek-audit found --data %s --cluster-id … "
+                            "--cluster …, the same on each copy",
+                            options->data, options->data);
+    }
+    if (options->id == 0) {
+        return kz_error_set(error, KZ_USAGE,
+                            "id: %s holds a founded ledger that no node has opened yet: say with "
+                            "--id which one this is",
+                            options->data);
+    }
+    identity->id = options->id;
+    draw_incarnation(identity);
+    return KZ_OK;
+}
+
+static enum kz_status check_cluster(const struct kz_options *options, bool has_ledger,
+                                    const struct kz_identity *identity, struct kz_error *error)
+{
+    char theirs[HEX_SIZE];
+    char ours[HEX_SIZE];
+
+    if (!kz_has_request(options->cluster_id)) return KZ_OK;
+    if (memcmp(options->cluster_id, identity->cluster, KZ_ID_SIZE) == 0) return KZ_OK;
+    kz_hex_write(identity->cluster, KZ_ID_SIZE, theirs);
+    kz_hex_write(options->cluster_id, KZ_ID_SIZE, ours);
+    if (!has_ledger) {
+        return kz_error_set(error, KZ_MISMATCH,
+                            "%s was first started for the cluster %s, and --cluster-id says %s. It "
+                            "has no ledger yet: if %s is right, delete %s/identity and start again",
+                            options->data, theirs, ours, ours, options->data);
+    }
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s holds a ledger of the cluster %s, and --cluster-id says %s: start with "
+                        "the right directory or the right number. For a new node, move the old "
+                        "directory away first",
+                        options->data, theirs, ours);
+}
+
+/* Says how the node is replaced: by one with the lowest number above its own and all that it met.
+ * The options tell what its identity does not. */
+static void make_hint(const struct kz_options *options, const struct kz_identity *identity,
+                      char out[static KZ_LOST_HINT_SIZE])
+{
+    const uint8_t *cluster =
+        kz_has_request(identity->cluster) ? identity->cluster : options->cluster_id;
+    uint64_t id_max = options->id > identity->id ? options->id : identity->id;
+
+    for (unsigned i = 0; i < identity->peer_count; i++)
+        if (identity->peers[i].id > id_max) id_max = identity->peers[i].id;
+    for (uint8_t i = 0; i < options->cluster.count; i++)
+        if (options->cluster.members[i].id > id_max) id_max = options->cluster.members[i].id;
+    kz_lost_hint(cluster, identity->id != 0 ? identity->id : options->id, id_max + 1,
+                 kz_address_text(&options->peer), kz_address_text(&options->client), out);
+}
+
+/* A node that lost its identity lost its vote with it, and might vote twice in one term. So it may
+ * not open its ledger. WRONG: what is wrong with the file. */
+static enum kz_status refuse_lost(const struct kz_options *options, const char *wrong,
+                                  struct kz_error *error)
+{
+    char hint[KZ_LOST_HINT_SIZE];
+    const struct kz_identity none = {.id = 0};
+    make_hint(options, &none, hint);
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s holds a ledger, but its identity file, which has the node's vote, is "
+                        "%s: the node must not vote again under its old number; %s",
+                        options->data, wrong, hint);
+}
+
+static enum kz_status open_identity(const struct kz_options *options, bool has_ledger,
+                                    struct kz_directory *directory, struct kz_error *error)
+{
+    struct kz_identity *identity = &directory->identity;
+    enum kz_status status = kz_identity_read(options->data, identity, &directory->vote, error);
+
+    if (status == KZ_NOT_FOUND && !has_ledger) return make_identity(options, directory, error);
+    if (status == KZ_NOT_FOUND) return refuse_lost(options, "missing", error);
+    if (status == KZ_CORRUPT && has_ledger) return refuse_lost(options, "damaged", error);
+    if (status != KZ_OK) return status;
+    if (identity->id == 0) status = take_id(options, identity, error);
+    if (status == KZ_OK) status = check_cluster(options, has_ledger, identity, error);
+    if (status != KZ_OK) return status;
+
+    if (options->id == 0 || options->id == identity->id) return KZ_OK;
+    if (has_ledger) {
+        kz_journal(KZ_NOTICE_WARNING,
+                   "id_ignored given=%llu reason=\"the directory is node %llu's\"",
+                   (unsigned long long)options->id, (unsigned long long)identity->id);
+        return KZ_OK;
+    }
+    if (options->join) return make_identity(options, directory, error);
+    return kz_error_set(error, KZ_MISMATCH,
+                        "%s was first started as node %llu, and --id says %llu. It has no ledger "
+                        "yet: if %llu is right, delete %s/identity and start again",
+                        options->data, (unsigned long long)identity->id,
+                        (unsigned long long)options->id, (unsigned long long)options->id,
+                        options->data);
+}
+
+/* Adds to ERROR, why the ledger can not be opened, what to do. */
+static enum kz_status refuse_damaged(const struct kz_options *options, struct kz_error *error)
+{
+    char hint[KZ_LOST_HINT_SIZE];
+    struct kz_error reason = *error;
+    struct kz_identity identity = {0};
+    struct kz_vote vote;
+    (void)kz_identity_read(options->data, &identity, &vote, NULL);
+    make_hint(options, &identity, hint);
+    return kz_error_set(error, reason.status, "%.*s: the other nodes have what it held; %s",
+                        (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
+}
+
+/* An existing ledger is opened first; a new one is made last, when everything else is right. */
+static enum kz_status open_parts(const struct kz_options *options, struct kz_directory *directory,
+                                 struct kz_error *error)
+{
+    enum kz_status status = kz_probe_ledger(options->data, options->map_size, error);
+    if (status == KZ_OK)
+        status =
+            kz_log_open(options->data, KZ_LOG_EXISTING, options->map_size, &directory->log, error);
+    bool is_new = status == KZ_NOT_FOUND;
+    if (status == KZ_CORRUPT || status == KZ_MISMATCH || status == KZ_MALFORMED)
+        return refuse_damaged(options, error);
+    if (status != KZ_OK && !is_new) return status;
+
+    bool has_ledger = !is_new && kz_log_last_index(directory->log) > 0;
+    status = has_ledger ? KZ_OK : kz_options_check_cluster(options, error);
+    if (status == KZ_OK) status = open_identity(options, has_ledger, directory, error);
+    /* Written at each start: it has its room before the disk is full, and both copies are whole. */
+    if (status == KZ_OK) {
+        status = kz_identity_write(options->data, &directory->identity, &directory->vote, error);
+        if (status != KZ_OK) kz_failure_marker_create(options->data);
+    }
+    if (status == KZ_OK && is_new) {
+        status =
+            kz_log_open(options->data, KZ_LOG_CREATE, options->map_size, &directory->log, error);
+    }
+    if (status != KZ_OK) return status;
+    kz_log_keep_room(directory->log, KZ_DISK_ROOM);
+    struct kz_error reason;
+    if (kz_log_use_journal(directory->log, options->data, &reason) != KZ_OK) {
+        kz_journal(KZ_NOTICE_WARNING,
+                   "journal_unused reason=\"%s\" hint=\"nothing is lost: each write takes longer\"",
+                   reason.text);
+    }
+    return KZ_OK;
+}
+
+enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
+                                     struct kz_error *error)
+{
+    char path[KZ_PATH_SIZE];
+    int lock;
+    enum kz_status status = kz_path_join(data, KEY_NAME, path, error);
+
+    if (status == KZ_OK) status = kz_key_read(path, out_key, error);
+    if (status != KZ_NOT_FOUND) return status;
+    status = kz_directory_lock(data, true, &lock, error);
+    if (status != KZ_OK) return status;
+    status = kz_key_open(path, out_key, error);
+    kz_directory_unlock(lock);
+    return status;
+}
+
+enum kz_status kz_directory_open(const struct kz_options *options,
+                                 struct kz_directory *out_directory, struct kz_error *error)
+{
+    struct kz_directory directory = {0};
+    char path[KZ_PATH_SIZE];
+    enum kz_status status = kz_path_join(options->data, KEY_NAME, path, error);
+
+    if (status == KZ_OK) status = kz_directory_lock(options->data, true, &directory.lock, error);
+    if (status != KZ_OK) return status;
+    status = kz_key_open(path, &directory.key, error);
+    if (status == KZ_OK) status = open_parts(options, &directory, error);
+    if (status != KZ_OK) {
+        kz_directory_close(&directory);
+        return status;
+    }
+    *out_directory = directory;
+    return KZ_OK;
+}
+
+void kz_directory_close(struct kz_directory *directory)
+{
+    kz_log_close(directory->log);
+    kz_key_destroy(directory->key);
+    kz_directory_unlock(directory->lock);
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/shell/disk/ledger_loader.h"
+
+#include "node/core/ledger/checkpoint_hashing.h"
+#include "node/shell/base/logger.h"
+#include "statemachine/base/memory.h"
+
+/* ---- Entries ---- */
+
+struct load {
+    struct kz_job job;
+    struct kz_load_order order;
+    enum kz_status status;
+    struct kz_fault fault; /* with KZ_CORRUPT */
+    struct kz_error error;
+    struct kz_batch *batch;
+    uint8_t results[]; /* with room for them when they are asked for */
+};
+
+/* Finds out what a load that the ledger's bytes made fail met: it read no further than its bytes
+ * go. */
+static void examine(struct kz_log *log, struct load *load)
+{
+    const struct kz_load_order *order = &load->order;
+    uint64_t fits = order->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
+    uint32_t count = order->count_max < fits ? order->count_max : (uint32_t)fits;
+    struct kz_error error = {.text = ""};
+
+    enum kz_status status =
+        kz_log_examine(log, order->first, count, order->with_results, &load->fault, &error);
+    load->status = status == KZ_OK ? KZ_CORRUPT : status;
+    if (status != KZ_OK) load->error = error;
+}
+
+static void read_entries(void *context, struct kz_job *job)
+{
+    const struct kz_loader *loader = context;
+    struct load *load = (struct load *)job;
+    const struct kz_load_order *order = &load->order;
+
+    load->status = kz_log_read(loader->log, order->first, order->count_max, order->size_max,
+                               &load->batch, &load->error);
+    if (load->status == KZ_OK && order->with_results)
+        load->status = kz_log_read_results(loader->log, order->first, load->batch->count,
+                                           load->results, &load->error);
+    if (load->status != KZ_OK) {
+        kz_batch_release(load->batch);
+        load->batch = NULL;
+    }
+    if (load->status == KZ_CORRUPT || load->status == KZ_MALFORMED || load->status == KZ_NEWER)
+        examine(loader->log, load);
+}
+
+static void on_loaded(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct load *load = (struct load *)job;
+
+    if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
+        loader->failures++;
+        if (!load->order.is_quiet)
+            kz_journal(KZ_NOTICE_WARNING, "read_failed first=%llu reason=\"%s\"",
+                       (unsigned long long)load->order.first, load->error.text);
+    }
+    kz_inbox_add(loader->inbox,
+                 &(struct kz_event){.type = KZ_EVENT_LOADED,
+                                    .ticket = load->order.ticket,
+                                    .status = load->status,
+                                    .fault = load->fault,
+                                    .batch = load->batch,
+                                    .results = load->order.with_results ? load->results : NULL});
+    kz_inbox_keep(loader->inbox, load);
+}
+
+void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *order)
+{
+    struct load *load =
+        kz_memory_zeroed(sizeof *load + (order->with_results ? order->count_max : 0));
+
+    load->order = *order;
+    kz_worker_give(&loader->worker, &load->job, read_entries, on_loaded);
+}
+
+/* ---- Hashes ---- */
+
+struct hashing {
+    struct kz_job job;
+    struct kz_hash_order order;
+    struct kz_hashes hashes;
+    enum kz_status status;
+    struct kz_error error;
+};
+
+static void hash(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct hashing *hashing = (struct hashing *)job;
+
+    hashing->status =
+        kz_hashing_work(&hashing->order, loader->log, &loader->tree, &loader->hasher.is_stopping,
+                        &hashing->hashes, &hashing->error);
+}
+
+static void on_hashed(void *context, struct kz_job *job)
+{
+    struct kz_loader *loader = context;
+    struct hashing *hashing = (struct hashing *)job;
+
+    if (hashing->status != KZ_OK)
+        kz_journal(KZ_NOTICE_WARNING, "hash_failed at=%llu reason=\"%s\"",
+                   (unsigned long long)hashing->order.at, hashing->error.text);
+    kz_inbox_add(loader->inbox,
+                 &(struct kz_event){.type = KZ_EVENT_HASHED, .hashes = &hashing->hashes});
+    kz_inbox_keep(loader->inbox, hashing);
+}
+
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *order)
+{
+    struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
+
+    hashing->order = *order;
+    kz_worker_give(&loader->hasher, &hashing->job, hash, on_hashed);
+}
+
+void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
+                     struct kz_inbox *inbox)
+{
+    *loader = (struct kz_loader){.log = log, .inbox = inbox};
+    kz_worker_start(&loader->worker, loop, "kezekd-read", loader);
+    kz_worker_start(&loader->hasher, loop, "kezekd-hash", loader);
+}

@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Accepts connections, within the bounds. */
+#include "node/shell/sockets/link.h"
+
+#include "node/shell/base/logger.h"
+
+#include <netinet/in.h>
+
+/* Says why, and does not wait: what the socket does not take at once is lost. */
+static void refuse(struct link *link, const char *sentence)
+{
+    kz_link_say(link, sentence);
+    link->sockets->figures.refused++;
+    kz_journal_stranger("connection_refused reason=\"%s\"", sentence);
+    kz_link_drop(link);
+}
+
+/* Strangers keep no node out: when all places at the peer port are taken, or too many from the
+ * address of the new LINK are silent, the one of them that has been silent longest makes room. */
+static void make_room_for_peer(struct kz_sockets *sockets, const struct link *link)
+{
+    bool is_full = sockets->figures.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
+    struct link *oldest = NULL;
+    struct link *neighbour = NULL;
+    unsigned neighbours = 0;
+
+    for (struct link *other = LIST_FIRST(&sockets->accepted); other != NULL;
+         other = LIST_NEXT(other, accepted)) {
+        if (other->has_spoken) continue;
+        oldest = other;
+        if (other->origin != link->origin) continue;
+        neighbour = other;
+        neighbours++;
+    }
+    if (neighbours >= KZ_MEMBERS_MAX) oldest = neighbour;
+    if (oldest == NULL || (!is_full && neighbours < KZ_MEMBERS_MAX)) return;
+    refuse(oldest, "too many connections have not said hello yet");
+}
+
+/* Returns: how many clients are connected from ORIGIN. */
+static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < sockets->slot_count; i++)
+        count += sockets->origins[i] == origin;
+    return count;
+}
+
+/* Returns: which bound the new LINK is over, NULL when there is a place for it. Clients make no
+ * room for others: when thousands come back at once, nobody would stay until his handshake is done.
+ */
+static const char *find_place(struct kz_sockets *sockets, const struct link *link)
+{
+    const uint32_t *open = sockets->figures.open;
+
+    if (link->kind == KZ_SOCKET_PEER) {
+        make_room_for_peer(sockets, link);
+        return open[KZ_SOCKET_PEER] < KZ_PEER_CONNECTIONS_MAX ? NULL
+                                                              : "too many peers are connected";
+    }
+    if (sockets->silent[KZ_SOCKET_CLIENT] >= KZ_HANDSHAKES_MAX)
+        return "too many connections have not said hello yet";
+    if (open[KZ_SOCKET_CLIENT] >= sockets->options.connections_max)
+        return "too many clients are connected (--connections)";
+    if (count_from(sockets, link->origin) >= sockets->options.connections_per_address_max)
+        return "too many clients are connected from this address (--connections-per-address)";
+    return NULL;
+}
+
+static void on_connection(uv_stream_t *listener, int status)
+{
+    struct kz_sockets *sockets = listener->data;
+    enum kz_socket_kind kind = listener == (uv_stream_t *)&sockets->listeners[KZ_SOCKET_PEER]
+                                   ? KZ_SOCKET_PEER
+                                   : KZ_SOCKET_CLIENT;
+
+    if (status < 0) {
+        kz_journal(KZ_NOTICE_WARNING, "accept_failed reason=\"%s\"", uv_strerror(status));
+        return;
+    }
+    struct link *link = kz_link_create(sockets, kind);
+    if (link == NULL) {
+        sockets->is_behind[kind] = true;
+        kz_journal_stranger("accept_waits reason=\"too many connections are closing\"");
+        return;
+    }
+    if (uv_accept(listener, (uv_stream_t *)&link->tcp) != 0) {
+        kz_link_drop(link);
+        return;
+    }
+    link->origin = kz_origins_of(link);
+    const char *sentence = find_place(sockets, link);
+    if (sentence != NULL) {
+        refuse(link, sentence);
+        return;
+    }
+    if (kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = link->origin;
+    kz_greeting_begin(link);
+}
+
+void kz_listening_catch_up(struct kz_sockets *sockets)
+{
+    for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
+        if (!sockets->is_behind[kind]) continue;
+        sockets->is_behind[kind] = false;
+        on_connection((uv_stream_t *)&sockets->listeners[kind], 0);
+    }
+}
+
+enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
+                                 uv_connection_cb on_accept, struct kz_error *error)
+{
+    int failed = uv_tcp_bind(listener, (const struct sockaddr *)&address->socket, 0);
+
+    /* A node with a host name listens everywhere, by IPv4 alone where the system has no IPv6. */
+    if (failed != 0 && address->is_name) {
+        const struct sockaddr_in everywhere = {
+            .sin_family = AF_INET,
+            .sin_port = ((const struct sockaddr_in6 *)&address->socket)->sin6_port,
+        };
+        failed = uv_tcp_bind(listener, (const struct sockaddr *)&everywhere, 0);
+    }
+    if (failed == 0) failed = uv_listen((uv_stream_t *)listener, backlog, on_accept);
+    if (failed == 0) return KZ_OK;
+    if (failed == UV_EADDRINUSE) {
+        return kz_error_set(error, KZ_EXISTS,
+                            "%s is in use: another process listens there; stop it, or give "
+                            "another address",
+                            address->text);
+    }
+    return kz_error_set(error, KZ_IO, "can not listen at %s: %s", address->text,
+                        uv_strerror(failed));
+}
+
+enum kz_status kz_sockets_listen(struct kz_sockets *sockets, enum kz_socket_kind kind,
+                                 const struct kz_address *address, struct kz_error *error)
+{
+    return kz_listening_open(&sockets->listeners[kind], address, KZ_LISTEN_BACKLOG, on_connection,
+                             error);
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns a link's bytes into frames. What came is decrypted behind the link's unfinished frame, into
+ * new memory, which the frames' events point into and the inbox frees after the step. So an idle
+ * connection has no buffer. */
+#include "node/shell/sockets/link.h"
+
+#include "node/shell/base/logger.h"
+#include "statemachine/base/memory.h"
+
+#define RECORD_SIZE 16384 /* TLS gives so much at once when the rest of a record comes */
+
+static void add_frame(struct link *link, const struct kz_frame *frame)
+{
+    struct kz_sockets *sockets = link->sockets;
+
+    if (!link->has_spoken) sockets->silent[link->kind]--;
+    link->has_spoken = true;
+    link->partial_ms = 0;
+    sockets->figures.frames++;
+    sockets->options.inbox->frames_size += frame->body_size;
+    kz_inbox_add(sockets->options.inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
+                                                            .link = link->number,
+                                                            .key = kz_tls_other_key(link->tls),
+                                                            .is_local = link->is_local,
+                                                            .frame = *frame});
+}
+
+/* Nobody knows where the next frame would begin: nothing more is read from LINK. */
+static void give_up(struct link *link, enum kz_status status)
+{
+    struct kz_sockets *sockets = link->sockets;
+
+    sockets->figures.bad_frames++;
+    link->is_deaf = true;
+    kz_inbox_add(
+        sockets->options.inbox,
+        &(struct kz_event){.type = KZ_EVENT_BAD_FRAME, .link = link->number, .status = status});
+}
+
+/* Takes the whole frames of the SIZE bytes. Returns: how many bytes are left. */
+static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
+{
+    size_t size_max = kz_link_is_peer(link) ? KZ_PEER_FRAME_SIZE_MAX : KZ_CLIENT_FRAME_SIZE_MAX;
+
+    while (size > 0) {
+        struct kz_frame frame;
+        size_t frame_size;
+        enum kz_status status = kz_frame_parse(bytes, size, size_max, &frame, &frame_size);
+        if (status == KZ_NOT_FOUND) break;
+        if (status != KZ_OK) {
+            give_up(link, status);
+            return 0;
+        }
+        add_frame(link, &frame);
+        bytes += frame_size;
+        size -= frame_size;
+    }
+    return size;
+}
+
+/* Keeps the unfinished frame of SIZE bytes. */
+static void keep_rest(struct link *link, const uint8_t *bytes, size_t size)
+{
+    free(link->rest);
+    link->rest = size == 0 ? NULL : memcpy(kz_memory_resize(NULL, size), bytes, size);
+    link->rest_size = size;
+    if (size == 0 && !kz_tls_is_inside_record(link->tls)) {
+        link->partial_ms = 0;
+    } else if (link->partial_ms == 0) {
+        link->partial_ms = link->active_ms;
+    }
+}
+
+void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
+{
+    struct kz_sockets *sockets = link->sockets;
+    struct kz_inbox *inbox = sockets->options.inbox;
+    struct kz_tls_input input = {bytes, size};
+    struct kz_error error;
+    size_t room = size + RECORD_SIZE;
+    size_t plain_size = 0;
+
+    if (link->state != LINK_OPEN || link->is_deaf) return;
+    link->active_ms = uv_now(sockets->options.loop);
+    uint8_t *memory = kz_memory_resize(NULL, link->rest_size + room);
+    if (link->rest_size > 0) memcpy(memory, link->rest, link->rest_size);
+    enum kz_status status = kz_tls_read(link->tls, &input, &link->own_words,
+                                        memory + link->rest_size, room, &plain_size, &error);
+    if (status != KZ_OK) {
+        char from[KZ_ORIGIN_TEXT_SIZE];
+        free(memory);
+        kz_journal_stranger("tls_broken from=%s reason=\"%s\"", kz_origins_text(link, from),
+                            error.text);
+        give_up(link, status);
+        return;
+    }
+    KZ_ASSERT(input.size == 0);
+    size_t total = link->rest_size + plain_size;
+    size_t left = take_frames(link, memory, total);
+    keep_rest(link, memory + total - left, left);
+    if (left < total) {
+        kz_inbox_keep(inbox, memory);
+    } else {
+        free(memory);
+    }
+    sockets->figures.bytes_in += plain_size;
+    if (inbox->frames_size >= KZ_TURN_SIZE) sockets->options.on_enough(sockets->options.context);
+}
+
+static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
+{
+    const struct link *link = handle->data;
+    (void)suggested;
+    *out_buffer = uv_buf_init((char *)link->sockets->arrived, KZ_READ_SIZE);
+}
+
+static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
+{
+    struct link *link = stream->data;
+
+    if (got < 0) kz_link_drop(link);
+    if (got > 0) kz_link_take(link, (const uint8_t *)buffer->base, (size_t)got);
+}
+
+void kz_link_read_start(struct link *link)
+{
+    if (uv_read_start((uv_stream_t *)&link->tcp, on_allocate, on_read) != 0) kz_link_drop(link);
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Encrypts bytes and sends them at once when the socket has room, and queues them otherwise. A link
+ * whose queue is full is not read from. */
+#include "node/shell/sockets/link.h"
+
+#include "client/common/protocol/messages.h"
+#include "statemachine/base/memory.h"
+
+#define GOODBYE_SIZE_MAX 512
+#define PIECE_SIZE       (256u * 1024) /* is encrypted and sent before the next: caches are small */
+
+struct queued_write {
+    uv_write_t request;
+    size_t size;
+    uint8_t bytes[]; /* that the socket had no room for */
+};
+
+struct marks {
+    size_t high, low, limit;
+};
+
+static struct marks marks_of(const struct link *link)
+{
+    if (kz_link_is_peer(link)) {
+        return (struct marks){KZ_PEER_QUEUE_HIGH, KZ_PEER_QUEUE_LOW, KZ_PEER_QUEUE_LIMIT};
+    }
+    return (struct marks){KZ_CLIENT_QUEUE_HIGH, KZ_CLIENT_QUEUE_LOW, KZ_CLIENT_QUEUE_LIMIT};
+}
+
+static size_t queued(const struct link *link)
+{
+    return uv_stream_get_write_queue_size((const uv_stream_t *)&link->tcp);
+}
+
+static void see_drained(struct link *link)
+{
+    struct kz_sockets *sockets = link->sockets;
+
+    if (link->state != LINK_OPEN || queued(link) > marks_of(link).low) return;
+    if (link->is_full) {
+        kz_link_drained(link, uv_now(sockets->options.loop));
+        kz_link_read_start(link);
+    }
+    if (link->tells_drained) {
+        link->tells_drained = false;
+        kz_inbox_add(sockets->options.inbox,
+                     &(struct kz_event){.type = KZ_EVENT_DRAINED, .link = link->number});
+    }
+}
+
+static void on_written(uv_write_t *request, int status)
+{
+    struct queued_write *write = (struct queued_write *)request;
+    struct link *link = request->handle->data;
+
+    if (!kz_link_is_peer(link)) link->sockets->figures.client_queued_bytes -= write->size;
+    free(write);
+    if (status < 0) {
+        kz_link_drop(link);
+        return;
+    }
+    link->active_ms = uv_now(link->sockets->options.loop);
+    see_drained(link);
+}
+
+static void queue(struct link *link, const uint8_t *bytes, size_t size)
+{
+    struct queued_write *write = kz_memory_resize(NULL, sizeof *write + size);
+    uv_buf_t rest = uv_buf_init((char *)write->bytes, (unsigned)size);
+
+    write->size = size;
+    memcpy(write->bytes, bytes, size);
+    link->sockets->figures.queued_writes++;
+    if (uv_write(&write->request, (uv_stream_t *)&link->tcp, &rest, 1, on_written) != 0) {
+        free(write);
+        kz_link_drop(link);
+        return;
+    }
+    struct marks marks = marks_of(link);
+    if (!kz_link_is_peer(link)) link->sockets->figures.client_queued_bytes += size;
+    bool is_over = link->sockets->figures.client_queued_bytes > KZ_CLIENT_QUEUES_SIZE;
+    if (queued(link) > marks.limit || (is_over && !kz_link_is_peer(link))) {
+        kz_link_drop(link);
+    } else if (queued(link) > marks.high && !link->is_full) {
+        /* A client that does not read its answers can not ask more questions. */
+        link->is_full = true;
+        link->full_ms = uv_now(link->sockets->options.loop);
+        uv_read_stop((uv_stream_t *)&link->tcp);
+    }
+}
+
+void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size)
+{
+    uv_buf_t buffer = uv_buf_init((char *)bytes, (unsigned)size);
+    int sent = uv_try_write((uv_stream_t *)&link->tcp, &buffer, 1);
+
+    if (sent == UV_EAGAIN) sent = 0;
+    if (sent < 0) {
+        kz_link_drop(link);
+    } else if ((size_t)sent < size) {
+        queue(link, bytes + sent, size - (size_t)sent);
+    } else {
+        link->active_ms = uv_now(link->sockets->options.loop);
+    }
+}
+
+/* Sends what was encrypted, behind TLS's own words. */
+static void send_sealed(struct link *link)
+{
+    struct kz_tls_output *sealed = &link->sockets->sealed;
+    struct kz_tls_output *own_words = &link->own_words;
+
+    if (own_words->size > 0) kz_link_send_raw(link, own_words->bytes, own_words->size);
+    free(own_words->bytes);
+    *own_words = (struct kz_tls_output){0};
+    if (sealed->size > 0 && link->state != LINK_CLOSED) {
+        kz_link_send_raw(link, sealed->bytes, sealed->size);
+    }
+    sealed->size = 0;
+}
+
+void kz_link_send(struct link *link, const uint8_t *bytes, size_t size)
+{
+    bool is_sealed = true;
+
+    link->sockets->figures.bytes_out += size;
+    for (size_t at = 0; at < size && is_sealed && link->state == LINK_OPEN; at += PIECE_SIZE) {
+        size_t piece = size - at < PIECE_SIZE ? size - at : PIECE_SIZE;
+        is_sealed = kz_tls_write(link->tls, bytes + at, piece, &link->sockets->sealed);
+        send_sealed(link);
+    }
+    if (!is_sealed) kz_link_end(link); /* the session is over */
+    see_drained(link);
+}
+
+/* ---- The last bytes ---- */
+
+static void on_shutdown(uv_shutdown_t *request, int status)
+{
+    struct link *link = request->handle->data;
+    if (status < 0) kz_link_drop(link);
+}
+
+void kz_link_end(struct link *link)
+{
+    if (link->state == LINK_CONNECTING) kz_link_drop(link);
+    if (link->state != LINK_GREETING && link->state != LINK_OPEN) return;
+
+    if (link->state == LINK_OPEN) {
+        kz_tls_end(link->tls, &link->sockets->sealed);
+        send_sealed(link);
+        if (link->state == LINK_CLOSED) return;
+    }
+    kz_link_leave(link);
+    link->state = LINK_ENDING;
+    link->state_ms = uv_now(link->sockets->options.loop);
+    uv_read_stop((uv_stream_t *)&link->tcp);
+    kz_link_read_start(link); /* to see the other side's end */
+    if (uv_shutdown(&link->request.shutdown, (uv_stream_t *)&link->tcp, on_shutdown) != 0) {
+        kz_link_drop(link);
+    }
+}
+
+void kz_link_say(struct link *link, const char *sentence)
+{
+    uint8_t bytes[GOODBYE_SIZE_MAX];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+
+    kz_goodbye_encode(&writer, 0, sentence);
+    KZ_ASSERT(!writer.failed);
+    if (link->state == LINK_OPEN) {
+        kz_link_send(link, bytes, kz_writer_size(&writer));
+    } else {
+        kz_link_send_raw(link, bytes, kz_writer_size(&writer));
+    }
+}

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Begins each connection with TLS's handshake. A handshake takes half a millisecond, so a thread of
+ * its own computes them, and gives way to all other threads. */
+#include "node/shell/sockets/link.h"
+
+#include "node/shell/base/logger.h"
+#include "statemachine/base/memory.h"
+
+#include <sys/resource.h>
+
+#define TLS_HANDSHAKE 22 /* the first byte of a TLS connection; no hello in plaintext has it */
+#define GREETER_NICE  10
+
+/* ---- On the greeter's thread ---- */
+
+void kz_greeting_compute(struct kz_handshake *handshake, struct kz_tls_context *context)
+{
+    if (atomic_load(&handshake->is_given_up)) return;
+    if (handshake->tls == NULL) handshake->tls = kz_tls_create(context, handshake->side);
+    if (handshake->tls == NULL) {
+        handshake->status = kz_error_set(&handshake->error, KZ_NO_MEMORY, "no memory for TLS");
+        return;
+    }
+    handshake->status =
+        kz_tls_handshake(handshake->tls, &handshake->input, &handshake->output, &handshake->error);
+}
+
+static void compute(void *context, struct kz_job *job)
+{
+    const struct kz_sockets *sockets = context;
+
+    (void)setpriority(PRIO_PROCESS, 0, GREETER_NICE); /* of this thread */
+    if (!sockets->greeter.is_stopping)
+        kz_greeting_compute((struct kz_handshake *)job, sockets->tls);
+}
+
+/* ---- On the loop's thread ---- */
+
+static void refuse(struct link *link, const char *reason)
+{
+    char from[KZ_ORIGIN_TEXT_SIZE];
+
+    link->sockets->figures.bad_handshakes++;
+    kz_journal_stranger("tls_refused port=%s from=%s reason=\"%s\"",
+                        kz_link_is_peer(link) ? "peer" : "client", kz_origins_text(link, from),
+                        reason);
+}
+
+static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
+{
+    struct link *link = handle->data;
+    (void)suggested;
+    *out_buffer = uv_buf_init((char *)link->handshake->arrived, KZ_HANDSHAKE_READ_SIZE);
+}
+
+static void on_computed(void *context, struct kz_job *job);
+
+/* Until it is back, the link can give it up: a flood of connections that are soon closed leaves no
+ * work behind. */
+static void compute_later(struct link *link, struct kz_handshake *handshake)
+{
+    link->handshake = NULL;
+    link->computed = handshake;
+    kz_worker_give(&link->sockets->greeter, &handshake->job, compute, on_computed);
+}
+
+/* The handshake gets what came, and nothing more is read until it has taken it. */
+static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
+{
+    struct link *link = stream->data;
+    struct kz_handshake *handshake = link->handshake;
+    (void)buffer;
+
+    if (got == 0) return;
+    if (got < 0) {
+        kz_link_drop(link);
+        return;
+    }
+    uv_read_stop(stream);
+    if (handshake->tls == NULL && handshake->arrived[0] != TLS_HANDSHAKE) {
+        refuse(link, "it speaks plaintext");
+        kz_link_say(link, "this node speaks TLS 1.3 alone: connect with kezek or libkezek 1.0, "
+                          "or a later version");
+        kz_link_end(link);
+        return;
+    }
+    handshake->input = (struct kz_tls_input){handshake->arrived, (size_t)got};
+    compute_later(link, handshake);
+}
+
+static void listen_on(struct link *link, struct kz_handshake *handshake)
+{
+    link->handshake = handshake;
+    if (uv_read_start((uv_stream_t *)&link->tcp, on_allocate, on_read) != 0) kz_link_drop(link);
+}
+
+/* Its handshake is done: tells the core. */
+static void open_link(struct link *link, struct kz_tls *tls)
+{
+    static const enum kz_event_type types[KZ_SOCKET_KINDS] = {
+        KZ_EVENT_CLIENT_ACCEPTED, KZ_EVENT_PEER_ACCEPTED, KZ_EVENT_PEER_DIALED};
+    struct kz_sockets *sockets = link->sockets;
+
+    KZ_ASSERT(link->state == LINK_GREETING);
+    link->state = LINK_OPEN;
+    link->tls = tls;
+    link->is_local = kz_origins_is_local(link);
+    kz_inbox_add(sockets->options.inbox,
+                 &(struct kz_event){.type = types[link->kind],
+                                    .link = link->number,
+                                    .peer = link->dialed == NULL ? 0 : link->dialed->id,
+                                    .key = kz_tls_other_key(tls),
+                                    .is_local = link->is_local});
+}
+
+/* LINK's part of HANDSHAKE was computed. Returns: whether the handshake needs more bytes. */
+static bool go_on(struct link *link, struct kz_handshake *handshake)
+{
+    link->computed = NULL;
+    if (handshake->output.size > 0)
+        kz_link_send_raw(link, handshake->output.bytes, handshake->output.size);
+    handshake->output.size = 0;
+    if (link->state != LINK_GREETING) return false;
+    if (handshake->status != KZ_OK) {
+        refuse(link, handshake->error.text);
+        kz_link_end(link);
+        return false;
+    }
+    if (!kz_tls_is_ready(handshake->tls)) return true;
+
+    open_link(link, handshake->tls);
+    handshake->tls = NULL;
+    kz_link_take(link, handshake->input.bytes, handshake->input.size);
+    if (link->state == LINK_OPEN) kz_link_read_start(link);
+    return false;
+}
+
+static void on_computed(void *context, struct kz_job *job)
+{
+    struct kz_handshake *handshake = (struct kz_handshake *)job;
+    struct link *link = kz_link_find(context, handshake->link);
+
+    if (link != NULL && link->state == LINK_GREETING && go_on(link, handshake)) {
+        listen_on(link, handshake);
+    } else {
+        kz_link_destroy_handshake(handshake);
+    }
+}
+
+void kz_greeting_begin(struct link *link)
+{
+    struct kz_sockets *sockets = link->sockets;
+    struct kz_handshake *handshake = kz_memory_zeroed(sizeof *handshake);
+
+    link->state = LINK_GREETING;
+    link->opened_ms = link->active_ms = link->heard_ms = uv_now(sockets->options.loop);
+    sockets->silent[link->kind]++;
+    sockets->figures.open[link->kind]++;
+    if (link->kind == KZ_SOCKET_PEER) LIST_INSERT_HEAD(&sockets->accepted, link, accepted);
+    uv_tcp_nodelay(&link->tcp, 1);
+    uv_tcp_keepalive(&link->tcp, 1, 60);
+
+    handshake->link = link->number;
+    handshake->side = link->kind == KZ_SOCKET_DIALED ? KZ_TLS_CLIENT : KZ_TLS_SERVER;
+    if (handshake->side == KZ_TLS_CLIENT) {
+        compute_later(link, handshake);
+    } else {
+        listen_on(link, handshake);
+    }
+}

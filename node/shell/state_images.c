@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "node/shell/state_images.h"
+
+#include "log/files/directory.h"
+#include "log/files/image_files.h"
+#include "node/core/limits.h"
+#include "node/shell/base/logger.h"
+#include "node/shell/disk/failure_marker.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
+#include <uv.h>
+
+/* Lists the images, and reports a failure. Returns how many were found. */
+static unsigned list_images(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+{
+    struct kz_error error = {.status = KZ_OK};
+    unsigned count = kz_state_files_list(directory, out_indexes, &error);
+
+    if (error.status != KZ_OK) {
+        kz_journal(KZ_NOTICE_WARNING,
+                   "image_failed reason=\"%s\" hint=\"no entry is lost, but the node may replay "
+                   "more of the ledger: check the disk\"",
+                   error.text);
+        kz_failure_marker_create(directory);
+    }
+    return count;
+}
+
+/* ---- Opening ---- */
+
+static enum kz_status open_image(const char *directory, uint64_t index, struct kz_log *log,
+                                 struct kz_core_options *options, struct kz_arena *arena,
+                                 struct kz_images_opened *opened, struct kz_error *error)
+{
+    struct kz_batch *entry;
+    struct kz_state_file file;
+
+    if (index > kz_log_applied_index(log))
+        return kz_error_set(error, KZ_MISMATCH, "it is ahead of the results in the ledger");
+    enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
+    if (status != KZ_OK) return status;
+    status = kz_state_files_read(directory, index, arena, &file, error);
+    if (status == KZ_OK)
+        status = kz_core_image_open(file.area, file.size, options, entry, &options->image, error);
+    kz_batch_release(entry);
+    if (status != KZ_OK) {
+        kz_arena_reset(arena);
+        return status;
+    }
+    opened->bytes = file.size;
+    opened->time_seconds = file.time_seconds;
+    return KZ_OK;
+}
+
+void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
+                    struct kz_arena *arena, struct kz_images_opened *out_opened)
+{
+    uint64_t begin_ns = uv_hrtime();
+    uint64_t indexes[KZ_STATE_FILES_MAX];
+    unsigned count = list_images(directory, indexes);
+
+    *out_opened = (struct kz_images_opened){.index = 0};
+    kz_state_files_remove_new(directory);
+    for (unsigned i = 0; i < count && options->image == NULL; i++) {
+        struct kz_error error;
+        enum kz_status status =
+            open_image(directory, indexes[i], log, options, arena, out_opened, &error);
+        if (status == KZ_OK) continue;
+        if (status == KZ_IO) kz_failure_marker_create(directory);
+        kz_journal(KZ_NOTICE_WARNING,
+                   "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
+                   "ledger is replayed\"",
+                   indexes[i], error.text);
+    }
+    uint64_t took_ns = uv_hrtime() - begin_ns;
+    out_opened->seconds = (double)took_ns / 1e9;
+    if (options->image == NULL) return;
+    out_opened->index = kz_core_image_index(options->image);
+    kz_journal(KZ_NOTICE_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
+               out_opened->index, out_opened->bytes, took_ns / 1000000);
+}
+
+/* ---- Saving ---- */
+
+/* systemd ends a node that takes longer to stop (TimeoutStopSec). The ledger is closed only after
+ * this, and must be: else the version before can not open it. */
+#define SAVE_NS   ((uint64_t)60 * 1000000000)
+#define SYNC_SIZE ((size_t)64 << 20) /* is written between two looks at the clock */
+
+struct output {
+    FILE *file;
+    size_t unsynced;
+    uint64_t end_ns;
+    struct kz_error *error;
+};
+
+static enum kz_status sync_output(struct output *output)
+{
+    output->unsynced = 0;
+    if (fflush(output->file) != 0 || fdatasync(fileno(output->file)) != 0)
+        return kz_file_fail("write", "state/new", output->error);
+    if (uv_hrtime() < output->end_ns) return KZ_OK;
+    return kz_error_set(output->error, KZ_IO, "the disk takes over a minute for it");
+}
+
+static enum kz_status put(void *context, const void *bytes, size_t size)
+{
+    struct output *output = context;
+    enum kz_status status = KZ_OK;
+
+    for (size_t done = 0, piece; done < size && status == KZ_OK; done += piece) {
+        piece = size - done < SYNC_SIZE ? size - done : SYNC_SIZE;
+        if (fwrite((const uint8_t *)bytes + done, 1, piece, output->file) != piece)
+            return kz_file_fail("write", "state/new", output->error);
+        output->unsynced += piece;
+        if (output->unsynced >= SYNC_SIZE) status = sync_output(output);
+    }
+    return status;
+}
+
+/* Writes DIR/state/new. */
+static enum kz_status write_new(const char *directory, const struct kz_core *core,
+                                const struct kz_batch *entry, struct kz_error *error)
+{
+    int file;
+    enum kz_status status = kz_state_files_create(directory, &file, error);
+
+    if (status != KZ_OK) return status;
+    struct output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
+    if (output.file == NULL) {
+        status = kz_file_fail("write", "state/new", error);
+        (void)close(file);
+        return status;
+    }
+    status = kz_core_save(core, entry, &output, put);
+    if (status == KZ_OK) status = sync_output(&output);
+    if (fclose(output.file) != 0 && status == KZ_OK)
+        return kz_file_fail("close", "state/new", error);
+    return status;
+}
+
+static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
+                           const struct kz_core_figures *figures, uint64_t *out_bytes,
+                           struct kz_error *error)
+{
+    uint64_t index = figures->applied_index;
+    struct kz_batch *entry;
+
+    if (!kz_state_files_have_room(directory, figures->machine.bytes, KZ_DISK_ROOM))
+        return kz_error_set(error, KZ_NO_SPACE,
+                            "the disk has less than twice its %" PRIu64 " bytes free",
+                            figures->machine.bytes);
+    enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
+    if (status != KZ_OK) return status;
+    status = write_new(directory, core, entry, error);
+    kz_batch_release(entry);
+    return status == KZ_OK ? kz_state_files_keep(directory, index, out_bytes, error) : status;
+}
+
+void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
+                    const struct kz_images_opened *opened)
+{
+    uint64_t begin_ns = uv_hrtime();
+    uint64_t index = kz_log_applied_index(log);
+    uint64_t indexes[KZ_STATE_FILES_MAX];
+    uint64_t bytes = 0;
+    struct kz_core_figures figures;
+    struct kz_error error;
+
+    kz_core_figures(core, &figures);
+    if (index == opened->index || index != figures.applied_index || index < figures.replay_target)
+        return;
+    if (save(directory, log, core, &figures, &bytes, &error) != KZ_OK) {
+        kz_state_files_remove_new(directory);
+        kz_journal(KZ_NOTICE_WARNING,
+                   "image_failed index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the next "
+                   "start replays more of the ledger\"",
+                   index, error.text);
+        if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
+        return;
+    }
+    unsigned count = list_images(directory, indexes);
+    for (unsigned i = 0; i < count; i++)
+        if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
+    kz_journal(KZ_NOTICE_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index,
+               bytes, (uv_hrtime() - begin_ns) / 1000000);
+}

@@ -1,0 +1,371 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Linear hashing over pages of lines (hash_index.h).
+ *
+ *   a cell:  tag in the upper 32 bits, slot + 1 in the lower; 0 is empty
+ *
+ * Invariants:
+ * 1. There are 2^level + split pages, split < 2^level, and at most PAGE_SHARE cells for each.
+ *    Pages are never joined again.
+ * 2. The empty cells of a line come last. A cell is in its home line or behind it, and no cell
+ *    between the two is empty.
+ * 3. A page's last line is empty, so every search ends.
+ * 4. A page has at most LINE_SHARE cells for each of its homes. */
+#include "statemachine/containers/hash_index.h"
+
+#include "statemachine/base/assert.h"
+
+#include <stdbool.h>
+
+#define PAGES_SEGMENT_SHIFT 6
+#define PAGE_SHARE          3072 /* a page has 28 to 84 KiB, which is quickly copied */
+#define LINE                8    /* cells: one line of the cache */
+#define LINE_SHARE          7
+#define INDEX_TAG           UINT32_C(0x58444e49) /* "INDX" */
+#define PAGE_TAG            UINT32_C(0x45474150) /* "PAGE" */
+#define CELLS_TAG           UINT32_C(0x4c4c4543) /* "CELL" */
+
+struct page {
+    uint64_t *cells;
+    uint32_t homes; /* lines; some more follow, for cells that found the last homes full */
+    uint32_t count;
+    bool is_mapped; /* part of an image: not released */
+};
+
+static uint64_t cell_of(uint32_t tag, uint32_t slot)
+{
+    return (uint64_t)tag << 32 | (slot + 1);
+}
+
+static uint32_t tag_of(uint64_t cell)
+{
+    return (uint32_t)(cell >> 32);
+}
+
+static uint32_t slot_of(uint64_t cell)
+{
+    return (uint32_t)cell - 1;
+}
+
+/* ---- Lines ---- */
+
+/* Returns: how many cells of LINE are in use. No branch depends on a cell. */
+static uint32_t used_of(const uint64_t *line)
+{
+    uint32_t used = 0;
+#pragma GCC unroll 8
+    for (uint32_t i = 0; i < LINE; i++)
+        used += line[i] != 0;
+    return used;
+}
+
+/* Returns: a bit for each cell of LINE that has TAG. An empty cell has tag 0, and gives KZ_NO_SLOT.
+ * No branch depends on a cell. */
+static uint32_t matches_of(const uint64_t *line, uint32_t tag)
+{
+    uint32_t matches = 0;
+#pragma GCC unroll 8
+    for (uint32_t i = 0; i < LINE; i++)
+        matches |= (uint32_t)(tag_of(line[i]) == tag) << i;
+    return matches;
+}
+
+/* ---- Pages ---- */
+
+/* Returns: how many lines a page with HOMES has. */
+static uint32_t lines_of(uint32_t homes)
+{
+    return homes + homes / 64 + 3;
+}
+
+static uint64_t cells_size(uint32_t homes)
+{
+    return (uint64_t)lines_of(homes) * LINE * sizeof(uint64_t);
+}
+
+static uint64_t *last_line(const struct page *page)
+{
+    return page->cells + (size_t)(lines_of(page->homes) - 1) * LINE;
+}
+
+static uint64_t *home_of(const struct page *page, uint32_t tag)
+{
+    return page->cells + ((uint64_t)tag * page->homes >> 32) * LINE;
+}
+
+/* Returns: the line in which CELL is. */
+static uint64_t *line_of(const struct page *page, const uint64_t *cell)
+{
+    return page->cells + (size_t)(cell - page->cells) / LINE * LINE;
+}
+
+static struct page *page_at(const struct kz_index *index, uint32_t number)
+{
+    return kz_table_at(&index->pages, number);
+}
+
+static struct page *page_of(const struct kz_index *index, uint32_t tag)
+{
+    uint32_t mask = (UINT32_C(1) << index->level) - 1;
+    uint32_t number = tag & mask;
+    return page_at(index, number < index->split ? tag & (2 * mask + 1) : number);
+}
+
+static struct page create_page(struct kz_index *index, uint32_t homes)
+{
+    const struct kz_allocator *allocator = index->pages.allocator;
+    uint64_t size = cells_size(homes);
+
+    index->cell_bytes += size;
+    return (struct page){allocator->allocate(allocator->context, size), .homes = homes};
+}
+
+static void release_page(struct kz_index *index, const struct page *page)
+{
+    const struct kz_allocator *allocator = index->pages.allocator;
+    uint64_t size = cells_size(page->homes);
+
+    if (page->is_mapped) return;
+    index->cell_bytes -= size;
+    allocator->release(allocator->context, page->cells, size);
+}
+
+static void add_page(struct kz_index *index, struct page page)
+{
+    *page_at(index, kz_table_add(&index->pages)) = page;
+}
+
+/* Returns: the line, from the home of TAG on, that has room. */
+static uint64_t *find_room(const struct page *page, uint32_t tag)
+{
+    uint64_t *line = home_of(page, tag);
+
+    while (line[LINE - 1] != 0)
+        line += LINE;
+    return line;
+}
+
+/* Puts the cells of FROM into TO[0], and those whose tag has BIT into TO[1]. Both are new and have
+ * as many lines. USED has a byte for each of them: how many cells it has. Returns: false if one of
+ * the two is too short. */
+static bool deal_cells(const struct page *from, uint32_t bit, struct page to[2], uint8_t *used)
+{
+    const uint64_t *end = last_line(from);
+    uint32_t last = lines_of(to->homes) - 1;
+
+    for (const uint64_t *cell = from->cells; cell < end; cell++) {
+        if (*cell == 0) continue;
+        uint32_t place = (tag_of(*cell) & bit) != 0;
+        uint8_t *of_page = used + (size_t)place * (last + 1);
+        uint32_t line = (uint32_t)((uint64_t)tag_of(*cell) * to->homes >> 32);
+        while (of_page[line] == LINE)
+            line++;
+        if (line == last) return false;
+        to[place].cells[(size_t)line * LINE + of_page[line]++] = *cell;
+        to[place].count++;
+    }
+    return true;
+}
+
+/* Makes one page of at least HOMES lines with the cells of FROM, or two if there is a BIT. FROM
+ * is released. */
+static void deal_page(struct kz_index *index, const struct page *from, uint32_t bit, uint32_t homes,
+                      struct page out_pages[2])
+{
+    const struct kz_allocator *allocator = index->pages.allocator;
+    unsigned count = bit == 0 ? 1 : 2;
+
+    for (bool done = false; !done; homes += homes / 8 + 1) {
+        size_t used_size = (size_t)count * lines_of(homes);
+        uint8_t *used = allocator->allocate(allocator->context, used_size);
+        for (unsigned i = 0; i < count; i++)
+            out_pages[i] = create_page(index, homes);
+        done = deal_cells(from, bit, out_pages, used);
+        for (unsigned i = 0; i < count && !done; i++)
+            release_page(index, &out_pages[i]);
+        allocator->release(allocator->context, used, used_size);
+    }
+    release_page(index, from);
+}
+
+/* Returns: the homes of a page that grows again when its COUNT cells are ROOM sixteenths more. */
+static uint32_t homes_for(uint32_t count, uint32_t room)
+{
+    return (uint32_t)((uint64_t)count * (16 + room) / (16 * LINE_SHARE)) + 1;
+}
+
+static void grow_page(struct kz_index *index, struct page *page)
+{
+    uint32_t usual = homes_for(page->count, 8);
+    uint32_t longer = page->homes + page->homes / 8 + 1;
+    struct page pages[2];
+
+    deal_page(index, page, 0, usual > longer ? usual : longer, pages);
+    *page = pages[0];
+}
+
+/* Splits the page at `split` into two by one more bit of the tag. Pages get different room, so that
+ * they do not all grow at a time: the memory that one leaves serves another. */
+static void split_page(struct kz_index *index)
+{
+    uint32_t bit = UINT32_C(1) << index->level;
+    struct page *page = page_at(index, index->split);
+    struct page pages[2];
+
+    deal_page(index, page, bit, homes_for(page->count / 2, 1 + index->split % 8), pages);
+    *page = pages[0];
+    add_page(index, pages[1]);
+    index->split++;
+    if (index->split == bit) {
+        index->level++;
+        index->split = 0;
+    }
+}
+
+/* Returns: the next cell that found LINE full, and so stands behind it; NULL if there is none. */
+static uint64_t *find_pushed(const struct page *page, uint64_t *line)
+{
+    uint64_t *cell = line + LINE;
+
+    if (line[LINE - 1] == 0) return NULL;
+    while (*cell != 0 && home_of(page, tag_of(*cell)) > line)
+        cell++;
+    return *cell == 0 ? NULL : cell;
+}
+
+/* Takes the cell at HOLE out. A cell that was pushed on fills the hole, and leaves one itself. In
+ * the end the last cell of a line does. */
+static void take_out(const struct page *page, uint64_t *hole)
+{
+    uint64_t *line = line_of(page, hole);
+    uint64_t *pushed;
+
+    while ((pushed = find_pushed(page, line)) != NULL) {
+        *hole = *pushed;
+        hole = pushed;
+        line = line_of(page, hole);
+    }
+    uint64_t *last = &line[used_of(line) - 1];
+    *hole = *last;
+    *last = 0;
+}
+
+/* ---- The index ---- */
+
+void kz_index_init(struct kz_index *index, const struct kz_allocator *allocator)
+{
+    *index = (struct kz_index){.count = 0};
+    kz_table_init(&index->pages, allocator, sizeof(struct page), PAGES_SEGMENT_SHIFT);
+    add_page(index, create_page(index, 1));
+}
+
+void kz_index_finish(struct kz_index *index)
+{
+    for (uint32_t i = 0; i < index->pages.used; i++)
+        release_page(index, page_at(index, i));
+    KZ_ASSERT(index->cell_bytes == 0);
+    kz_table_finish(&index->pages);
+    *index = (struct kz_index){.pages = index->pages};
+}
+
+void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot)
+{
+    uint32_t tag = (uint32_t)hash;
+    const struct kz_index_search search = {find_room(page_of(index, tag), tag), tag, 0};
+    kz_index_add_at(index, &search, slot);
+}
+
+void kz_index_add_at(struct kz_index *index, const struct kz_index_search *search, uint32_t slot)
+{
+    struct page *page = page_of(index, search->tag);
+    uint64_t *line = line_of(page, search->line);
+
+    while (page->count >= (uint64_t)page->homes * LINE_SHARE || line == last_line(page)) {
+        grow_page(index, page);
+        line = find_room(page, search->tag);
+    }
+    line[used_of(line)] = cell_of(search->tag, slot);
+    page->count++;
+    index->count++;
+    if (index->count > (uint64_t)index->pages.used * PAGE_SHARE) split_page(index);
+}
+
+void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot)
+{
+    uint64_t cell = cell_of((uint32_t)hash, slot);
+    struct page *page = page_of(index, tag_of(cell));
+    uint64_t *at = home_of(page, tag_of(cell));
+
+    for (; *at != cell; at++)
+        KZ_ASSERT(*at != 0);
+    take_out(page, at);
+    KZ_ASSERT(page->count > 0 && page->count <= index->count);
+    page->count--;
+    index->count--;
+}
+
+void kz_index_prefetch(const struct kz_index *index, uint64_t hash)
+{
+    const uint64_t *home = home_of(page_of(index, (uint32_t)hash), (uint32_t)hash);
+
+    kz_prefetch(home);
+    kz_prefetch(home + LINE);
+}
+
+struct kz_index_search kz_index_look(const struct kz_index *index, uint64_t hash)
+{
+    uint32_t tag = (uint32_t)hash;
+    const uint64_t *home = home_of(page_of(index, tag), tag);
+    return (struct kz_index_search){home, tag, matches_of(home, tag)};
+}
+
+uint32_t kz_index_next(struct kz_index_search *search)
+{
+    while (search->matches == 0) {
+        if (search->line[LINE - 1] == 0) return KZ_NO_SLOT;
+        search->line += LINE;
+        search->matches = matches_of(search->line, search->tag);
+    }
+    uint32_t at = (uint32_t)__builtin_ctz(search->matches);
+    search->matches &= search->matches - 1;
+    return slot_of(search->line[at]);
+}
+
+uint64_t kz_index_bytes(const struct kz_index *index)
+{
+    return kz_table_bytes(&index->pages) + index->cell_bytes;
+}
+
+/* ---- Images ---- */
+
+void kz_index_save(const struct kz_index *index, struct kz_image_writer *writer)
+{
+    const uint32_t measures[] = {index->level, index->split, index->count};
+
+    kz_image_write(writer, INDEX_TAG, measures, sizeof measures);
+    for (uint32_t i = 0; i < index->pages.used; i++) {
+        const struct page *page = page_at(index, i);
+        const uint32_t page_measures[] = {page->homes, page->count};
+        kz_image_write(writer, PAGE_TAG, page_measures, sizeof page_measures);
+        kz_image_write(writer, CELLS_TAG, page->cells, cells_size(page->homes));
+    }
+}
+
+enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *reader)
+{
+    const uint32_t *measures = kz_image_read(reader, INDEX_TAG, 3 * sizeof *measures);
+    if (measures == NULL) return reader->status;
+
+    kz_index_finish(index); /* its first page */
+    index->level = measures[0];
+    index->split = measures[1];
+    index->count = measures[2];
+    uint32_t pages = (UINT32_C(1) << index->level) + index->split;
+    while (index->pages.used < pages) {
+        measures = kz_image_read(reader, PAGE_TAG, 2 * sizeof *measures);
+        if (measures == NULL) return reader->status;
+        uint64_t *cells = kz_image_read(reader, CELLS_TAG, cells_size(measures[0]));
+        if (cells == NULL) return reader->status;
+        add_page(index, (struct page){cells, measures[0], measures[1], .is_mapped = true});
+    }
+    return KZ_OK;
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finding and making territories, kindergartens, actors, queues and places by their public numbers:
+ * a hash index each, and a ranked set where they are walked in order. */
+#include "statemachine/rules/internal.h"
+
+#include <string.h>
+
+#define QUEUE_ID_SIZE (offsetof(struct kz_queue_id, kind) + 1) /* without its padding */
+
+_Static_assert(offsetof(struct kz_territory, number) == 0 &&
+                   offsetof(struct kz_kindergarten, number) == 0 &&
+                   offsetof(struct kz_actor, fields.number) == 0 &&
+                   offsetof(struct kz_plan, application) == 0 &&
+                   offsetof(struct kz_queue, id) == 0 &&
+                   offsetof(struct kz_place, kindergarten) == 0 &&
+                   offsetof(struct kz_place, queue) == 4,
+               "a record begins with its key");
+
+/* Returns: the slot of the record that begins with the SIZE bytes at KEY, or KZ_NO_SLOT. */
+static inline uint32_t find(const struct kz_machine *machine, const struct kz_table *table,
+                            const struct kz_index *index, const void *key, size_t size)
+{
+    struct kz_index_search search = kz_index_look(index, kz_hash64(key, size, machine->seed));
+    uint32_t slot = kz_index_next(&search);
+    while (slot != KZ_NO_SLOT && memcmp(kz_table_at(table, slot), key, size) != 0)
+        slot = kz_index_next(&search);
+    return slot;
+}
+
+uint64_t kz_directory_hash(const struct kz_machine *machine, uint32_t number)
+{
+    return kz_hash64(&number, sizeof number, machine->seed);
+}
+
+uint32_t kz_territory_find(const struct kz_machine *machine, uint32_t number)
+{
+    return find(machine, &machine->territories, &machine->territory_index, &number, sizeof number);
+}
+
+uint32_t kz_kindergarten_find(const struct kz_machine *machine, uint32_t number)
+{
+    return find(machine, &machine->kindergartens, &machine->kindergarten_index, &number,
+                sizeof number);
+}
+
+uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number)
+{
+    return find(machine, &machine->actors, &machine->actor_index, &number, sizeof number);
+}
+
+uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application)
+{
+    if ((kz_application_at(machine, application)->flags & KZ_FLAG_PLANNED) == 0) return KZ_NO_SLOT;
+    return find(machine, &machine->plans, &machine->plan_index, &application, sizeof application);
+}
+
+const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application)
+{
+    static const struct kz_plan nothing;
+    uint32_t slot = kz_plan_find(machine, application);
+    return slot == KZ_NO_SLOT ? &nothing : kz_plan_at(machine, slot);
+}
+
+uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id)
+{
+    return find(machine, &machine->queues, &machine->queue_index, &id, QUEUE_ID_SIZE);
+}
+
+uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, uint32_t queue)
+{
+    uint32_t key[] = {kindergarten, queue};
+    return find(machine, &machine->places, &machine->place_index, key, sizeof key);
+}
+
+uint32_t kz_queue_of(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
+                     uint8_t kind)
+{
+    uint32_t number = kz_territory_at(machine, territory)->number;
+    struct kz_queue_id id = {number, birth_year, kind};
+    uint32_t slot = kz_queue_find(machine, id);
+    if (slot != KZ_NO_SLOT) return slot;
+
+    slot = kz_table_add(&machine->queues);
+    struct kz_queue *queue = kz_queue_at(machine, slot);
+    queue->id = id;
+    queue->territory = territory;
+    kz_index_add(&machine->queue_index, kz_hash64(&id, QUEUE_ID_SIZE, machine->seed), slot);
+    kz_ranked_insert(machine->ranks, &machine->queue_order,
+                     (struct kz_rank_key){number, kz_year_and_kind(id), slot});
+    return slot;
+}
+
+uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
+                     uint8_t kind)
+{
+    const struct kz_kindergarten *owner = kz_kindergarten_at(machine, kindergarten);
+    uint32_t queue = kz_queue_of(machine, owner->territory, birth_year, kind);
+    uint32_t slot = kz_place_find(machine, kindergarten, queue);
+    if (slot != KZ_NO_SLOT) return slot;
+
+    slot = kz_table_add(&machine->places);
+    struct kz_place *place = kz_place_at(machine, slot);
+    place->kindergarten = kindergarten;
+    place->queue = queue;
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        place->first[set] = kz_nobody;
+    kz_index_add(&machine->place_index, kz_hash64(place, 2 * sizeof(uint32_t), machine->seed),
+                 slot);
+    uint32_t year_and_kind = kz_year_and_kind(kz_queue_at(machine, queue)->id);
+    kz_ranked_insert(machine->ranks, &kz_territory_at(machine, owner->territory)->places,
+                     (struct kz_rank_key){owner->number, year_and_kind, slot});
+    return slot;
+}
+
+uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t place)
+{
+    const struct kz_ranked *order = &machine->queue_order;
+    uint32_t first = kz_ranked_rank(machine->ranks, order, (struct kz_rank_key){number, 0, 0});
+    struct kz_rank_key key;
+
+    if (kz_ranked_read(machine->ranks, order, first + place, &key, 1) == 0) return KZ_NO_SLOT;
+    return kz_queue_at(machine, key.slot)->id.territory == number ? key.slot : KZ_NO_SLOT;
+}

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A machine's memory: made empty or from an image (statemachine/image), saved as one, and released.
+ * An image holds the registers, which are the machine's own fields from `layout` on, then each
+ * table, index and pool. Between two entries nothing is marked, so the lists of work are not saved.
+ */
+#include "statemachine/image/image.h"
+#include "statemachine/rules/internal.h"
+
+#include <string.h>
+
+#define TAG_REGISTERS 0x3152474dU /* "MGR1" */
+#define FIRST_RULES   1
+#define LAYOUT        16 /* of the records in state.h: another one is not opened */
+
+#define REGISTERS      offsetof(struct kz_machine, layout)
+#define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
+
+#define FEW_SHIFT  6  /* 64 records a segment */
+#define MANY_SHIFT 10 /* 1,024 */
+#define MOST_SHIFT 12 /* 4,096 */
+
+#define TABLE(member, type, shift)                                           \
+    {                                                                        \
+        offsetof(struct kz_machine, member), sizeof(struct kz_##type), shift \
+    }
+
+static const struct {
+    size_t offset;
+    uint32_t record_size;
+    uint8_t segment_shift;
+} tables[] = {
+    TABLE(territories, territory, FEW_SHIFT), TABLE(kindergartens, kindergarten, MANY_SHIFT),
+    TABLE(actors, actor, FEW_SHIFT),          TABLE(queues, queue, MANY_SHIFT),
+    TABLE(places, place, MANY_SHIFT),         TABLE(bulletins, bulletin, MANY_SHIFT),
+    TABLE(shares, share, MANY_SHIFT),         TABLE(applications, application, MOST_SHIFT),
+    TABLE(plans, plan, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
+    TABLE(numbers, number_word, MOST_SHIFT),
+};
+
+static const size_t indexes[] = {
+    offsetof(struct kz_machine, territory_index), offsetof(struct kz_machine, kindergarten_index),
+    offsetof(struct kz_machine, actor_index),     offsetof(struct kz_machine, queue_index),
+    offsetof(struct kz_machine, place_index),     offsetof(struct kz_machine, child_index),
+    offsetof(struct kz_machine, plan_index),      offsetof(struct kz_machine, request_index),
+};
+
+#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+
+/* Returns: a number of the records' layout, which changes with their sizes. */
+static uint32_t layout(void)
+{
+    uint32_t number = LAYOUT;
+    for (size_t i = 0; i < COUNT(tables); i++)
+        number = number * 31 + tables[i].record_size;
+    return number;
+}
+
+static struct kz_table *table_at(struct kz_machine *machine, size_t i)
+{
+    return (struct kz_table *)((uint8_t *)machine + tables[i].offset);
+}
+
+static struct kz_index *index_at(struct kz_machine *machine, size_t i)
+{
+    return (struct kz_index *)((uint8_t *)machine + indexes[i]);
+}
+
+static void *allocate(void *context, size_t size)
+{
+    struct kz_machine *machine = context;
+    machine->allocated += size;
+    return machine->parent->allocate(machine->parent->context, size);
+}
+
+static void release(void *context, void *memory, size_t size)
+{
+    struct kz_machine *machine = context;
+    if (memory != NULL) machine->allocated -= size;
+    machine->parent->release(machine->parent->context, memory, size);
+}
+
+struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint64_t seed)
+{
+    struct kz_machine *machine = allocator->allocate(allocator->context, sizeof *machine);
+    machine->parent = allocator;
+    machine->allocator = (struct kz_allocator){machine, allocate, release};
+    machine->allocated = sizeof *machine;
+    machine->seed = seed;
+    machine->layout = layout();
+    machine->rules = FIRST_RULES;
+    machine->oldest_request = KZ_NO_SLOT;
+    machine->newest_request = KZ_NO_SLOT;
+
+    for (size_t i = 0; i < COUNT(tables); i++)
+        kz_table_init(table_at(machine, i), &machine->allocator, tables[i].record_size,
+                      tables[i].segment_shift);
+    for (size_t i = 0; i < COUNT(indexes); i++)
+        kz_index_init(index_at(machine, i), &machine->allocator);
+    machine->ranks = kz_ranked_pool_create(&machine->allocator);
+    machine->room = allocate(machine, sizeof *machine->room);
+    return machine;
+}
+
+void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
+                   uint32_t count)
+{
+    if (work->size < count * item_size) {
+        size_t size = 2 * (count * item_size);
+        void *items = allocator->allocate(allocator->context, size);
+        if (work->count > 0) memcpy(items, work->items, work->count * item_size);
+        allocator->release(allocator->context, work->items, work->size);
+        work->items = items;
+        work->size = size;
+    }
+    return work->items;
+}
+
+void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size)
+{
+    uint8_t *items = kz_work_room(allocator, work, item_size, work->count + 1);
+    return items + (size_t)work->count++ * item_size;
+}
+
+void kz_machine_destroy(struct kz_machine *machine)
+{
+    if (machine == NULL) return;
+
+    release(machine, machine->touched.items, machine->touched.size);
+    release(machine, machine->unsettled.items, machine->unsettled.size);
+    release(machine, machine->ended.items, machine->ended.size);
+    release(machine, machine->room->offers.items, machine->room->offers.size);
+    for (int set = 0; set < KZ_WAITING_SETS; set++)
+        release(machine, machine->room->firsts[set].items, machine->room->firsts[set].size);
+    release(machine, machine->room, sizeof *machine->room);
+    kz_ranked_pool_destroy(machine->ranks);
+    for (size_t i = 0; i < COUNT(indexes); i++)
+        kz_index_finish(index_at(machine, i));
+    for (size_t i = 0; i < COUNT(tables); i++)
+        kz_table_finish(table_at(machine, i));
+    KZ_ASSERT(machine->allocated == sizeof *machine);
+    machine->parent->release(machine->parent->context, machine, sizeof *machine);
+}
+
+void kz_machine_save(const struct kz_machine *machine, struct kz_image_writer *writer)
+{
+    const uint8_t *base = (const uint8_t *)machine;
+
+    kz_image_write(writer, TAG_REGISTERS, base + REGISTERS, REGISTERS_SIZE);
+    for (size_t i = 0; i < COUNT(tables); i++)
+        kz_table_save((const struct kz_table *)(base + tables[i].offset), writer);
+    for (size_t i = 0; i < COUNT(indexes); i++)
+        kz_index_save((const struct kz_index *)(base + indexes[i]), writer);
+    kz_ranked_pool_save(machine->ranks, writer);
+}
+
+static enum kz_status read_machine(struct kz_machine *machine, struct kz_image_reader *reader)
+{
+    const void *registers = kz_image_read(reader, TAG_REGISTERS, REGISTERS_SIZE);
+    if (registers == NULL) return reader->status;
+    memcpy((uint8_t *)machine + REGISTERS, registers, REGISTERS_SIZE);
+    if (machine->layout != layout() || machine->rules > kz_rules_known()) return KZ_NEWER;
+
+    /* The reader keeps its first failure, so the last call tells it. */
+    for (size_t i = 0; i < COUNT(tables); i++)
+        (void)kz_table_open(table_at(machine, i), reader);
+    for (size_t i = 0; i < COUNT(indexes); i++)
+        (void)kz_index_open(index_at(machine, i), reader);
+    return kz_ranked_pool_open(machine->ranks, reader);
+}
+
+enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t seed,
+                               struct kz_image_reader *reader, struct kz_machine **out_machine)
+{
+    struct kz_machine *machine = kz_machine_create(allocator, seed);
+    enum kz_status status = read_machine(machine, reader);
+    if (status != KZ_OK) {
+        kz_machine_destroy(machine);
+        return status;
+    }
+    *out_machine = machine;
+    return KZ_OK;
+}

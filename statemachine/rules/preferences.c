@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a family said in advance: the kindergartens that it wants (R31, R32), and its twins (R35).
+ *
+ * Who waits and has wishes stands twice in its queue, in `waiting` and `wishing`, and among those
+ * who want each of these places. */
+#include "statemachine/rules/internal.h"
+
+/* ---- Where an application stands while it waits ---- */
+
+void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+    const struct kz_plan *plan = kz_plan_of(machine, slot);
+    struct kz_queue *queue = kz_queue_at(machine, application->queue);
+    struct kz_rank_key key = kz_queue_key(application, slot);
+    unsigned set = kz_queue_set(application);
+
+    kz_set_change(machine, &queue->waiting[set], key, enters);
+    if (plan->count > 0) kz_set_change(machine, &queue->wishing[set], key, enters);
+    for (uint32_t i = 0; i < plan->count; i++) {
+        struct kz_place *place = kz_place_at(machine, plan->places[i]);
+        struct kz_ranked *wanted = &place->wanted[set];
+        kz_set_change(machine, wanted, key, enters);
+        place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_nobody;
+        kz_place_seek(machine, plan->places[i]);
+    }
+}
+
+/* ---- What the plan says ---- */
+
+void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan plan)
+{
+    struct kz_application *owner = kz_application_at(machine, application);
+    uint32_t slot = kz_plan_find(machine, application);
+    bool says_something = plan.count > 0 || plan.twin != 0;
+
+    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application, &owner->marks);
+    if (says_something && slot == KZ_NO_SLOT) {
+        slot = kz_table_add(&machine->plans);
+        kz_index_add(&machine->plan_index, kz_directory_hash(machine, application), slot);
+        owner->flags |= KZ_FLAG_PLANNED;
+    } else if (!says_something && slot != KZ_NO_SLOT) {
+        kz_index_remove(&machine->plan_index, kz_directory_hash(machine, application), slot);
+        kz_table_remove(&machine->plans, slot);
+        owner->flags &= (uint8_t)~KZ_FLAG_PLANNED;
+    }
+    plan.application = application;
+    if (says_something) *kz_plan_at(machine, slot) = plan;
+}
+
+void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place)
+{
+    struct kz_plan plan = *kz_plan_of(machine, application);
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < plan.count; i++) {
+        if (plan.places[i] != place) plan.places[kept++] = plan.places[i];
+    }
+    plan.count = kept;
+    kz_plan_set(machine, application, plan);
+}
+
+void kz_plan_move(struct kz_machine *machine, uint32_t application)
+{
+    uint32_t slot = kz_plan_find(machine, application);
+    if (slot == KZ_NO_SLOT) return;
+    struct kz_plan *plan = kz_plan_at(machine, slot);
+    uint32_t queue = kz_application_at(machine, application)->queue;
+    struct kz_queue_id id = kz_queue_at(machine, queue)->id;
+    for (uint32_t i = 0; i < plan->count; i++) {
+        uint32_t kindergarten = kz_place_at(machine, plan->places[i])->kindergarten;
+        plan->places[i] = kz_place_of(machine, kindergarten, id.birth_year, id.kind);
+    }
+}
+
+unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
+                       uint32_t out_twins[static KZ_TWINS_MAX])
+{
+    uint32_t queue = kz_application_at(machine, application)->queue;
+    uint32_t twin = application;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < KZ_TWINS_MAX; i++) {
+        uint32_t named = kz_plan_of(machine, twin)->twin;
+        twin = named == 0 ? KZ_NO_SLOT : kz_number_find(machine, named);
+        if (twin == KZ_NO_SLOT || twin == application) break;
+        if (kz_application_at(machine, twin)->queue == queue) out_twins[count++] = twin;
+    }
+    return count;
+}
+
+/* ---- The choice ---- */
+
+/* R32. */
+unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
+                        const uint64_t free[static KZ_WISHES_MAX])
+{
+    const struct kz_plan *plan = kz_plan_of(machine, application);
+    uint32_t twins[KZ_TWINS_MAX];
+    unsigned count = kz_plan_twins(machine, application, twins);
+    uint64_t wanted = 1;
+
+    for (unsigned i = 0; i < count; i++) {
+        const struct kz_application *twin = kz_application_at(machine, twins[i]);
+        if (twin->state == KZ_WAITING) wanted = 2;
+        for (unsigned wish = 0; twin->state == KZ_REFERRED && wish < plan->count; wish++) {
+            if (free[wish] > 0 && plan->places[wish] == twin->held) return wish;
+        }
+    }
+    for (; wanted > 0; wanted--) {
+        for (unsigned wish = 0; wish < plan->count; wish++) {
+            if (free[wish] >= wanted) return wish;
+        }
+    }
+    KZ_ASSERT(!"who chooses has a wish with a free place");
+    return 0;
+}

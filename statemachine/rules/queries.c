@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Questions about what the state holds. None changes anything. */
+#include "statemachine/rules/internal.h"
+
+#include <string.h>
+
+static uint32_t clamp(uint64_t count)
+{
+    return (uint32_t)kz_smaller(count, UINT32_MAX);
+}
+
+bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
+                            struct kz_application_view *out_view)
+{
+    uint32_t slot = kz_number_find(machine, number);
+    if (slot == KZ_NO_SLOT) return false;
+
+    const struct kz_application *application = kz_application_at(machine, slot);
+    const struct kz_plan *plan = kz_plan_of(machine, slot);
+    struct kz_application_view view = {
+        .number = number,
+        .queue = kz_queue_at(machine, application->queue)->id,
+        .category = application->category,
+        .state = application->state,
+        .owed = (application->flags & KZ_FLAG_OWED) != 0,
+        .applied_at = application->applied_at,
+        .position = kz_queue_position(machine, slot),
+        .unused = application->unused,
+        .by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0,
+        .extended = (application->flags & KZ_FLAG_EXTENDED) != 0,
+        .last_day = application->last_day,
+        .twin = plan->twin,
+    };
+    memcpy(view.child, application->child, KZ_ID_SIZE);
+    for (uint32_t i = 0; i < plan->count; i++)
+        view.wishes[i] = kz_place_kindergarten(machine, plan->places[i])->number;
+    if (application->state == KZ_CALLED) {
+        view.bulletin = kz_bulletin_at(machine, application->held)->index;
+        view.last_day = kz_bulletin_at(machine, application->held)->last_day;
+    }
+    if (application->state == KZ_REFERRED) {
+        view.referral = application->since;
+        view.kindergarten = kz_place_kindergarten(machine, application->held)->number;
+    }
+    *out_view = view;
+    return true;
+}
+
+bool kz_machine_secret(const struct kz_machine *machine, uint64_t number,
+                       uint8_t out_secret[static KZ_ID_SIZE])
+{
+    uint32_t slot = kz_number_find(machine, number);
+    if (slot == KZ_NO_SLOT) return false;
+    memcpy(out_secret, kz_application_at(machine, slot)->secret, KZ_ID_SIZE);
+    return true;
+}
+
+uint64_t kz_machine_next_application(const struct kz_machine *machine, uint64_t after)
+{
+    uint32_t slot = kz_number_rank(machine, after);
+    return slot < machine->applications.used ? kz_application_at(machine, slot)->number : 0;
+}
+
+static struct kz_queue_view view_of_queue(const struct kz_machine *machine, uint32_t slot)
+{
+    const struct kz_queue *queue = kz_queue_at(machine, slot);
+    return (struct kz_queue_view){
+        .id = queue->id,
+        .owed = queue->waiting[KZ_OWED].count,
+        .out_of_turn = queue->waiting[KZ_OUT_OF_TURN].count,
+        .first_priority = queue->waiting[KZ_FIRST_PRIORITY].count,
+        .general = queue->waiting[KZ_GENERAL].count,
+        .cycle = queue->cycle,
+        .calls_due = queue->calls_due,
+        .open_places = clamp(queue->open),
+    };
+}
+
+bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
+                      struct kz_queue_view *out_view)
+{
+    uint32_t slot = kz_queue_find(machine, id);
+    if (slot == KZ_NO_SLOT) return false;
+
+    *out_view = view_of_queue(machine, slot);
+    return true;
+}
+
+bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t place,
+                         struct kz_queue_view *out_view)
+{
+    const struct kz_ranked *order = &machine->queue_order;
+    if (place == 0 || place > order->count) return false;
+
+    *out_view = view_of_queue(machine, kz_slot_at(machine, order, place - 1));
+    return true;
+}
+
+static struct kz_text text_of(const struct kz_name *name)
+{
+    return (struct kz_text){name->bytes, name->size};
+}
+
+bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
+                          struct kz_territory_fields *out_territory,
+                          struct kz_policy_fields *out_policy)
+{
+    uint32_t slot = kz_territory_find(machine, number);
+    return slot != KZ_NO_SLOT &&
+           kz_machine_territory_at(machine, slot + 1, out_territory, out_policy);
+}
+
+/* ---- By place: the slot + 1, since no slot of these tables is ever freed ---- */
+
+bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t place,
+                             struct kz_territory_fields *out_territory,
+                             struct kz_policy_fields *out_policy)
+{
+    if (place == 0 || place > machine->territories.used) return false;
+
+    const struct kz_territory *territory = kz_territory_at(machine, place - 1);
+    *out_territory = (struct kz_territory_fields){territory->number, text_of(&territory->name),
+                                                  territory->utc_offset_minutes};
+    *out_policy = territory->policy;
+    return true;
+}
+
+bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t place,
+                                struct kz_kindergarten_fields *out_kindergarten)
+{
+    if (place == 0 || place > machine->kindergartens.used) return false;
+
+    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, place - 1);
+    *out_kindergarten = kindergarten->fields;
+    out_kindergarten->name = text_of(&kindergarten->name);
+    return true;
+}
+
+/* ---- Bulletins and free places. The caller keeps a cursor, which holds between two entries ----
+ */
+
+/* Returns: the territory of that NUMBER; an empty one for an unknown number. */
+static const struct kz_territory *territory_or_empty(const struct kz_machine *machine,
+                                                     uint32_t number)
+{
+    static const struct kz_territory empty;
+    uint32_t slot = kz_territory_find(machine, number);
+    return slot == KZ_NO_SLOT ? &empty : kz_territory_at(machine, slot);
+}
+
+uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territory)
+{
+    const struct kz_territory *found = territory_or_empty(machine, territory);
+    return found->bulletins.count + found->places.count;
+}
+
+/* The cursor is a rank in the territory's bulletins. */
+bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
+                              uint64_t *cursor, struct kz_bulletin_view *out_view)
+{
+    const struct kz_ranked *bulletins = &territory_or_empty(machine, territory)->bulletins;
+    if (*cursor >= bulletins->count) return false;
+
+    uint32_t slot = kz_slot_at(machine, bulletins, (uint32_t)*cursor);
+    const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
+    *cursor += 1;
+    *out_view = (struct kz_bulletin_view){
+        .index = bulletin->index,
+        .queue = kz_queue_at(machine, bulletin->queue)->id,
+        .in_priority = bulletin->stage == KZ_PRIORITY,
+        .last_day = bulletin->last_day,
+        .free_places = clamp(bulletin->free),
+        .calls_due = bulletin->calls_due,
+        .grants = bulletin->grants.count,
+    };
+    return true;
+}
+
+/* A place's free ones come in parts: 0 are the open, then each share, and last the reported. */
+static struct kz_places_view view_of_part(const struct kz_machine *machine,
+                                          const struct kz_place *place, uint32_t part)
+{
+    struct kz_queue_id id = kz_queue_at(machine, place->queue)->id;
+    struct kz_places_view view = {
+        .kindergarten = kz_kindergarten_at(machine, place->kindergarten)->number,
+        .birth_year = id.birth_year,
+        .kind = id.kind,
+        .reported = part > place->shares.count,
+    };
+    if (part == 0 || view.reported) {
+        view.free_places = clamp(view.reported ? place->reported : place->open);
+    } else {
+        const struct kz_share *share =
+            kz_share_at(machine, kz_slot_at(machine, &place->shares, part - 1));
+        view.bulletin = kz_bulletin_at(machine, share->bulletin)->index;
+        view.free_places = clamp(share->free);
+    }
+    return view;
+}
+
+/* The cursor's high half is a rank in the territory's places, its low half a part. */
+bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
+                            struct kz_places_view *out_view)
+{
+    const struct kz_ranked *places = &territory_or_empty(machine, territory)->places;
+    uint32_t part = (uint32_t)*cursor;
+
+    for (uint32_t rank = (uint32_t)(*cursor >> 32); rank < places->count; rank++, part = 0) {
+        const struct kz_place *place = kz_place_at(machine, kz_slot_at(machine, places, rank));
+        while (part <= place->shares.count + 1) {
+            struct kz_places_view view = view_of_part(machine, place, part++);
+            if (view.free_places == 0) continue;
+            *cursor = (uint64_t)rank << 32 | part;
+            *out_view = view;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- What the last entry changed ---- */
+
+bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
+                            struct kz_machine_change *out_change)
+{
+    const struct kz_touched *touched = machine->touched.items;
+    while (*cursor < machine->touched.count && touched[*cursor].object != KZ_OBJECT_APPLICATION)
+        ++*cursor;
+    if (*cursor == machine->touched.count) return false;
+
+    touched += (*cursor)++;
+    const struct kz_application *application = kz_application_at(machine, touched->slot);
+    struct kz_queue_id queue_before = {0};
+    if (touched->queue != KZ_NO_SLOT) queue_before = kz_queue_at(machine, touched->queue)->id;
+    *out_change = (struct kz_machine_change){
+        .application = application->number,
+        .applied_at = application->applied_at,
+        .applied_at_before = touched->applied_at,
+        .before = {queue_before, touched->state, touched->category,
+                   (touched->flags & KZ_FLAG_OWED) != 0, touched->unused},
+        .after = {kz_queue_at(machine, application->queue)->id, application->state,
+                  application->category, (application->flags & KZ_FLAG_OWED) != 0,
+                  application->unused},
+    };
+    return true;
+}
+
+/* ---- Figures ---- */
+
+uint64_t kz_machine_bytes(const struct kz_machine *machine)
+{
+    return machine->allocated;
+}
+
+uint64_t kz_machine_waiting(const struct kz_machine *machine)
+{
+    return machine->waiting;
+}
+
+void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figures *out_figures)
+{
+    *out_figures = (struct kz_machine_figures){
+        .applications = machine->applications.count,
+        .waiting = machine->waiting,
+        .requests = machine->requests.count,
+        .bytes = machine->allocated,
+        .application_bytes =
+            kz_table_bytes(&machine->applications) + kz_index_bytes(&machine->child_index) +
+            kz_table_bytes(&machine->numbers) + kz_table_bytes(&machine->plans) +
+            kz_index_bytes(&machine->plan_index) + kz_ranked_pool_bytes(machine->ranks),
+        .request_bytes =
+            kz_table_bytes(&machine->requests) + kz_index_bytes(&machine->request_index),
+    };
+}

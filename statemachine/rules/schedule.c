@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the clock does: the evening (R22), the morning (R23) and the calls (R25); and what it makes
+ * due (R4), for the leader, who appends these entries. */
+#include "statemachine/rules/internal.h"
+
+/* Returns: whether a `publish` or a `morning` of DATE is due: it is that date in the territory, its
+ * hour has come, and the last one was of an earlier date. */
+static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
+                   int32_t date)
+{
+    int32_t now;
+    if (kz_date_at(time, territory->utc_offset_minutes, &now) != date) return false;
+    if (type == KZ_PUBLISH)
+        return now >= territory->policy.evening && territory->last_publish < date;
+    return now >= territory->policy.morning && territory->last_morning < date;
+}
+
+/* R22, R23. */
+enum kz_result kz_judge_clock(const struct kz_machine *machine, struct kz_case *it)
+{
+    const struct kz_territory *territory = kz_territory_at(machine, it->territory);
+    const struct kz_entry *entry = it->entry;
+    if (!is_due(territory, entry->type, entry->time, entry->clock.date)) return KZ_RESULT_NOT_DUE;
+    return KZ_RESULT_OK;
+}
+
+/* ---- The evening ---- */
+
+/* R22. */
+void kz_carry_out_publish(struct kz_machine *machine, const struct kz_case *it)
+{
+    struct kz_territory *territory = kz_territory_at(machine, it->territory);
+
+    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
+    territory->last_publish = it->entry->clock.date;
+    if (territory->policy.halted == KZ_SETTING_ON) return;
+    for (uint32_t rank = 0; rank < territory->places.count; rank++)
+        kz_bulletin_publish(machine, kz_slot_at(machine, &territory->places, rank), it);
+}
+
+/* ---- The morning ---- */
+
+static void lapse(struct kz_machine *machine, const struct kz_territory *territory, uint32_t slot,
+                  int32_t date)
+{
+    const struct kz_application *application = kz_application_at(machine, slot);
+    int32_t stop_list_days = territory->policy.stop_list_days;
+    struct kz_move pause = {KZ_PAUSED, .last_day = date + stop_list_days};
+    bool by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0;
+
+    kz_place_give_back(machine, application->held);
+    if (by_grant) kz_application_count_unused(machine, slot);
+    if (stop_list_days > 0)
+        kz_application_move(machine, slot, pause);
+    else if (territory->policy.by_wishes == KZ_SETTING_ON)
+        kz_application_enter(machine, slot, KZ_RESTING);
+    else if (by_grant)
+        kz_application_wait_or_rest(machine, slot);
+    else
+        kz_application_enter(machine, slot, KZ_WAITING);
+}
+
+/* R23 a. The order in which referrals lapse together has no effect: the oldest goes first. */
+static void lapse_referrals(struct kz_machine *machine, const struct kz_territory *territory,
+                            int32_t date)
+{
+    while (territory->referrals.count > 0) {
+        struct kz_rank_key first = kz_ranked_at(machine->ranks, &territory->referrals, 0);
+        if (first.applied_at >= date) return;
+        lapse(machine, territory, first.slot, date);
+    }
+}
+
+/* R23 b. A pause that (a) began ends after this date, so it is not among them. */
+static void end_pauses(struct kz_machine *machine, const struct kz_territory *territory,
+                       int32_t date)
+{
+    while (territory->pauses.count > 0) {
+        struct kz_rank_key first = kz_ranked_at(machine->ranks, &territory->pauses, 0);
+        if (first.applied_at >= date) return;
+        bool rests = territory->policy.by_wishes == KZ_SETTING_ON;
+        kz_application_enter(machine, first.slot, rests ? KZ_RESTING : KZ_WAITING);
+    }
+}
+
+/* R23 c. */
+static void end_bulletins(struct kz_machine *machine, const struct kz_queue *queue, int32_t date)
+{
+    for (uint32_t rank = queue->bulletins.count; rank > 0; rank--) {
+        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank - 1);
+        const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
+        if (bulletin->stage == KZ_PRIORITY && bulletin->last_day < date)
+            kz_bulletin_end(machine, slot);
+    }
+}
+
+/* R23 d. */
+static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
+                           int64_t morning, int32_t last_day)
+{
+    uint64_t callable = kz_waiting_count(queue); /* less the calls given by this morning */
+    for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
+        uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
+        struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
+        if (bulletin->stage == KZ_PUBLISHED && bulletin->published_at < morning) {
+            uint64_t calls = kz_smaller(bulletin->free, callable);
+            kz_bulletin_set_calls_due(machine, slot, (uint32_t)calls);
+            bulletin->stage = KZ_PRIORITY;
+            bulletin->last_day = last_day;
+            callable -= calls;
+        }
+    }
+}
+
+/* R26. */
+static int32_t access_last_day(const struct kz_machine *machine,
+                               const struct kz_policy_fields *policy, int32_t date)
+{
+    if (policy->access_unit == KZ_CALENDAR_DAYS) return date + policy->access_days - 1;
+    return kz_calendar_working_day(machine, date, policy->access_days);
+}
+
+/* R23. */
+void kz_carry_out_morning(struct kz_machine *machine, const struct kz_case *it)
+{
+    int32_t date = it->entry->clock.date;
+    struct kz_territory *territory = kz_territory_at(machine, it->territory);
+    const struct kz_policy_fields *policy = &territory->policy;
+
+    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
+    territory->last_morning = date;
+    lapse_referrals(machine, territory, date);
+    end_pauses(machine, territory, date);
+    int64_t morning = kz_local_instant(date, policy->morning, territory->utc_offset_minutes);
+    int32_t last_day = access_last_day(machine, policy, date);
+    uint32_t slot;
+    for (uint32_t i = 0; (slot = kz_queue_in_order(machine, territory->number, i)) != KZ_NO_SLOT;
+         i++) {
+        const struct kz_queue *queue = kz_queue_at(machine, slot);
+        end_bulletins(machine, queue, date);
+        open_bulletins(machine, queue, morning, last_day);
+    }
+}
+
+/* ---- The calls ---- */
+
+/* R25. */
+enum kz_result kz_judge_grant(const struct kz_machine *machine, struct kz_case *it)
+{
+    const struct kz_application *application = kz_application_at(machine, it->application);
+    struct kz_turns turns;
+
+    if (!kz_turns_begin(&turns, machine, kz_queue_at(machine, application->queue)))
+        return KZ_RESULT_NOT_DUE;
+    if (kz_turns_bulletin(&turns) != it->entry->grant.bulletin) return KZ_RESULT_NOT_DUE;
+    if (!kz_turns_next(&turns, &it->turn) || it->turn.application != it->application)
+        return KZ_RESULT_NOT_NEXT;
+    return KZ_RESULT_OK;
+}
+
+void kz_carry_out_grant(struct kz_machine *machine, const struct kz_case *it)
+{
+    const struct kz_application *application = kz_application_at(machine, it->application);
+    struct kz_queue *queue = kz_queue_at(machine, application->queue);
+    const struct kz_turn *turn = &it->turn;
+    uint32_t twins[KZ_TWINS_MAX];
+    unsigned count = kz_plan_twins(machine, it->application, twins);
+    if ((application->flags & KZ_FLAG_OWED) != 0) count = 0;
+
+    if (turn->cycle != queue->cycle)
+        kz_digest_touch(machine, KZ_OBJECT_QUEUE, application->queue, &queue->marks);
+    queue->cycle = turn->cycle;
+    if (turn->bulletin != KZ_NO_SLOT)
+        kz_bulletin_set_calls_due(machine, turn->bulletin,
+                                  kz_bulletin_at(machine, turn->bulletin)->calls_due - 1);
+    if (turn->place != KZ_NO_SLOT)
+        kz_claim_take(machine, it, turn->place, turn->share);
+    else
+        kz_application_move(
+            machine, it->application,
+            (struct kz_move){KZ_CALLED, .held = turn->bulletin, .since = it->index});
+    for (unsigned i = 0; i < count; i++) {
+        if (kz_application_at(machine, twins[i])->state == KZ_WAITING)
+            kz_application_owe(machine, twins[i]);
+    }
+}
+
+/* ---- What is due ---- */
+
+/* An entry stamped now is never before the last one (R1). */
+static int64_t stamp(const struct kz_machine *machine, int64_t now)
+{
+    return now > machine->time ? now : machine->time;
+}
+
+/* The morning's hour comes before the evening's, so where both are due, after a night without a
+ * leader, the morning goes first: places that lapse in it are published with the evening's. */
+static uint32_t due_in_territory(const struct kz_territory *territory, int64_t time,
+                                 struct kz_entry *out_entries, uint32_t capacity)
+{
+    int32_t date = kz_local_date(time, territory->utc_offset_minutes);
+    struct kz_clock_fields fields = {territory->number, date};
+    uint32_t count = 0;
+    if (date < KZ_DATE_MIN || date > KZ_DATE_MAX) return 0;
+
+    if (count < capacity && is_due(territory, KZ_MORNING, time, date))
+        out_entries[count++] = (struct kz_entry){KZ_MORNING, .time = time, .clock = fields};
+    if (count < capacity && is_due(territory, KZ_PUBLISH, time, date))
+        out_entries[count++] = (struct kz_entry){KZ_PUBLISH, .time = time, .clock = fields};
+    return count;
+}
+
+/* Hands out a queue's calls. */
+static uint32_t due_in_queue(const struct kz_machine *machine, const struct kz_queue *queue,
+                             int64_t time, struct kz_entry *out_entries, uint32_t capacity)
+{
+    struct kz_turns turns;
+    struct kz_turn turn;
+    uint32_t count = 0;
+
+    (void)kz_turns_begin(&turns, machine, queue);
+    while (count < capacity) {
+        uint64_t bulletin = kz_turns_bulletin(&turns);
+        if (!kz_turns_next(&turns, &turn)) break;
+        uint64_t number = kz_application_at(machine, turn.application)->number;
+        out_entries[count++] =
+            (struct kz_entry){KZ_GRANT, .time = time, .grant = {number, bulletin}};
+    }
+    return count;
+}
+
+uint32_t kz_machine_due(const struct kz_machine *machine, int64_t now, struct kz_entry *out_entries,
+                        uint32_t capacity)
+{
+    int64_t time = stamp(machine, now);
+    uint32_t count = 0;
+    for (uint32_t rank = 0; rank < machine->territory_order.count; rank++) {
+        uint32_t slot = kz_slot_at(machine, &machine->territory_order, rank);
+        count += due_in_territory(kz_territory_at(machine, slot), time, out_entries + count,
+                                  capacity - count);
+    }
+    if (count > 0) return count;
+
+    for (uint32_t rank = 0; rank < machine->calling.count && count < capacity; rank++) {
+        uint32_t slot = kz_slot_at(machine, &machine->calling, rank);
+        count += due_in_queue(machine, kz_queue_at(machine, slot), time, out_entries + count,
+                              capacity - count);
+    }
+    return count;
+}
+
+bool kz_machine_is_calling(const struct kz_machine *machine)
+{
+    return machine->calling.count > 0;
+}
+
+/* Returns: the first time ≥ TIME at which the local clock shows MINUTES on a date after LAST. */
+static int64_t next_instant(const struct kz_territory *territory, int64_t time, int32_t minutes,
+                            int32_t last)
+{
+    int32_t offset = territory->utc_offset_minutes;
+    int32_t date = kz_local_date(time, offset);
+    if (last != KZ_DATE_NEVER && date <= last) date = last + 1;
+    if (date < KZ_DATE_MIN) date = KZ_DATE_MIN;
+    if (date > KZ_DATE_MAX) return INT64_MAX;
+
+    int64_t instant = kz_local_instant(date, minutes, offset);
+    return instant > time ? instant : time;
+}
+
+int64_t kz_machine_next_due(const struct kz_machine *machine, int64_t now)
+{
+    int64_t time = stamp(machine, now);
+    int64_t next = INT64_MAX;
+    for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
+        const struct kz_territory *territory = kz_territory_at(machine, slot);
+        int64_t evening =
+            next_instant(territory, time, territory->policy.evening, territory->last_publish);
+        int64_t morning =
+            next_instant(territory, time, territory->policy.morning, territory->last_morning);
+        if (evening < next) next = evening;
+        if (morning < next) next = morning;
+    }
+    return next;
+}

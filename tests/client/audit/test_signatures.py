@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Signed entries of a ledger, signed here by openssl: test_signatures.py KEZEK-AUDIT.
+
+The text that is signed is made with the second encoder, tests/statemachine/record/golden/generate.
+"""
+
+import base64
+import hashlib
+import importlib.machinery
+import importlib.util
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import unittest
+
+import audit
+
+GOLDEN = pathlib.Path(__file__).parents[2] / "statemachine/record" / "golden" / "generate"
+CLUSTER = "c1" * 16
+MEMBERSHIP = audit.MEMBERSHIP | {"cluster": CLUSTER}
+CLERK = {"number": 2, "role": "clerk", "territory": 0, "kindergarten": 0}
+
+
+def load(path):
+    loader = importlib.machinery.SourceFileLoader("golden", str(path))
+    module = importlib.util.module_from_spec(importlib.util.spec_from_loader("golden", loader))
+    loader.exec_module(module)
+    return module
+
+
+golden = load(GOLDEN)
+
+
+def openssl(*words, data=None):
+    return subprocess.run(["openssl", *map(str, words)], input=data, capture_output=True, check=True).stdout
+
+
+def r_and_s(der):
+    """An ECDSA signature in DER as two numbers of 32 bytes."""
+    numbers, rest = b"", der[2:]
+    while rest:
+        numbers += int.from_bytes(rest[2:2 + rest[1]], "big").to_bytes(32, "big")
+        rest = rest[2 + rest[1]:]
+    return numbers
+
+
+class Key:
+    """A key in a file."""
+
+    def __init__(self, path, *kind):
+        self.path = path
+        openssl("genpkey", "-out", path, "-algorithm", *kind)
+        self.spki = openssl("pkey", "-in", path, "-pubout", "-outform", "DER")
+        self.hash = hashlib.sha256(self.spki).hexdigest()
+        self.is_ed25519 = kind[0] == "ed25519"
+
+    def sign(self, line, cluster=CLUSTER):
+        """The entry LINE with a signature, made a second before its time."""
+        empty = {"signed_at": line["time"] - 1000, "key": "", "signature": ""}
+        trailer = len(golden.signature(empty))
+        text = (b"kezek command v1\n" + bytes.fromhex(cluster)
+                + golden.record(line | empty | {"time": empty["signed_at"]})[:-trailer])
+        file = self.path.with_suffix(".text")
+        file.write_bytes(text)
+        if self.is_ed25519:
+            made = openssl("pkeyutl", "-sign", "-rawin", "-inkey", self.path, "-in", file)
+        else:
+            made = r_and_s(openssl("dgst", "-sha256", "-sign", self.path, file))
+        return line | empty | {"key": base64.b64encode(self.spki).decode(), "signature": base64.b64encode(made).decode()}
+
+
+class Signatures(audit.Case):
+    """Actor 1 is an administrator, actor 2 a clerk with a key of the other kind."""
+
+    def setUp(self):
+        super().setUp()
+        self.count = 0
+        self.administrator = Key(self.place / "administrator", "ed25519")
+        self.clerk = Key(self.place / "clerk", "EC", "-pkeyopt", "ec_paramgen_curve:P-256")
+        self.lines = [MEMBERSHIP]
+        self.add("territory", territory=1, name="Қарағанды", utc_offset_minutes=300)
+        self.add("actor", number=1, role="administrator", territory=0, kindergarten=0, key_hash=self.administrator.hash)
+        self.add("actor", self.administrator, actor=1, **CLERK, key_hash=self.clerk.hash)
+        child = {"territory": 1, "birth_year": 2021, "kind": "ordinary", "category": "general", "evidence": "00" * 16}
+        self.add("application", self.clerk, actor=2, **child, child="07" * 16, secret_hash="08" * 32)
+        self.add("reclassify", actor=2, application=5, category="first_priority", evidence="09" * 16)
+        self.add("withdraw", self.clerk, actor=2, application=5, request="0a" * 16)
+
+    def add(self, type_, key=None, actor=0, **fields):
+        """Appends an entry, signed when there is a KEY."""
+        index = len(self.lines) + 1
+        line = {"index": index, "time": MEMBERSHIP["time"] + index, "actor": actor, "type": type_} | fields
+        self.lines.append(key.sign(line) if key else line)
+
+    def verify(self, code, *arguments):
+        data = self.place / f"ledger-{self.count}"
+        self.count += 1
+        self.import_text(0, audit.lines_of(*self.lines), data)
+        return self.expect(code, "verify", "--data", data, *arguments)
+
+    def test_right_ones_are_verified_and_counted(self):
+        self.add("withdraw", actor=9, application=5)
+        rows = [line.split() for line in self.verify(0, "--by", "actor").out.splitlines()]
+        self.assertIn(["administrator", "1", "1", "1", "0"], rows)
+        self.assertIn(["clerk", "2", "3", "2", "0"], rows)
+        self.assertIn(["before", "the", "first", "actor", "2", "0", "0"], rows)
+        self.assertIn(["an", "unknown", "actor", "9", "1", "0", "1"], rows)
+        said = self.verify(0).out
+        self.assertIn("not signed, though of staff: 1, the last is entry 6.", said)
+        self.assertRegex(said, r"(?m)^clerk +3 +2 +0$")
+
+    def test_an_export_keeps_them(self):
+        self.import_text(0, audit.lines_of(*self.lines))
+        text = self.export()
+        exported = [json.loads(line) for line in text.splitlines()]
+        self.assertEqual(exported[0]["cluster"], CLUSTER)
+        self.assertEqual(exported[4]["signature"], self.lines[4]["signature"])
+        self.import_text(0, text, self.place / "again")
+        self.assertEqual(self.export(self.place / "again"), text)
+
+    def test_whatever_is_changed_is_found_and_named(self):
+        other = self.lines[6]
+        changes = {
+            "actor": 1,
+            "category": "out_of_turn",
+            "secret_hash": "09" * 32,
+            "request": "01" * 16,
+            "signed_at": self.lines[4]["signed_at"] + 1,
+            "signature": other["signature"],
+            "key": self.lines[3]["key"],
+        }
+        right = self.lines[4]
+        for name, value in changes.items():
+            with self.subTest(changed=name):
+                self.lines[4] = right | {name: value}
+                self.assertIn("entry 5 is bad", self.verify(7).error)
+
+    def test_the_leaders_time_is_not_signed(self):
+        self.lines[4]["time"] += 1
+        self.verify(0)
+
+    def test_a_signature_is_for_one_cluster(self):
+        self.lines[0] = MEMBERSHIP | {"cluster": "c2" * 16}
+        self.assertIn("entry 4 is bad: its signature is not that of its content", self.verify(7).error)
+
+    def test_the_key_is_the_one_that_the_actor_had_then(self):
+        new = Key(self.place / "new", "ed25519")
+        change = {"number": 1, "role": "administrator", "territory": 0, "kindergarten": 0, "key_hash": new.hash}
+        self.add("actor", self.administrator, actor=1, **change)
+        self.add("calendar", new, actor=1, date="2026-12-16", working=False)
+        self.verify(0)
+        self.add("calendar", self.administrator, actor=1, date="2026-12-17", working=False)
+        self.assertIn("entry 10 is bad: it is not signed with the key that its actor had", self.verify(7).error)
+
+    @unittest.skipIf("KZ_SHORT" in os.environ, "the attacks run it: it verifies 8,000 signatures")
+    def test_the_first_of_thousands_is_named(self):
+        good = self.lines[4]
+        for number in range(4200):
+            self.lines.append(good | {"index": 8 + number, "time": self.lines[6]["time"]})
+        self.verify(0)
+        for index in (4000, 4150):
+            self.lines[index - 1] = self.lines[index - 1] | {"evidence": "01" * 16}
+        self.assertIn("entry 4000 is bad", self.verify(7).error)
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = pathlib.Path(sys.argv[1])
+    unittest.main(argv=sys.argv[:1])

@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+add_test(NAME cli COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli.py)
+add_test(NAME cli_load COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli_load.py)
+add_test(NAME cli_questions COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli_questions.py)
+add_test(NAME cli_members COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_cli_members.py)
+add_test(NAME cli_completion COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_completion.py)
+set_tests_properties(cli cli_questions cli_members cli_load cli_completion PROPERTIES ENVIRONMENT
+    "KEZEK=$<TARGET_FILE:kezek>;KEZEK_MANUAL=${PROJECT_BINARY_DIR}/client/cli/kezek.1")
+set_tests_properties(cli cli_members PROPERTIES COST 20)
+
+if(TARGET kezek-audit)
+    add_test(NAME snapshot COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_snapshot.py)
+    add_test(NAME snapshot_restore COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_restore.py)
+    set_tests_properties(snapshot snapshot_restore PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_FAILING_CALLS=${PROJECT_BINARY_DIR}/bin/libkezek-failing-calls.so")
+endif()
+
+if(TARGET kezek-audit AND TARGET kezek-gateway)
+    add_test(NAME client_io_errors COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_io_errors.py)
+    set_tests_properties(client_io_errors PROPERTIES ENVIRONMENT
+        "KEZEK=$<TARGET_FILE:kezek>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>;KEZEK_GATEWAY=$<TARGET_FILE:kezek-gateway>")
+endif()
+
+if(TARGET kezekd)
+    add_test(NAME cli_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_live.py)
+    add_test(NAME older_register_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_older_register.py)
+    add_test(NAME keys_live COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_keys.py)
+    set_tests_properties(cli_live older_register_live keys_live PROPERTIES
+        ENVIRONMENT "KEZEK=$<TARGET_FILE:kezek>;KEZEKD=$<TARGET_FILE:kezekd>;KEZEK_AUDIT=$<TARGET_FILE:kezek-audit>")
+    kz_shorten(keys_live)
+endif()

@@ -1,0 +1,68 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Thousands at once: they claim open places, and they listen."""
+import collections
+import json
+import pathlib
+import secrets
+import sys
+import unittest
+
+import portal
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "statemachine/rules"))
+
+from model import stories  # noqa: E402
+
+FAMILIES, PLACES = 3000, 100
+
+
+def claim_of(number: int, code: portal.Code) -> bytes:
+    body = json.dumps({"kindergartens": [1]})
+    return (f"POST /api/v1/applications/{number}/claim HTTP/1.1\r\nHost: a\r\nConnection: close\r\n"
+            f"Authorization: Receipt {code.digits}\r\nIdempotency-Key: {secrets.token_hex(16)}\r\n"
+            f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
+
+
+def ask_at_once(town: portal.Town, requests: list[bytes]) -> dict[bytes, tuple[str, str | None]]:
+    """Returns: the status and the type of problem that each request got."""
+    lines = {request: town.connect() for request in requests}
+    for request, line in lines.items():
+        line.sendall(request)
+    answers = {}
+    for request, line in lines.items():
+        with line, line.makefile("rb") as answer:
+            status, body = answer.readline().split()[1], answer.read().partition(b"\r\n\r\n")[2]
+            answers[request] = status.decode(), json.loads(body).get("type")
+    return answers
+
+
+class Rush(unittest.TestCase):
+    def test_each_claim_is_answered_and_each_place_taken_once(self):
+        portal.raise_files()
+        entries = stories.open_places(FAMILIES, PLACES).entries
+        numbers = [entry["index"] for entry in entries if entry["type"] == "application"]
+        with portal.Town("2026-11-20T10:00:00+05:00", entries=entries) as town:
+            claims = [claim_of(number, portal.Code(i.to_bytes(16, "big"))) for i, number in enumerate(numbers)]
+            answers = ask_at_once(town, claims)
+            # On a slow machine the time of some runs out. They ask again with the same key, as pages do.
+            answers |= ask_at_once(town, [claim for claim, answer in answers.items() if answer == ("504", "unknown")])
+            self.assertEqual(collections.Counter(answers.values()),
+                             {("200", None): PLACES, ("409", "no_place"): FAMILIES - PLACES})
+
+    def test_who_listens_too_late_is_told_to_ask_instead(self):
+        with portal.Town("2026-11-20T10:00:00+05:00") as town:
+            town.fill_listeners()
+            self.assertEqual(town.get("/api/v1/events")[0], 503)
+            for listener in town.listeners:
+                listener.close()
+            town.wait_for(lambda: self.is_heard(town))
+
+    def is_heard(self, town: portal.Town) -> bool:
+        with town.connect() as line:
+            line.sendall(b"GET /api/v1/events HTTP/1.1\r\nHost: a\r\n\r\n")
+            return line.recv(12) == b"HTTP/1.1 200"
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,43 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""The sample configuration is right, and has all that an operator may want."""
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+import portal
+
+SAMPLE = pathlib.Path(__file__).resolve().parents[3] / "ops/systemd/gateway.conf.example"
+MESSAGES = SAMPLE.with_name("messages.conf.example")
+ELSEWHERE = {"endpoints", "config", "check-config", "help", "version", "demo", "demo-key", "demo-clock-file", "push-test"}
+
+
+class Sample(unittest.TestCase):
+    def test_it_has_every_option(self):
+        said = subprocess.run([portal.GATEWAY, "--help"], check=True, capture_output=True, text=True).stdout
+        for sample, part in (SAMPLE, said.split("options of keys:")[0]), (MESSAGES, said.split("options of messages:")[1]):
+            options = set(re.findall(r"^  --([a-z-]+) ", part, re.MULTILINE)) - ELSEWHERE
+            keys = re.findall(r"^(?:# )?([a-z-]+) = ", sample.read_text(), re.MULTILINE)
+            self.assertEqual(sorted(keys), sorted(options))
+
+    def test_it_is_right(self):
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write(re.sub(r"^# (?=[a-z-]+ = )", "", SAMPLE.read_text(), flags=re.MULTILINE))
+            file.flush()
+            subprocess.run([portal.GATEWAY, "--check-config", "--config", file.name], check=True)
+        subprocess.run([portal.GATEWAY, "messages", "--check-config", "--config", MESSAGES], check=True)
+
+    def test_a_long_line_is_refused_and_the_rest_of_a_long_comment_is_no_setting(self):
+        for start, code, said in (("# ", 0, ""), ("data = /", 2, ":1: the line is too long; allowed: 198 bytes")):
+            with self.subTest(start), tempfile.NamedTemporaryFile("w") as file:
+                file.write(start + "x" * (199 - len(start)) + "open-entries = nonsense\ndata = here\nkey = key\n")
+                file.flush()
+                done = subprocess.run([portal.GATEWAY, "--check-config", "--config", file.name], capture_output=True, text=True)
+                self.assertEqual(done.returncode, code, done.stderr)
+                self.assertIn(said, done.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()

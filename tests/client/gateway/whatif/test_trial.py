@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-gateway trial` against a count over the naive model: test_trial.py KEZEK-AUDIT KEZEK-GATEWAY KEZEK-VILLAGE"""
+
+from __future__ import annotations
+
+import collections
+import datetime
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import unittest
+
+TESTS = pathlib.Path(__file__).resolve().parents[3]
+sys.path[:0] = [str(TESTS / "client/audit"), str(TESTS / "statemachine/rules")]
+
+import audit  # noqa: E402
+from model.histories import generate  # noqa: E402
+from model.localtime import local_date  # noqa: E402
+from model.model import Model  # noqa: E402
+
+AUDIT, GATEWAY, VILLAGE = sys.argv[1:4]
+DAYS = 183
+SHORT, REFUSED = 3, 4
+USUAL = {"evening": "18:00", "morning": "07:00", "first_priority": 1, "general": 3, "access_days": 3, "access_unit": "working",
+         "referral_days": 5, "stop_list_days": 0, "unused_limit": 3, "register_closed": False, "by_wishes": False,
+         "halted": False}
+
+
+def seeds(count: int) -> range:
+    return range(1, 2 if "KZ_SHORT" in os.environ else count + 1)
+
+
+class Count:
+    """What became of a town's places from its first morning in the last DAYS on, by looking at all before and after."""
+
+    def __init__(self, entries: list[dict], territory: int) -> None:
+        self.model = Model()
+        self.territory = territory
+        self.given = collections.Counter()
+        self.free: dict[tuple, list[datetime.date]] = collections.defaultdict(list)
+        self.days: list[int] = []
+        self.has_begun = False
+        for entry in entries:
+            if self.has_begun:
+                self.take(entry)
+            else:
+                self.model.apply(entry)
+            is_morning = entry["type"] == "morning" and entry["territory"] == territory and entry["result"] == "ok"
+            if is_morning and not self.has_begun and entry["time"] >= entries[-1]["time"] - DAYS * 86_400_000:
+                self.has_begun = True
+                self.settle(entry)
+
+    def places(self) -> dict[tuple, int]:
+        """How many are free, by kindergarten, birth year and kind."""
+        state, free = self.model.state, collections.Counter()
+        for places in state.reported, state.open:
+            for place, count in places.items():
+                free[place] += count
+        for bulletin in state.bulletins:
+            for kindergarten, count in bulletin.places.items() if bulletin.stage != "over" else ():
+                free[kindergarten, *bulletin.queue[1:]] += count
+        return {place: n for place, n in free.items() if state.kindergartens[place[0]].territory == self.territory}
+
+    def settle(self, entry: dict) -> None:
+        """Dates what has become free, and forgets what is not."""
+        today = local_date(entry["time"], self.model.state.territories[self.territory].utc_offset_minutes)
+        places = self.places()
+        for place in {*places, *self.free}:
+            dates = self.free[place]
+            while len(dates) < places.get(place, 0):
+                dates.append(today)
+            while len(dates) > places.get(place, 0):
+                since = dates.pop(0 if entry["type"] in ("claim", "grant") else -1)
+                if entry["type"] in ("claim", "grant"):
+                    self.days.append((today - since).days)
+        self.today = today
+
+    def take(self, entry: dict) -> None:
+        applications = self.model.state.applications
+        before = {n: a.state for n, a in applications.items()}
+        self.model.apply(entry)
+        for number, state in before.items():
+            now = applications[number]
+            if now.territory != self.territory or (state == "referred") == (now.state == "referred"):
+                continue
+            if now.state == "referred":
+                is_turn = entry["type"] == "grant" or now.referral.by_grant
+                self.given["by_turn" if is_turn else "by_speed"] += 1
+            elif now.state != "enrolled":
+                self.given["returned"] += 1
+        self.settle(entry)
+
+    def figures(self) -> dict[str, int | None]:
+        left = [(self.today - since).days for dates in self.free.values() for since in dates]
+        days = sorted(self.days + left)
+        quantile = {name: days[-(-len(days) * tenths // 10) - 1] if days else None
+                    for name, tenths in (("half_days", 5), ("most_days", 9))}
+        return {name: self.given[name] for name in ("by_turn", "by_speed", "returned")} | quantile | {"left": len(left)}
+
+
+class Trials(audit.Case):
+    def tried(self, territory: int, code: int = 0, **changes: object) -> dict:
+        policy = {"type": "policy", "territory": territory} | USUAL | changes
+        done = subprocess.run([GATEWAY, "trial", self.data], input=json.dumps(policy), capture_output=True, text=True)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return json.loads(done.stdout or "{}")
+
+    def village(self, seed: int, *options: str) -> list[dict]:
+        lines = subprocess.run([VILLAGE, str(seed), *options], capture_output=True, text=True, check=True).stdout
+        self.data = self.place / "-".join(["village", str(seed), *options])
+        self.import_text(0, lines, self.data)
+        return [json.loads(line) for line in lines.splitlines()]
+
+    def test_what_was_is_what_the_ledger_says_and_the_same_settings_change_nothing(self):
+        for seed in seeds(4):
+            with self.subTest(seed=seed):
+                count = Count(self.village(seed), 2)
+                tried = self.tried(2)
+                self.assertEqual(tried["was"], count.figures())
+                self.assertEqual(tried["with"], tried["was"])
+                self.assertEqual(tried["to"], "2021-06-08")
+        for seed in seeds(3):
+            with self.subTest(seed=seed, by_wishes=True):
+                count = Count(self.village(seed, "by-wishes"), 2)
+                tried = self.tried(2, by_wishes=True)
+                self.assertEqual((tried["was"], tried["with"]), (count.figures(), count.figures()))
+
+    def test_other_settings_have_the_effect_that_they_must(self):
+        self.village(7)
+        was = self.tried(2)["was"]
+        one_day = self.tried(2, access_days=1)["with"]
+        self.assertLess(one_day["by_turn"], was["by_turn"])
+        self.assertGreater(one_day["by_speed"], was["by_speed"])
+        self.assertGreater(self.tried(2, referral_days=1)["with"]["returned"], was["returned"])
+        wished = self.tried(2, by_wishes=True)["with"]
+        self.assertGreater(wished["by_turn"], was["by_turn"])
+        self.assertLess(wished["by_speed"], was["by_speed"])
+        halted = self.tried(2, halted=True)["with"]
+        self.assertGreater(halted["left"], was["by_turn"] // 2)
+        self.assertGreater(halted["half_days"], was["half_days"])
+
+    def test_a_short_history_and_impossible_settings_are_told(self):
+        entries = self.village(1)
+        self.tried(2, REFUSED, morning="19:00")
+        self.tried(3, SHORT)
+        self.data = self.place / "short"
+        self.import_text(0, audit.lines_of(*entries[:350]), self.data)
+        self.tried(2, SHORT)
+
+    def test_any_history_can_be_tried(self):
+        for seed in seeds(5):
+            with self.subTest(seed=seed):
+                entries = list(generate(seed, 2000, actors=seed % 2 == 1))
+                mornings = (entry["territory"] for entry in entries if entry["type"] == "morning" and entry["result"] == "ok")
+                town = collections.Counter(mornings).most_common(1)[0][0]
+                self.data = self.place / f"history-{seed}"
+                self.import_text(0, audit.lines_of(*entries), self.data)
+                expected = Count(entries, town).figures()
+                for by_wishes in False, True:
+                    tried = self.tried(town, by_wishes=by_wishes, access_days=1, register_closed=True)
+                    self.assertEqual(tried["was"], expected)
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = pathlib.Path(AUDIT)
+    unittest.main(argv=sys.argv[:1] + sys.argv[4:])

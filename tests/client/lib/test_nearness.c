@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* I/O that connects to all endpoints at once: which node the client speaks with, and for how long.
+ */
+#include "tests/client/lib/scripted.h"
+
+#define A "a:1"
+#define B "b:2"
+#define C "c:3"
+
+#define MINUTE_MS 60000
+
+static struct scripted script;
+static unsigned told;
+static char told_text[512];
+
+static void on_state(void *data, const struct kezek_state *state)
+{
+    (void)data;
+    told++;
+    (void)snprintf(told_text, sizeof told_text, "%s", state->text);
+}
+
+static int begin(void **state)
+{
+    const struct kezek_options options = {sizeof options, .endpoints = A "," B "," C,
+                                          .any_node = true, .on_state = on_state};
+    (void)state;
+    scripted_init_options(&script, &options);
+    kezek_client_race(script.client);
+    told = 0;
+    return 0;
+}
+
+static int end(void **state)
+{
+    (void)state;
+    scripted_finish(&script);
+    return 0;
+}
+
+/* The client names ADDRESSES, each a letter, and nothing more. */
+static void expect_race(const char *addresses)
+{
+    char address[KEZEK_ADDRESS_SIZE];
+
+    for (; *addresses != '\0'; addresses++) {
+        assert_int_equal(kezek_client_want(script.client, address), KEZEK_WANT_CONNECT);
+        assert_int_equal(address[0], *addresses);
+    }
+    scripted_expect_nothing(&script);
+}
+
+static void connect_to(const char *address)
+{
+    kezek_client_on_connected_to(script.client, script.now_ms, address);
+    far_end_begin(&script.end, script.key);
+    (void)scripted_expect(&script, KZ_MESSAGE_HELLO);
+}
+
+/* ADDRESS is connected to after MS, and its node welcomes the client. */
+static void win(const char *address, uint64_t ms)
+{
+    scripted_pass(&script, ms);
+    connect_to(address);
+    scripted_welcome(&script, (uint64_t)(address[0] - 'a') + 1, 1, A);
+    scripted_expect_nothing(&script);
+}
+
+static void refuse(const char *address)
+{
+    kezek_client_on_refused(script.client, script.now_ms, address, "connection refused");
+}
+
+static void stays_with_the_node_that_is_connected_first(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    win(C, 1);
+    assert_string_equal(told_text, C ": connected to node 3");
+    scripted_submit(&script, 1);
+    (void)scripted_expect_submit(&script, 1, 1);
+}
+
+static void one_that_is_down_is_told_and_the_others_go_on(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    refuse(A);
+    assert_string_equal(told_text, A ": connection refused");
+    scripted_expect_nothing(&script);
+    win(B, 40);
+    assert_int_equal(told, 2);
+}
+
+static void waits_only_after_all_were_refused(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    refuse(B);
+    refuse(A);
+    refuse(C);
+    assert_int_equal(told, 3);
+    scripted_expect_nothing(&script);
+    scripted_pass(&script, 40);
+    expect_race("abc");
+}
+
+static void a_node_that_does_not_greet_is_left_for_the_nearest_of_the_others(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    kezek_client_on_connected_to(script.client, script.now_ms, B);
+    scripted_pass(&script, 2000);
+    scripted_expect_close(&script);
+    expect_race("ac");
+    win(C, 1);
+    scripted_lose(&script);
+    expect_race("ab"); /* B counts again, as another one was of use since */
+}
+
+static void looks_for_a_nearer_node_while_nobody_waits(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    win(B, 30);
+    scripted_pass(&script, MINUTE_MS - 1);
+    scripted_expect_nothing(&script);
+    scripted_submit(&script, 1);
+    uint64_t tag = scripted_expect_submit(&script, 1, 1);
+    scripted_pass(&script, 1000);
+    scripted_welcome(&script, 2, 1, A);
+    for (unsigned i = 0; i < 60; i++) { /* the answer takes its time */
+        scripted_pass(&script, 1000);
+        scripted_expect_nothing(&script);
+        scripted_welcome(&script, 2, 1, A);
+    }
+    scripted_answer(&script, tag, 1, (struct kz_answer){.index = 9});
+    scripted_pass(&script, 0);
+    scripted_expect_close(&script);
+    expect_race("bca"); /* of equally near ones it keeps the present one */
+    win(A, 0);
+    assert_int_equal(told, 2);
+    scripted_pass(&script, 1000ULL * MINUTE_MS);
+    scripted_expect_nothing(&script); /* none can be nearer */
+}
+
+static void looks_less_and_less_often(void **state)
+{
+    uint64_t last = 0;
+    (void)state;
+    for (unsigned i = 0; i < 12; i++) {
+        expect_race(i == 0 ? "abc" : "bca");
+        if (i > 0) refuse(A); /* for good */
+        win(B, 30);
+        uint64_t wait = kezek_client_deadline(script.client) - script.now_ms;
+        assert_true(wait >= last && wait >= MINUTE_MS && wait < 120ULL * MINUTE_MS);
+        last = wait;
+        scripted_pass(&script, wait);
+        scripted_expect_close(&script);
+    }
+    assert_true(last >= 60ULL * MINUTE_MS);
+    assert_int_equal(told, 1); /* nothing new */
+}
+
+static void say_behind(uint64_t node, bool is_behind)
+{
+    uint8_t bytes[256];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    const struct kz_welcome welcome = {
+        .cluster = {7}, .node = node, .leader = 1, .leader_client = {A, 3}, .is_behind = is_behind};
+    kz_welcome_encode(&writer, 0, &welcome);
+    scripted_say(&script, &writer);
+}
+
+static void the_only_node_is_not_left(void **state)
+{
+    const struct kezek_options options = {sizeof options, .endpoints = A, .any_node = true};
+    (void)state;
+    scripted_init_options(&script, &options);
+    kezek_client_race(script.client);
+    expect_race("a");
+    win(A, 50);
+    say_behind(1, true);
+    scripted_pass(&script, 1000ULL * MINUTE_MS);
+    scripted_expect_nothing(&script);
+    scripted_finish(&script);
+}
+
+static void a_node_that_falls_behind_is_left(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    win(B, 1);
+    say_behind(2, false);
+    scripted_expect_nothing(&script);
+    say_behind(2, true);
+    scripted_expect_close(&script);
+    assert_string_equal(told_text, B ": it is behind the others");
+    expect_race("ac");
+    win(C, 9);
+}
+
+static void one_that_is_behind_will_do_if_all_are(void **state)
+{
+    (void)state;
+    static const char *const addresses[] = {A, B, C};
+    for (unsigned i = 0; i < COUNT_OF(addresses); i++) {
+        expect_race("abc" + i);
+        connect_to(addresses[i]);
+        say_behind(i + 1, true);
+        scripted_expect_close(&script);
+    }
+    scripted_pass(&script, 500);
+    expect_race("abc");
+    connect_to(B);
+    say_behind(2, true);
+    scripted_expect_nothing(&script);
+}
+
+/* Its city is cut off: after one look at the others, it is asked again. */
+static void a_node_without_a_leader_answers_if_no_other_does(void **state)
+{
+    (void)state;
+    expect_race("abc");
+    win(B, 1);
+    scripted_welcome(&script, 2, 0, NULL);
+    scripted_pass(&script, 1000);
+    scripted_expect_close(&script);
+    expect_race("ac");
+    scripted_pass(&script, 2000);
+    scripted_expect_close(&script);
+    expect_race("abc");
+    connect_to(B);
+    scripted_welcome(&script, 2, 0, NULL);
+    scripted_pass(&script, 100000);
+    scripted_expect_nothing(&script);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(stays_with_the_node_that_is_connected_first, begin, end),
+        cmocka_unit_test_setup_teardown(one_that_is_down_is_told_and_the_others_go_on, begin, end),
+        cmocka_unit_test_setup_teardown(waits_only_after_all_were_refused, begin, end),
+        cmocka_unit_test_setup_teardown(
+            a_node_that_does_not_greet_is_left_for_the_nearest_of_the_others, begin, end),
+        cmocka_unit_test_setup_teardown(a_node_that_falls_behind_is_left, begin, end),
+        cmocka_unit_test_setup_teardown(one_that_is_behind_will_do_if_all_are, begin, end),
+        cmocka_unit_test_setup_teardown(a_node_without_a_leader_answers_if_no_other_does, begin,
+                                        end),
+        cmocka_unit_test_setup_teardown(looks_for_a_nearer_node_while_nobody_waits, begin, end),
+        cmocka_unit_test(the_only_node_is_not_left),
+        cmocka_unit_test_setup_teardown(looks_less_and_less_often, begin, end),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which nodes a client speaks with, by their keys. The far end shows key 1 for node 1, and so on.
+ */
+#include "client/common/protocol/membership_messages.h"
+#include "client/common/protocol/result_fields.h"
+#include "client/lib/trust/cluster_file.h"
+#include "tests/client/lib/scripted.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define A "a:1"
+#define B "b:2"
+#define C "c:3"
+
+static struct scripted script;
+static char folder[] = "/tmp/kezek-test-trust-XXXXXX";
+static char file[sizeof folder + 16];
+
+/* Writes a cluster file with nodes 1 and 2, at A and B, and begins a client with it. */
+static void begin_with_file(const char *endpoints)
+{
+    struct kz_known_cluster cluster = {.count = 2};
+    const struct kezek_options options = {sizeof options, .endpoints = endpoints,
+                                          .cluster_file = file};
+
+    (void)snprintf(file, sizeof file, "%s/a.kezek", folder);
+    memset(cluster.id, 7, sizeof cluster.id);
+    for (unsigned i = 0; i < 2; i++) {
+        cluster.nodes[i].id = i + 1;
+        strcpy(cluster.nodes[i].client, i == 0 ? A : B);
+        memcpy(cluster.nodes[i].key, far_end_key(i + 1), KZ_KEY_SIZE);
+    }
+    assert_int_equal(kz_cluster_file_write(file, &cluster, NULL), KZ_OK);
+    scripted_init_options(&script, &options);
+}
+
+/* Connects to ADDRESS, where a node shows the key NUMBER. */
+static void connect_to(const char *address, unsigned number)
+{
+    script.key = number;
+    scripted_connect(&script, address);
+}
+
+static void the_cluster_file_has_the_endpoints_and_keys(void **state)
+{
+    (void)state;
+    begin_with_file(NULL);
+    scripted_submit(&script, 1);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 1, A);
+    assert_int_equal(scripted_expect(&script, KZ_MESSAGE_QUERY).type, KZ_MESSAGE_QUERY);
+    (void)scripted_expect_submit(&script, 1, 1);
+    scripted_finish(&script);
+}
+
+static void a_node_with_another_key_is_left(void **state)
+{
+    (void)state;
+    begin_with_file(NULL);
+    scripted_submit(&script, 1);
+    connect_to(A, 3);
+    scripted_welcome(&script, 1, 1, A);
+    scripted_expect_close(&script);
+    connect_to(B, 2);
+    scripted_welcome(&script, 2, 2, B);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+    (void)scripted_expect_submit(&script, 1, 1);
+    scripted_finish(&script);
+}
+
+static void a_command_ends_at_once_when_nobody_is_known(void **state)
+{
+    char key[2 * KZ_KEY_SIZE + 1] = "";
+    (void)state;
+    begin_with_file(NULL);
+    scripted_submit(&script, 1);
+    connect_to(A, 3);
+    scripted_welcome(&script, 1, 1, A);
+    scripted_expect_close(&script);
+    assert_int_equal(script.log.count, 0);
+    connect_to(B, 3);
+    scripted_welcome(&script, 2, 2, B);
+    scripted_expect_close(&script);
+
+    const struct kezek_outcome *outcome = scripted_outcome(&script, 0, 1, KEZEK_UNTRUSTED);
+    for (unsigned number = 2; number <= 3; number++) {
+        for (unsigned i = 0; i < KZ_KEY_SIZE; i++)
+            (void)sprintf(key + 2 * i, "%02x", far_end_key(number)[i]);
+        assert_non_null(strstr(outcome->text, key));
+    }
+    assert_non_null(strstr(outcome->text, B ": "));
+    assert_non_null(strstr(outcome->text, "new cluster file"));
+    scripted_finish(&script);
+}
+
+/* Node 2 led, and was replaced at its address by one that is not known yet. */
+static void a_stranger_at_the_leaders_address_is_left_for_the_other_endpoints(void **state)
+{
+    (void)state;
+    begin_with_file(NULL);
+    scripted_submit(&script, 1);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 2, B);
+    scripted_expect_close(&script);
+    connect_to(B, 3);
+    scripted_welcome(&script, 3, 0, "");
+    scripted_expect_close(&script);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 1, A);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+    (void)scripted_expect_submit(&script, 1, 1);
+    scripted_finish(&script);
+}
+
+static unsigned refusals;
+
+static void ask_again(void *data, const struct kezek_outcome *outcome)
+{
+    struct kezek_command command = {sizeof command, .type = "ready", .application = 1};
+    if (outcome->code == KEZEK_CLOSED) return;
+    assert_int_equal(outcome->code, KEZEK_UNTRUSTED);
+    refusals++;
+    assert_int_equal(kezek_client_submit(script.client, &command, ask_again, data, NULL), KEZEK_OK);
+}
+
+static void who_asks_again_at_once_is_not_refused_for_ever(void **state)
+{
+    struct kezek_command command = {sizeof command, .type = "ready", .application = 1};
+    (void)state;
+    begin_with_file(NULL);
+    assert_int_equal(kezek_client_submit(script.client, &command, ask_again, NULL, NULL), KEZEK_OK);
+    connect_to(A, 3);
+    scripted_welcome(&script, 1, 1, A);
+    scripted_expect_close(&script);
+    connect_to(B, 3);
+    scripted_welcome(&script, 2, 2, B);
+    scripted_expect_close(&script);
+    assert_int_equal(refusals, 1);
+    assert_int_equal(kezek_client_waiting(script.client), 1);
+    scripted_finish(&script);
+}
+
+static void a_known_node_names_the_leaders_key(void **state)
+{
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 3, C);
+    scripted_expect_close(&script);
+    connect_to(C, 3);
+    scripted_welcome(&script, 3, 3, C);
+    (void)scripted_expect(&script, KZ_MESSAGE_QUERY);
+    scripted_expect_nothing(&script);
+    scripted_finish(&script);
+}
+
+static void nothing_counts_before_the_welcome(void **state)
+{
+    uint8_t bytes[256];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    struct kz_message_writer entries;
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 3);
+    kz_entries_begin(&entries, &writer, 1);
+    kz_message_finish(&entries, 0);
+    scripted_say(&script, &writer);
+    scripted_expect_close(&script);
+    scripted_finish(&script);
+}
+
+/* Answers the question for the members: nodes 1 and 3. */
+static void answer_members(uint64_t tag)
+{
+    uint8_t bytes[4096];
+    struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
+    struct kz_message_writer answer;
+    const struct kz_answer_header header = {.what = KZ_QUERY_MEMBERS, .found = true};
+    struct kz_members_view view = {.node = 1, .leader = 1, .last_index = 900, .count = 2};
+
+    for (unsigned i = 0; i < 2; i++) {
+        struct kz_member *member = &view.members[i].member;
+        *member = (struct kz_member){.id = i == 0 ? 1 : 3, .role = KZ_VOTER};
+        member->peer = (struct kz_text){"p:1", 3};
+        member->client = (struct kz_text){i == 0 ? A : C, 3};
+        memcpy(member->key, far_end_key(i == 0 ? 1 : 3), KZ_KEY_SIZE);
+    }
+    kz_answer_begin(&answer, &writer, &header);
+    kz_item_write_members(&writer, KZ_PROTOCOL_VERSION, &view);
+    kz_message_finish(&answer, tag);
+    scripted_say(&script, &writer);
+}
+
+static void the_cluster_file_refreshes_itself(void **state)
+{
+    struct kz_known_cluster cluster;
+    struct kz_query query;
+    (void)state;
+    begin_with_file(NULL);
+    connect_to(A, 1);
+    scripted_welcome(&script, 1, 1, A);
+    struct kz_frame frame = scripted_expect(&script, KZ_MESSAGE_QUERY);
+    assert_int_equal(kz_query_decode(&frame, &query), KZ_OK);
+    assert_false(query.local); /* a node that is behind may not know a new member */
+    answer_members(frame.tag);
+
+    assert_int_equal(kz_cluster_file_read(file, &cluster, NULL), KZ_OK);
+    assert_int_equal(cluster.count, 3);
+    assert_int_equal(cluster.nodes[1].until, 900);
+    assert_string_equal(cluster.nodes[2].client, C);
+    scripted_lose(&script);
+    connect_to(C, 3); /* the endpoints follow the file */
+    scripted_finish(&script);
+}
+
+static int make_folder(void **state)
+{
+    (void)state;
+    return mkdtemp(folder) == NULL;
+}
+
+static int remove_folder(void **state)
+{
+    (void)state;
+    return unlink(file) != 0 || rmdir(folder) != 0;
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_cluster_file_has_the_endpoints_and_keys),
+        cmocka_unit_test(a_node_with_another_key_is_left),
+        cmocka_unit_test(a_command_ends_at_once_when_nobody_is_known),
+        cmocka_unit_test(a_stranger_at_the_leaders_address_is_left_for_the_other_endpoints),
+        cmocka_unit_test(who_asks_again_at_once_is_not_refused_for_ever),
+        cmocka_unit_test(a_known_node_names_the_leaders_key),
+        cmocka_unit_test(nothing_counts_before_the_welcome),
+        cmocka_unit_test(the_cluster_file_refreshes_itself),
+    };
+    return cmocka_run_group_tests(tests, make_folder, remove_folder);
+}

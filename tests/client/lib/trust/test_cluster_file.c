@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/statemachine/base/testing.h"
+
+#include "client/lib/trust/cluster_file.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define ID   "6b657a656b0000000000000000000001"
+#define KEY  "0101010101010101010101010101010101010101010101010101010101010101"
+#define NODE "{\"id\": 1, \"client\": \"10.0.1.5:7001\", \"key\": \"" KEY "\"}"
+
+static void a_file_is_read_and_written_alike(void **state)
+{
+    (void)state;
+    static const char text[] =
+        "{\"cluster\": \"" ID "\", \"nodes\": [\n  " NODE ",\n"
+        "  {\"id\": 2, \"client\": \"n2.kz:7001\", \"key\": \"" KEY "\", \"until\": 48121}]}\n";
+    char back[KZ_CLUSTER_FILE_SIZE_MAX];
+    struct kz_known_cluster cluster;
+    struct kz_error error;
+
+    assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a.kezek", &cluster, &error), KZ_OK);
+    assert_int_equal(cluster.count, 2);
+    assert_int_equal(cluster.id[0], 0x6b);
+    assert_int_equal(cluster.nodes[0].id, 1);
+    assert_string_equal(cluster.nodes[0].client, "10.0.1.5:7001");
+    assert_int_equal(cluster.nodes[0].key[31], 1);
+    assert_int_equal(cluster.nodes[0].until, 0);
+    assert_int_equal(cluster.nodes[1].until, 48121);
+    assert_int_equal(kz_cluster_file_format(&cluster, back), strlen(text));
+    assert_string_equal(back, text);
+}
+
+static void a_file_that_windows_saved_is_read(void **state)
+{
+    (void)state;
+    static const char text[] =
+        "\xef\xbb\xbf{\"cluster\": \"" ID "\", \"nodes\": [\r\n  " NODE "]}\r\n";
+    struct kz_known_cluster cluster;
+
+    assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a", &cluster, NULL), KZ_OK);
+    assert_int_equal(cluster.count, 1);
+}
+
+static void the_largest_file_has_room(void **state)
+{
+    (void)state;
+    static struct kz_known_cluster cluster = {.count = KZ_KNOWN_NODES_MAX};
+    char text[KZ_CLUSTER_FILE_SIZE_MAX];
+
+    for (unsigned i = 0; i < KZ_KNOWN_NODES_MAX; i++) {
+        struct kz_known_node *node = &cluster.nodes[i];
+        node->id = INT64_MAX;
+        node->until = INT64_MAX;
+        memset(node->client, 'a', KZ_ADDRESS_SIZE_MAX);
+        memcpy(node->client + KZ_ADDRESS_SIZE_MAX - 6, ":65535", 7);
+    }
+    size_t size = kz_cluster_file_format(&cluster, text);
+    struct kz_known_cluster back;
+    assert_int_equal(kz_cluster_file_parse(text, size, "a", &back, NULL), KZ_OK);
+    assert_memory_equal(&back, &cluster, sizeof back);
+}
+
+/* Each mistake → what the sentence must say. */
+static void a_mistake_is_named_with_its_place(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text, *says;
+    } cases[] = {
+        {"", "a.kezek, line 1: "},
+        {"{\"cluster\": \"" ID "\",\n \"nodes\" [" NODE "]}", "a.kezek, line 2: "},
+        {"[]", "a.kezek: \"cluster file\": [] is not an object"},
+        {"{\"nodes\": [" NODE "]}", "a.kezek: \"cluster\" is missing"},
+        {"{\"cluster\": \"" ID "\"}", "a.kezek: \"nodes\" is missing"},
+        {"{\"cluster\": \"6b\", \"nodes\": [" NODE "]}",
+         "\"cluster\": \"6b\" is not 32 hex digits"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": []}", "\"nodes\" is no list of 1 to 64 nodes"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": [" NODE "], \"node\": 1}",
+         "\"node\" is none of its fields: cluster nodes"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": [" NODE ", {\"id\": 2, \"cleint\": \"a:1\"}]}",
+         "node 2 of the list: \"cleint\" is none of its fields: id client key until"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": [{\"id\": 2, \"client\": \"a:1\"}]}",
+         "node 1 of the list: \"key\" is missing"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": [{\"id\": 0, \"client\": \"a:1\", \"key\": \"" KEY
+         "\"}]}",
+         "node 1 of the list: \"id\": 0 is not a whole number from 1"},
+        {"{\"cluster\": \"" ID
+         "\", \"nodes\": [{\"id\": 1, \"client\": \"http://a:1\", \"key\": \"" KEY "\"}]}",
+         "\"client\": \"http://a:1\" is not HOST:PORT"},
+        {"{\"cluster\": \"" ID
+         "\", \"nodes\": [{\"id\": 1, \"client\": \"a:1\", \"key\": \"01\"}]}",
+         "\"key\": \"01\" is not 64 hex digits"},
+    };
+
+    for (unsigned i = 0; i < COUNT_OF(cases); i++) {
+        struct kz_known_cluster cluster;
+        struct kz_error error;
+        assert_int_equal(kz_cluster_file_parse(cases[i].text, strlen(cases[i].text), "a.kezek",
+                                               &cluster, &error),
+                         KZ_MALFORMED);
+        if (strstr(error.text, cases[i].says) == NULL)
+            fail_msg("case %u: \"%s\" lacks \"%s\"", i, error.text, cases[i].says);
+    }
+}
+
+static void a_file_that_is_not_there_is_named(void **state)
+{
+    (void)state;
+    struct kz_known_cluster cluster = {.count = 0};
+    struct kz_error error;
+
+    assert_int_equal(kz_cluster_file_read("/nowhere/a.kezek", &cluster, &error), KZ_NOT_FOUND);
+    assert_string_equal(error.text, "cannot read the cluster file /nowhere/a.kezek: "
+                                    "No such file or directory");
+    assert_int_equal(kz_cluster_file_read("/", &cluster, &error), KZ_IO);
+    assert_int_equal(kz_cluster_file_write("/nowhere/a.kezek", &cluster, &error), KZ_IO);
+    assert_int_equal(kz_cluster_file_read("/dev/zero", &cluster, &error), KZ_MALFORMED);
+}
+
+/* A shell empties the file behind `>` before `kezek cluster describe` reads it. */
+static void for_an_empty_file_it_is_said_what_to_type(void **state)
+{
+    (void)state;
+    struct kz_known_cluster cluster;
+    struct kz_error error;
+
+    assert_int_equal(kz_cluster_file_read("/dev/null", &cluster, &error), KZ_MALFORMED);
+    assert_string_equal(error.text,
+                        "the cluster file /dev/null is empty. Make it anew; type: kezek "
+                        "--endpoints HOST:PORT cluster describe > new.cluster && mv new.cluster "
+                        "/dev/null");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_file_is_read_and_written_alike),
+        cmocka_unit_test(a_file_that_windows_saved_is_read),
+        cmocka_unit_test(the_largest_file_has_room),
+        cmocka_unit_test(a_mistake_is_named_with_its_place),
+        cmocka_unit_test(a_file_that_is_not_there_is_named),
+        cmocka_unit_test(for_an_empty_file_it_is_said_what_to_type),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

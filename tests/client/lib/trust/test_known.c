@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "tests/statemachine/base/testing.h"
+
+#include "client/lib/trust/trust_store.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+static char folder[] = "/tmp/kezek-test-known-XXXXXX";
+static unsigned folders;
+
+/* Returns: the path of a directory that is not there yet. */
+static const char *new_directory(void)
+{
+    static char path[sizeof folder + 32];
+    (void)snprintf(path, sizeof path, "%s/%u/known", folder, folders++);
+    return path;
+}
+
+/* One node that a client met: its key is 32 times KEY, its cluster's id 16 times CLUSTER. */
+static enum kz_status meet(struct kz_known *known, const char *address, uint8_t cluster,
+                           uint64_t id, uint8_t key, struct kz_error *error)
+{
+    uint8_t cluster_id[KZ_ID_SIZE];
+    uint8_t node_key[KZ_KEY_SIZE];
+
+    memset(cluster_id, cluster, sizeof cluster_id);
+    memset(node_key, key, sizeof node_key);
+    const struct kz_met_node node = {cluster_id, id, address, node_key};
+    return kz_known_check(known, &node, error);
+}
+
+static struct kz_known_node node_of(uint64_t id, const char *address, uint8_t key)
+{
+    struct kz_known_node node = {.id = id};
+    (void)snprintf(node.client, sizeof node.client, "%s", address);
+    memset(node.key, key, sizeof node.key);
+    return node;
+}
+
+static void begin(struct kz_known *known, const char *directory)
+{
+    assert_int_equal(kz_known_init(known, NULL, directory, NULL), KZ_OK);
+}
+
+/* Whom a client meets, one after the other, each time with a new start (as a program does) → what
+ * becomes of it. The first is taken on trust. */
+static void the_first_connection_is_remembered(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *what, *address;
+        uint8_t cluster, id, key;
+        enum kz_status status;
+    } tries[] = {
+        {"the first one", "a:1", 7, 1, 11, KZ_OK},
+        {"the same again", "a:1", 7, 1, 11, KZ_OK},
+        {"the same by another name", "b:1", 7, 1, 11, KZ_OK},
+        {"another key", "a:1", 7, 1, 12, KZ_MISMATCH},
+        {"another key by the other name", "b:1", 7, 1, 12, KZ_MISMATCH},
+        {"another key that says to be of a new cluster", "b:1", 8, 1, 12, KZ_MISMATCH},
+        {"another key of the same node at a new address", "c:1", 7, 1, 12, KZ_MISMATCH},
+        {"a node that no other named yet", "c:1", 7, 2, 12, KZ_OK},
+        {"another cluster at a new address", "d:1", 8, 1, 12, KZ_OK},
+        {"that one at the first address", "a:1", 8, 1, 12, KZ_MISMATCH},
+    };
+    const char *directory = new_directory();
+
+    for (unsigned i = 0; i < COUNT_OF(tries); i++) {
+        struct kz_known known;
+        struct kz_error error = {.text = ""};
+        begin(&known, directory);
+        enum kz_status status =
+            meet(&known, tries[i].address, tries[i].cluster, tries[i].id, tries[i].key, &error);
+        if (status != tries[i].status)
+            fail_msg("%s: %s %s", tries[i].what, kz_status_text(status), error.text);
+    }
+}
+
+static void a_refusal_names_both_keys_and_what_to_type(void **state)
+{
+    (void)state;
+    struct kz_known known;
+    struct kz_error error;
+    const char *directory = new_directory();
+    char command[256];
+
+    begin(&known, directory);
+    assert_int_equal(meet(&known, "a:1", 7, 1, 0x11, &error), KZ_OK);
+    assert_int_equal(meet(&known, "a:1", 7, 1, 0x22, &error), KZ_MISMATCH);
+    assert_non_null(strstr(error.text, "1111111111111111111111111111111111111111111111111111111111"
+                                       "111111"));
+    assert_non_null(strstr(error.text, "2222222222222222222222222222222222222222222222222222222222"
+                                       "222222"));
+    const char *typed = strstr(error.text, "rm ");
+    assert_non_null(typed);
+    (void)snprintf(command, sizeof command, "%s", typed);
+    assert_int_equal(system(command), 0);
+
+    begin(&known, directory); /* and now it is a first connection again */
+    assert_int_equal(meet(&known, "a:1", 9, 1, 0x22, &error), KZ_OK);
+    begin(&known, directory);
+    assert_int_equal(meet(&known, "a:1", 9, 1, 0x11, &error), KZ_MISMATCH);
+}
+
+static void a_known_node_names_the_others(void **state)
+{
+    (void)state;
+    struct kz_known known;
+    struct kz_error error;
+    const char *directory = new_directory();
+
+    begin(&known, directory);
+    assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_OK);
+    const struct kz_known_node leader = node_of(2, "b:1", 12);
+    kz_known_add(&known, &leader);
+    begin(&known, directory); /* and it is remembered */
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
+
+    /* Node 1 is gone, node 3 came; nothing is known of node 4's key. */
+    struct kz_known_node nodes[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13),
+                                    node_of(4, "d:1", 0)};
+    kz_known_refresh(&known, nodes, COUNT_OF(nodes), 500);
+    assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_MISMATCH);
+
+    begin(&known, directory);
+    assert_int_equal(meet(&known, "c:1", 7, 3, 14, &error), KZ_MISMATCH);
+    assert_int_equal(meet(&known, "c:1", 7, 3, 13, &error), KZ_OK);
+    assert_int_equal(known.cluster.count, 3);
+    assert_int_equal(known.cluster.nodes[0].until, 500);
+}
+
+/* A client may speak with a new node before it is a member. */
+static void a_node_that_is_to_join_is_no_removed_one(void **state)
+{
+    (void)state;
+    struct kz_known known;
+    struct kz_error error;
+    const struct kz_known_node nodes[] = {node_of(1, "a:1", 11), node_of(2, "b:1", 12)};
+
+    begin(&known, new_directory());
+    assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_OK);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
+    kz_known_refresh(&known, nodes, 1, 500);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
+    kz_known_refresh(&known, nodes, 2, 600);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
+    assert_int_equal(meet(&known, "b:1", 7, 2, 13, &error), KZ_MISMATCH);
+}
+
+static void two_programs_forget_nothing(void **state)
+{
+    (void)state;
+    struct kz_known first;
+    struct kz_known second;
+    struct kz_error error;
+    const char *directory = new_directory();
+
+    begin(&first, directory);
+    begin(&second, directory);
+    assert_int_equal(meet(&first, "a:1", 7, 1, 11, &error), KZ_OK);
+    assert_int_equal(meet(&second, "a:1", 7, 1, 11, &error), KZ_OK);
+    const struct kz_known_node named[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13)};
+    kz_known_add(&first, &named[0]);
+    kz_known_add(&second, &named[1]);
+    begin(&first, directory);
+    assert_int_equal(meet(&first, "b:1", 7, 2, 12, &error), KZ_OK);
+    assert_int_equal(first.cluster.count, 3);
+}
+
+static void a_cluster_file_refreshes_itself(void **state)
+{
+    (void)state;
+    char path[sizeof folder + 32];
+    struct kz_known known;
+    struct kz_error error;
+    struct kz_known_cluster cluster = {.id = {7}, .count = 2};
+
+    (void)snprintf(path, sizeof path, "%s/astana.kezek", folder);
+    memset(cluster.id, 7, KZ_ID_SIZE);
+    cluster.nodes[0] = node_of(1, "a:1", 11);
+    cluster.nodes[1] = node_of(2, "b:1", 12);
+    assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
+    assert_int_equal(kz_known_init(&known, path, NULL, &error), KZ_OK);
+    assert_int_equal(meet(&known, "elsewhere:1", 7, 1, 11, &error), KZ_OK);
+    assert_int_equal(meet(&known, "a:1", 7, 1, 13, &error), KZ_MISMATCH);
+    assert_null(strstr(error.text, "rm "));
+    assert_int_equal(meet(&known, "a:1", 8, 1, 11, &error), KZ_MISMATCH);
+
+    const struct kz_known_node now[] = {node_of(1, "a:2", 11), node_of(3, "c:1", 13)};
+    kz_known_refresh(&known, now, COUNT_OF(now), 90);
+    kz_known_refresh(&known, now, COUNT_OF(now), 95);
+    kz_known_add(&known, &cluster.nodes[1]); /* by a node that was away */
+    assert_int_equal(kz_known_init(&known, path, NULL, &error), KZ_OK);
+    assert_int_equal(known.cluster.count, 3);
+    assert_string_equal(known.cluster.nodes[0].client, "a:2");
+    assert_int_equal(known.cluster.nodes[1].until, 90);
+    assert_int_equal(known.cluster.nodes[2].id, 3);
+    kz_known_refresh(&known, now, 1, 100);
+    assert_int_equal(known.cluster.nodes[2].until, 100); /* though none is newer */
+}
+
+static void what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key(void **state)
+{
+    (void)state;
+    char path[sizeof folder + 32];
+    const char *directory = new_directory();
+    struct kz_known known;
+    struct kz_error error;
+    struct kz_known_cluster cluster = {.count = 1, .nodes = {node_of(1, "a:1", 11)}};
+    const struct kz_known_node now[] = {node_of(2, "b:1", 12)};
+
+    (void)snprintf(path, sizeof path, "%s/given.kezek", folder);
+    assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(kz_known_init(&known, path, directory, &error), KZ_OK);
+        assert_int_equal(meet(&known, "b:1", 0, 2, 12, &error), i == 0 ? KZ_MISMATCH : KZ_OK);
+        (void)snprintf(known.path, sizeof known.path, "/proc/nowhere/given.kezek");
+        kz_known_refresh(&known, now, COUNT_OF(now), 90);
+    }
+    assert_int_equal(meet(&known, "a:1", 0, 1, 11, &error), KZ_MISMATCH); /* it was retired */
+
+    memset(cluster.id, 8, KZ_ID_SIZE); /* a new cluster's file has no news */
+    assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
+    assert_int_equal(kz_known_init(&known, path, directory, &error), KZ_OK);
+    assert_int_equal(known.cluster.count, 1);
+}
+
+static void the_first_that_was_retired_makes_room(void **state)
+{
+    (void)state;
+    struct kz_known known;
+
+    begin(&known, "");
+    for (unsigned i = 1; i <= KZ_KNOWN_NODES_MAX + 2; i++) {
+        const struct kz_known_node node = node_of(i, "a:1", (uint8_t)i);
+        kz_known_refresh(&known, &node, 1, i);
+    }
+    assert_int_equal(known.cluster.count, KZ_KNOWN_NODES_MAX);
+    assert_int_equal(known.cluster.nodes[0].id, KZ_KNOWN_NODES_MAX + 1);
+    assert_int_equal(known.cluster.nodes[1].id, KZ_KNOWN_NODES_MAX + 2);
+    assert_int_equal(known.cluster.nodes[2].id, 3);
+}
+
+static void what_can_not_be_remembered_is_not_trusted(void **state)
+{
+    (void)state;
+    struct kz_known known;
+    struct kz_error error;
+
+    begin(&known, "/proc/nowhere/known");
+    assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_IO);
+    assert_non_null(strstr(error.text, "/proc/nowhere"));
+    assert_int_equal(meet(&known, "a:1", 7, 1, 12, &error), KZ_IO);
+}
+
+static int make_folder(void **state)
+{
+    (void)state;
+    return mkdtemp(folder) == NULL;
+}
+
+static int remove_folder(void **state)
+{
+    char command[sizeof folder + 16];
+    (void)state;
+    (void)snprintf(command, sizeof command, "rm -r %s", folder);
+    return system(command);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_first_connection_is_remembered),
+        cmocka_unit_test(a_refusal_names_both_keys_and_what_to_type),
+        cmocka_unit_test(a_known_node_names_the_others),
+        cmocka_unit_test(a_node_that_is_to_join_is_no_removed_one),
+        cmocka_unit_test(two_programs_forget_nothing),
+        cmocka_unit_test(a_cluster_file_refreshes_itself),
+        cmocka_unit_test(what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_key),
+        cmocka_unit_test(the_first_that_was_retired_makes_room),
+        cmocka_unit_test(what_can_not_be_remembered_is_not_trusted),
+    };
+    return cmocka_run_group_tests(tests, make_folder, remove_folder);
+}

@@ -1,0 +1,140 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""A node that tells something else than the rules give is found out, and what it sent is kept."""
+import hashlib
+import os
+import pathlib
+import struct
+import sys
+import tempfile
+import unittest
+
+from following import KEZEK_AUDIT, Case, Follower
+
+TESTS = pathlib.Path(__file__).resolve().parents[3]
+sys.path[:0] = [str(TESTS / "client/cli"), str(TESTS / "log"), str(TESTS / "client/audit"), str(TESTS / "client/replay/proof")]
+
+import fake_node  # noqa: E402
+import read_ledger  # noqa: E402
+import second  # noqa: E402
+from audit import MEMBERSHIP, TERRITORY, application, lines_of  # noqa: E402
+
+PUBLISH = {"index": 6, "time": TERRITORY["time"] + 13 * 3600000, "type": "publish", "territory": 1, "date": "2026-10-24", "result": "ok"}
+ENTRIES = [MEMBERSHIP, TERRITORY, application(3, 3), application(4, 3, result="duplicate"), application(5, 5), PUBLISH]
+DUPLICATE = fake_node.RESULT_WORDS.index("duplicate")
+
+
+class Node(fake_node.FakeNode):
+    """Has the entries of a ledger."""
+
+    def __init__(self, data: pathlib.Path):
+        super().__init__()
+        for index, term, record, _, result in read_ledger.read(data / "ledger" / "data.mdb"):
+            self.entries[index] = struct.pack("<QBBH", term, result, 0, len(record)) + record
+
+    def change(self, index: int, at: int, value: bytes) -> None:
+        """Puts VALUE at a byte of an entry; behind the record's end if AT is negative."""
+        entry = bytearray(self.entries[index])
+        at %= len(entry)
+        entry[at:at + len(value)] = value
+        self.entries[index] = bytes(entry)
+
+    def _watch(self, connection, tag, first):
+        super()._watch(connection, tag, first)
+        if first in self.entries:
+            super()._watch(connection, tag, max(self.entries) + 1)
+
+
+class Lies(Case):
+    def setUp(self):
+        self.place = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="kz-lies-")))
+        os.environ["XDG_CONFIG_HOME"] = str(self.place / "config")
+
+    def build(self, *entries: dict) -> pathlib.Path:
+        """Returns: the directory of a ledger of ENTRIES."""
+        data = self.place / f"ledger-{len(list(self.place.iterdir()))}"
+        (self.place / "lines").write_text(lines_of(*entries))
+        self.run_program(KEZEK_AUDIT, "import", "--from", str(self.place / "lines"), "--data", str(data))
+        return data
+
+    def node(self, *entries: dict) -> Node:
+        return self.enterContext(Node(self.build(*entries)))
+
+    def follow(self, node: Node, code: int, *words: str) -> Follower:
+        """Follows NODE until that ends with CODE."""
+        follower = Follower(self.place, node.address)
+        self.addCleanup(follower.kill)
+        self.assertEqual(follower.start(*words).wait(), code, follower.log())
+        return follower
+
+    def check_difference(self, follower: Follower, index: int, sent: str, here: str) -> None:
+        """Both versions of entry INDEX were kept, and the follower answers as of the one before."""
+        kept = (follower.data / f"difference-{index}.txt").read_text().splitlines()
+        self.assertIn(f"difference-{index}.txt", follower.log())
+        self.assertIn(sent, next(line for line in kept if line.startswith("sent: ")))
+        self.assertIn(here, next(line for line in kept if line.startswith("here: ")))
+        answer = self.run_program(KEZEK_AUDIT, "show", "3", "--data", str(follower.data), "-o", "json")
+        self.assertIn(f'"as_of":{index - 1}', answer)
+
+    def test_a_wrong_result(self):
+        node = self.node(*ENTRIES)
+        node.change(4, 8, bytes([0]))
+        follower = self.follow(node, 7)
+        self.assertIn("entry 4 came with the result ok, and the rules give duplicate", follower.log())
+        self.check_difference(follower, 4, '"result":"ok"', '"result":"duplicate"')
+
+        node.change(4, 8, bytes([DUPLICATE]))
+        self.follow(node, 0, "--to", "6")
+
+    def test_another_entry_in_the_place_of_one_that_is_here(self):
+        self.follow(self.node(*ENTRIES[:5]), 0, "--to", "5")
+        follower = self.follow(self.node(*ENTRIES[:4], application(5, 6), PUBLISH), 7)
+        kept = (follower.data / "difference-5.txt").read_text()
+        self.assertIn(f'sent: {{"index":5,"term":1,', kept)
+        self.assertRegex(kept, f'sent: .*"child":"{6:032x}"')
+        self.assertRegex(kept, f'here: .*"child":"{5:032x}"')
+
+    def test_a_wrong_state(self):
+        plain = self.build(*ENTRIES)
+        state = self.run_program(KEZEK_AUDIT, "digest", "--data", str(plain), "--at", "6").strip()
+        results = hashlib.sha256(bytes([0, 0, 0, DUPLICATE, 0, 0])).hexdigest()
+        digest = {"index": 7, "time": PUBLISH["time"], "type": "digest", "at": 6, "version": 1, "state": state, "results": results}
+        self.follow(self.node(*ENTRIES, digest), 0, "--to", "7")
+        follower = Follower(self.place, "", "other")
+        node = self.node(*ENTRIES, digest | {"state": "ab" * 16})
+        follower.cluster = ["--endpoints", node.address]
+        self.assertEqual(follower.start().wait(), 7, follower.log())
+        self.assertIn("another state", follower.log())
+        self.check_difference(follower, 7, f'"state":"{"ab" * 16}"', f'"state":"{state}"')
+
+    def test_wrong_positions_that_the_nodes_signed(self):
+        cluster, signer = "c1" * 16, second.Signer(1, bytes(32))
+        voter = {"id": 1, "peer": "", "client": "", "role": "voter", "key": signer.key.hex()}
+        entries = [MEMBERSHIP | {"cluster": cluster, "members": [voter]},
+                   {"index": 2, "time": TERRITORY["time"], "type": "version", "rules": 3}, TERRITORY | {"index": 3},
+                   application(4, 4), application(5, 5), PUBLISH, {"index": 7, "time": PUBLISH["time"], "type": "barrier"}]
+        plain = self.build(*entries)
+        state, root = (self.run_program(KEZEK_AUDIT, word, "--data", str(plain)).strip() for word in ("digest", "root"))
+        positions = {numbers: second.root([second.queue_leaf((1, 2021, "ordinary", list(numbers)))]).hex() for numbers in ((4, 5), (5, 4))}
+        checkpoint = {"index": 8, "time": PUBLISH["time"], "type": "checkpoint", "at": 7, "version": 3, "state": state, "root": root,
+                      "results": hashlib.sha256(bytes(7)).hexdigest(), "queues": 1}
+        right, wrong = (second.signed_by(cluster, checkpoint | {"positions": positions[numbers]}, [signer]) for numbers in ((4, 5), (5, 4)))
+        self.run_program(KEZEK_AUDIT, "verify", "--data", str(self.build(*entries, right)))
+        follower = self.follow(self.node(*entries, wrong), 7)
+        kept = (follower.data / "difference-8.txt").read_text()
+        self.assertRegex(kept, f'sent: .*"positions":"{positions[5, 4]}"')
+        self.assertRegex(kept, f'here: .*"positions":"{positions[4, 5]}"')
+
+    def test_rules_that_are_not_known_yet(self):
+        version = {"index": 7, "time": PUBLISH["time"], "type": "version", "rules": 1}
+        node = self.node(*ENTRIES, version)
+        node.change(7, -4, struct.pack("<I", 99))
+        follower = self.follow(node, 1)
+        self.assertRegex(follower.log(), "entry 7 begins rules 99, and this program knows rules [0-9]+: use a later version")
+        self.assertEqual(list(follower.data.glob("difference-*")), [])
+        node.change(7, -4, struct.pack("<I", 1))
+        self.follow(node, 0, "--to", "7")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,286 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kezek-audit report` against a count of its own over the naive model: test_report.py KEZEK-AUDIT"""
+
+from __future__ import annotations
+
+import collections
+import csv
+import dataclasses
+import datetime
+import html
+import os
+import pathlib
+import re
+import sys
+import unittest
+
+TESTS = pathlib.Path(__file__).resolve().parents[3]
+sys.path[:0] = [str(TESTS / "client/audit"), str(TESTS / "statemachine/rules")]
+
+import audit  # noqa: E402
+from model.histories import generate  # noqa: E402
+from model.localtime import instant, local_date  # noqa: E402
+from model.model import Model  # noqa: E402
+from model.story import Told  # noqa: E402
+
+CATEGORIES = {"out_of_turn": "out of turn", "first_priority": "first priority", "general": "no priority"}
+ENOUGH = 10
+SEEDS = range(1, 2 if "KZ_SHORT" in os.environ else 5)
+ENTRIES = 1500
+
+
+def words_of(page: str) -> list[str]:
+    """What a reader sees, piece by piece."""
+    body = re.sub(r"<(style|title)>.*?</\1>", "", page, flags=re.DOTALL)
+    return [html.unescape(piece).replace("\u00a0", " ").strip() for piece in re.split(r"<[^>]*>", body) if piece.strip()]
+
+
+def after(words: list[str], sentence: str, count: int = 1) -> list[str]:
+    """The pieces that follow the first one that begins with the sentence."""
+    place = next(i for i, word in enumerate(words) if word.startswith(sentence)) + 1
+    return words[place:place + count]
+
+
+def free_places(state) -> int:
+    bulletins = sum(sum(bulletin.places.values()) for bulletin in state.bulletins if bulletin.stage != "over")
+    return sum(state.reported.values()) + sum(state.open.values()) + bulletins
+
+
+def months_between(first: datetime.date, last: datetime.date) -> int:
+    return (last.year - first.year) * 12 + last.month - first.month - (last.day < first.day)
+
+
+def quantile(waits: list[int], tenths: int) -> str:
+    """The months that so many tenths waited less than."""
+    if len(waits) < ENOUGH:
+        return "–"
+    return f"< {sorted(waits)[-(-len(waits) * tenths // 10) - 1] + 1} months"
+
+
+class Count:
+    """Counts what happens from the entry FIRST on, by looking at everybody before and after each entry."""
+
+    def __init__(self, entries: list[dict], first: int = 1) -> None:
+        self.model = Model()
+        self.begin()
+        for entry in entries:
+            if entry["index"] == first:
+                self.begin()
+            self.take(entry)
+
+    def begin(self) -> None:
+        self.before = self.living()
+        self.counts = collections.Counter()
+        self.waits = {category: [] for category in CATEGORIES}
+        self.late = collections.defaultdict(list)
+
+    def referred(self) -> int:
+        return sum(a.state == "referred" for a in self.model.state.applications.values())
+
+    def living(self) -> int:
+        """Places that can still be taken, or come back."""
+        return free_places(self.model.state) + self.referred()
+
+    def take(self, entry: dict) -> None:
+        state = self.model.state
+        living = self.living()
+        there = {n: dataclasses.replace(a) for n, a in state.applications.items()}
+        last_morning = {n: t.last_morning for n, t in state.territories.items()}
+        if self.model.apply(entry) != "ok":
+            return
+        change = self.living() - living
+        if entry["type"] == "vacancy":
+            self.counts["reported"] += change
+        elif entry["type"] != "enrol":
+            self.counts["returned"] -= change
+        for number, was in there.items():
+            self.take_application(entry, was, state.applications[number])
+        if entry["type"] == "morning":
+            self.take_morning(entry, last_morning[entry["territory"]])
+
+    def take_application(self, entry: dict, was, now) -> None:
+        if entry["type"] == "grant" and entry["application"] == now.number:
+            self.counts["called", now.category] += 1
+        if was.state in ("called", "waiting") and now.state == "referred" and (was.state == "called" or entry["type"] == "grant"):
+            self.counts["used"] += 1
+        if was.state == "called" and now.state != "called" and entry["type"] == "morning":
+            self.counts["unused"] += 1
+        if entry["type"] == "enrol" and entry["application"] == now.number:
+            offset = self.model.state.territories[now.territory].utc_offset_minutes
+            dates = [local_date(time, offset) for time in (now.applied_at, entry["time"])]
+            self.waits[now.category].append(months_between(*dates))
+
+    def take_morning(self, entry: dict, last: datetime.date | None) -> None:
+        territory = self.model.state.territories[entry["territory"]]
+        date = datetime.date.fromisoformat(entry["date"])
+        minutes = (entry["time"] - instant(date, territory.morning, territory.utc_offset_minutes)) // 60_000
+        self.counts["mornings"] += 1
+        if last is not None:
+            self.counts["missed"] += (date - last).days - 1
+            if minutes >= 1:
+                self.late[date].append(minutes)
+
+    def waiting(self, category: str) -> int:
+        return sum(a.state == "waiting" and a.category == category for a in self.model.state.applications.values())
+
+
+class Reports(audit.Case):
+    def report(self, *arguments, lang="en", data=None) -> str:
+        page = self.place / "report.html"
+        self.expect(0, "report", "--data", data or self.data, "--out", page, "--lang", lang,
+                    "--csv", self.place / "numbers.csv", *arguments)
+        return page.read_text(encoding="utf-8")
+
+    def compare(self, words: list[str], count: Count) -> None:
+        """Compares each figure of a page."""
+
+        def follows(sentence: str, *expected) -> None:
+            found = after(words, sentence, len(expected))
+            self.assertEqual(found, [f"{e:,}" if isinstance(e, int) else e for e in expected], sentence)
+
+        counts = count.counts
+        enrolled = sum(map(len, count.waits.values()))
+        free, referred = free_places(count.model.state), count.referred()
+        self.assertEqual(count.before + counts["reported"], enrolled + referred + free + counts["returned"])
+        self.assertIn("Not one place has disappeared", words)
+        follows("Places that kindergartens reported", counts["reported"])
+        if count.before > 0:
+            self.assertIn(f"And places that were there before: {count.before:,}.", words)
+        follows("Children enrolled", enrolled)
+        follows("Referrals given", referred)
+        follows("Still free", free)
+        follows("Taken back by kindergartens", counts["returned"])
+
+        turns = words[words.index("Whose turn came?"):]
+        for category, name in CATEGORIES.items():
+            expected = counts["called", category], len(count.waits[category]), count.waiting(category)
+            self.assertEqual(after(turns, name, 3), [f"{number:,}" for number in expected], category)
+        if enrolled >= ENOUGH:
+            waits = words[words.index("How long did children wait?"):]
+            everybody = sum(count.waits.values(), [])
+            self.assertEqual("< " + after(waits, "Half of the children waited less than")[0], quantile(everybody, 5))
+            for category, name in CATEGORIES.items():
+                expected = [quantile(count.waits[category], tenths) for tenths in (5, 9)]
+                self.assertEqual(after(waits, name, 2), expected, category)
+        ended = counts["used"] + counts["unused"]
+        if ended > 0:
+            self.assertIn(f"Turns that ended: {ended:,}. Not used: {counts['unused']:,}.", words)
+        self.compare_mornings(words, count)
+        self.compare_numbers(count)
+
+    def compare_numbers(self, count: Count) -> None:
+        """Compares the spreadsheet, whose rows add up to the page's figures."""
+        sums: dict[str, int] = collections.Counter()
+        text = (self.place / "numbers.csv").read_text(encoding="utf-8-sig")
+        for _, whose, what, number in list(csv.reader(text.splitlines()))[1:]:
+            sums[what] += int(number)
+            sums[whose, what] += int(number)
+        counts = count.counts
+        enrolled = sum(map(len, count.waits.values()))
+        self.assertEqual(sums["Places from before the period"], count.before)
+        self.assertEqual(sums["Places that kindergartens reported"], counts["reported"])
+        self.assertEqual((sums["Children enrolled"], sums["Enrolled"]), (enrolled, enrolled))
+        self.assertEqual(sums["Still free"], free_places(count.model.state))
+        self.assertEqual(sums["Referrals given"], count.referred())
+        self.assertEqual(sums["Taken back by kindergartens"], counts["returned"])
+        self.assertEqual(sums["A kindergarten was chosen"], counts["used"])
+        self.assertEqual(sums["Nothing was chosen in time"], counts["unused"])
+        self.assertEqual(sums["Late, in minutes"], sum(map(max, count.late.values())))
+        for category, name in CATEGORIES.items():
+            self.assertEqual(sums[name, "Waiting"], count.waiting(category))
+            months = sums[name, "Half waited less than, in months"]
+            self.assertEqual(f"< {months} months" if months else "–", quantile(count.waits[category], 5))
+
+    def compare_mornings(self, words: list[str], count: Count) -> None:
+        late = sum(map(len, count.late.values()))
+        self.assertIn(f"In all: {count.counts['mornings']:,}. Late: {late:,}.", words)
+        if count.counts["missed"] > 0:
+            self.assertTrue(any(w.startswith(f"Days left out: {count.counts['missed']:,}.") for w in words))
+        worst = sorted((max(minutes) for minutes in count.late.values()), reverse=True)[:8]
+        delays = [w for w in words if re.fullmatch(r"([\d]+ h )?\d+ min", w)]
+        self.assertEqual(delays, [f"{m // 60} h {m % 60} min" if m >= 60 else f"{m} min" for m in worst])
+
+    def test_figures_are_those_of_a_count_over_the_model(self):
+        for seed in SEEDS:
+            with self.subTest(seed=seed):
+                entries = list(generate(seed, ENTRIES, actors=seed % 2 == 1))
+                self.data = self.place / str(seed)
+                self.import_text(0, audit.lines_of(*entries))
+                self.compare(words_of(self.report()), Count(entries))
+                first, last = ENTRIES // 3, ENTRIES * 2 // 3
+                page = self.report("--from", first, "--to", last)
+                self.compare(words_of(page), Count(entries[:last], first))
+
+    def test_the_ratio_stands_beside_what_was_called(self):
+        story = Told()
+        story.policy(first_priority=2, general=3)
+        for category, count in (("out_of_turn", 5), ("first_priority", 83), ("general", 130)):
+            for _ in range(count):
+                story.apply_for(category)
+        story.vacancy(210)
+        bulletin = story.evening("2026-11-16")
+        story.morning("2026-11-17")
+        story.grant(bulletin, *story.order()[:210])
+        self.import_text(0, audit.lines_of(*story.entries))
+        words = words_of(self.report())
+        self.assertIn("Calls while both groups waited: 205.", words)  # not the five before them
+        self.assertEqual(after(words, "By the rules", 2), ["40%", "60%"])
+        self.assertEqual(after(words, "In fact", 2), ["40%", "60%"])
+
+    def test_the_period_begins_with_the_first_entry_that_has_a_time(self):
+        founders = audit.MEMBERSHIP | {"time": 0}
+        self.import_text(0, audit.lines_of(founders, audit.TERRITORY, audit.application(3, 1)))
+        self.assertIn("The period begins: 24 October 2026", words_of(self.report()))
+        self.assertIn("period      2026-10-24 00:00 to", self.expect(0, "verify", "--data", self.data).out)
+
+    def test_equal_ledgers_give_equal_bytes(self):
+        self.import_text(0, audit.lines_of(*generate(2, 400)))
+        copy = self.place / "copy"
+        self.import_text(0, self.export(), copy)
+        for lang in ("kk", "ru", "en"):
+            self.assertEqual(self.report(lang=lang), self.report(lang=lang, data=copy))
+
+    def test_a_page_is_whole_by_itself_and_names_no_family(self):
+        name = 'A<b>&"'
+        entries = [audit.MEMBERSHIP, audit.TERRITORY | {"name": name}, audit.application(3, 0xABCDEF)]
+        self.import_text(0, audit.lines_of(*entries))
+        for lang in ("kk", "ru", "en"):
+            page = self.report(lang=lang)
+            self.assertIn(f'<html lang="{lang}">', page)
+            self.assertIn(html.escape(name), page)
+            self.assertNotIn(name, page)
+            body = page[page.index("</style>"):]
+            self.assertNotRegex(page, r"https?:|src=|href=|url\(|@import")
+            self.assertNotRegex(body, "[{}]|abcdef")
+
+    def test_what_should_be_looked_at_is_told_without_a_child(self):
+        self.import_text(0, (TESTS / "client/audit" / "town-with-misdeeds.jsonl").read_text())
+        words = words_of(self.report())
+        section = words[words.index("What should be looked at?"):]
+        self.assertEqual(after(section, "A privilege without a paper", 4),
+                         ["clerk 12", "Change of category", "Entries: 72, 73", "2"])
+        self.assertIn("Entries: 80, 81, 82, 83, 84, 85, 86", section)
+        self.assertNotIn("52", " ".join(section).replace(",", " ").split())  # the child that entry 72 is about
+
+    def test_what_can_not_be_reported_is_refused(self):
+        self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, audit.application(3, 1)))
+        page = self.place / "report.html"
+        for code, sentence, *arguments in (
+            (2, "--lang is kk, ru or en", "--out", page, "--lang", "de"),
+            (2, "nothing to report", "--out", page, "--from", 3, "--to", 2),
+            (2, "--out", "--lang", "en"),
+            (1, "cannot write", "--out", self.place / "none" / "report.html"),
+        ):
+            self.assertIn(sentence, self.expect(code, "report", "--data", self.data, *arguments).error)
+        ledger = self.data / "ledger" / "data.mdb"
+        name = audit.TERRITORY["name"].encode()
+        ledger.write_bytes(ledger.read_bytes().replace(name, name[::-1]))
+        outcome = self.expect(7, "report", "--data", self.data, "--out", page)
+        self.assertIn("entry 2 is damaged", outcome.error)
+        self.assertIn("`--to` can end before it", outcome.error)
+        self.assertFalse(page.exists())
+
+
+if __name__ == "__main__":
+    audit.PROGRAM = pathlib.Path(sys.argv.pop())
+    unittest.main()

@@ -1,0 +1,72 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Each alarm of ops/prometheus comes when it should and not before, by promtool, and the guide says what to do."""
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+RULES = ROOT / "ops/prometheus/alarms.yml"
+PROMTOOL = shutil.which("promtool")
+NODE = '{job="kezek",instance="node1"}'
+
+# Alarm: a series, and its values for half an hour when all is well, and when it is not.
+ALARMS = {
+    "KezekNoLeader": ("kezek_leader_id", "3x30", "0x30"),
+    "KezekLate": ("kezek_due", "1 0x29", "1x30"),
+    "KezekClock": ("kezek_clock_trusted", "1x30", "0x30"),
+    "KezekClockOff": ("kezek_clock_off_seconds", "0x30", "-3600x30"),
+    "KezekLedgerAhead": ("kezek_ledger_ahead_seconds", "0x30", "43200-60x30"),
+    "KezekDiskFull": ("kezek_disk_full", "0x30", "1x30"),
+    "KezekMemoryFull": ("kezek_memory_full", "0x30", "1x30"),
+    "KezekPortalBehind": ("kezek_gateway_current", "0 1x29", "0x30"),
+    "KezekDown": ("up", "0 1x29", "0x30"),
+    "KezekNotReady": ("kezek_ready", "0 1x29", "0x30"),
+    "KezekDamaged": ("kezek_damaged_index", "7x3 0x26", "7x30"),
+    "KezekDiffers": ("kezek_digest_differs", "0x30", "1x30"),
+    "KezekDiskErrors": ("kezek_append_failures_total", "3x30", "0x10 1x19"),
+    "KezekDiskFailedEarlier": ("kezek_disk_failed_before_start", "0x30", "0x10 1x19"),
+    "KezekSlowDisk": ("kezek_slow_syncs_total", "5x30", "5+3x30"),
+    "KezekLedgerHeld": ("kezek_ledger_held_bytes", "4096x5 0x24", "4096x30"),
+    "KezekAskersRefused": ("kezek_askers_refused_total", "900+1x30", "0+50x30"),
+    "KezekLedgerLarge": ("kezek_ledger_large", "0x30", "1x30"),
+}
+ONE_FOR_ALL = {"KezekNoLeader"}
+
+
+class Alarms(unittest.TestCase):
+    def setUp(self) -> None:
+        self.rules = dict(re.findall(r"- alert: (\w+)\n(.*?)(?=\n\n|\n      - |\Z)", RULES.read_text(), re.DOTALL))
+
+    def case(self, alarm: str, series: str, values: str, comes: bool) -> dict:
+        severity, summary = re.search(r'severity: (\w+)}.*summary: "(.*)"', self.rules[alarm], re.DOTALL).groups()
+        labels = {"job": "kezek", "severity": severity} | ({} if alarm in ONE_FOR_ALL else {"instance": "node1"})
+        expected = [{"exp_labels": labels, "exp_annotations": {"summary": summary}}] if comes else []
+        return {"interval": "1m", "input_series": [{"series": series + NODE, "values": values}],
+                "alert_rule_test": [{"eval_time": "20m", "alertname": alarm, "exp_alerts": expected}]}
+
+    def test_each_comes_when_it_should(self) -> None:
+        self.assertEqual(set(self.rules), set(ALARMS))
+        cases = [self.case(alarm, series, values, comes) for alarm, (series, well, ill) in ALARMS.items()
+                 for values, comes in ((well, False), (ill, True))]
+        with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+            json.dump({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": cases}, file)
+            file.flush()
+            done = subprocess.run([PROMTOOL, "test", "rules", file.name], capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_guide_explains_each(self) -> None:
+        guide = (ROOT / "node/ALARMS.md").read_text()
+        self.assertEqual([alarm for alarm in self.rules if f"`{alarm}`" not in guide], [])
+
+
+if __name__ == "__main__":
+    if PROMTOOL is None:
+        print("promtool is not installed (apt install prometheus)")
+        sys.exit(77)
+    unittest.main()
