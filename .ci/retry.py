@@ -115,7 +115,7 @@ def main(build: pathlib.Path, command: list[str]) -> int:
     process_tests = find_process_tests(build)
     if any(failure.name not in process_tests for failure in failures):
         report(sorted(failures, key=lambda failure: failure.name in process_tests),
-               "Nothing was repeated, because a unit test failed (see tests/README.md).")
+               "Nothing was repeated, because a unit test failed (see docs/internals/testing.md).")
         return 1
     return 0 if all(repeat(build, failure) for failure in failures) else 1
 

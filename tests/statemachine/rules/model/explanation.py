@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Why positions changed (PORTAL.md, section 4), by looking at everybody before and after each stage of each entry."""
+"""Why positions changed, by looking at everybody before and after each stage of each entry."""
 
 from __future__ import annotations
 
