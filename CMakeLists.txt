@@ -24,3 +24,9 @@ foreach(part ${parts})
         add_subdirectory(${part})
     endif()
 endforeach()
+
+install(CODE "
+    set(SOURCE \"${PROJECT_SOURCE_DIR}/docs\")
+    set(STAGING \"${PROJECT_BINARY_DIR}/installed-docs\")
+    set(DESTINATION \"${CMAKE_INSTALL_DOCDIR}\")
+    include(\"${PROJECT_SOURCE_DIR}/ops/cmake/install_docs.cmake\")")

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Types the commands of node/CITIES.md in a country of four cities, and looks whether what the page says is true.
+"""Types the commands of docs/operating/multi-region.md in a country of four cities, and looks whether what the page says is true.
 
 The word behind ```sh says where a block is typed: where the `operator` is, or on the machine of the node that is to lead
 (`near`).
@@ -21,7 +21,7 @@ import cluster
 import country
 import network
 
-PAGE = attack.ROOT / "node" / "CITIES.md"
+PAGE = attack.ROOT / "docs/operating/multi-region.md"
 BLOCK = re.compile(r"^```sh (\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 DISTANCES = (3, 5, 24, 50)  # ms
 STANDBY, LEADER, GONE = 4, 2, 3
@@ -114,15 +114,15 @@ def read_the_page(options: argparse.Namespace, draw: random.Random, figures: dic
             node.wait_ready()
         operator = Operator(nodes, cities)
         operator.found()
-        operator.follow("A standby for a far region")
+        operator.follow("Add a standby in a distant region")
         nodes[STANDBY].wait_ready()
         with Follower(operator, STANDBY) as follower:
             follower.wait_node(lambda number: number == STANDBY, "the follower to find the node of its city")
-            operator.follow("A leader near most writers")
+            operator.follow("Choose the leader")
             cluster.wait_for(nodes[LEADER].is_leader, what="the preferred node to lead")
             cities.cut_off(GONE)
             operator.type("kezek territory set 1 --name Қала --utc-offset-minutes 300 --timeout 60")
-            operator.follow("When a city is gone")
+            operator.follow("When a city is lost")
             nodes[STANDBY].stop()
             figures["next_nearest"] = follower.wait_node(lambda number: number != STANDBY, "the follower to go on elsewhere")
 

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Follows the operator's guide (node/*.md) on real Debian machines, with the commands of its own code blocks.
+"""Follows the operator's guide (docs/operating) on real Debian machines, with the commands of its own code blocks.
 
 guide.py PACKAGE.deb
 
 The word behind ```sh says where a block is typed: on `each` of three machines, or on all `together`; on the `leader`'s, the
 `new`, the `lost` or the `left` one; where the `operator` is. Between the guide's steps the network is cut and healed, a node loses its
-disk, and then everything fails that node/FAILURES.md has a way back from.
+disk, and then everything fails that backup-and-recovery.md has a way back from.
 """
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ import machines
 import units
 from attack import NOT_RUN, Skip, demand
 
-GUIDE = sorted((pathlib.Path(__file__).resolve().parents[2] / "node").glob("*.md"))
+GUIDE = sorted((pathlib.Path(__file__).resolve().parents[2] / "docs/operating").glob("*.md"))
 BLOCK = re.compile(r"^```sh (\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 ROW = re.compile(r"^\| ([^|]+) \| `([^`|]+)` \|$", re.MULTILINE)
 COUNT, NEW, LOST = 3, 4, 2
@@ -84,7 +84,7 @@ class Operator:
 
     def save(self, left: str) -> dict:
         """Types what the table says of a ledger that is LEFT. Returns: what that ledger ends with."""
-        command = dict(ROW.findall(self.sections["When everything fails"]))[left]
+        command = dict(ROW.findall(self.sections["Choose the ledger to restore"]))[left]
         print(f"-- {left}\n{command}", flush=True)
         self.machines[1].run("! mountpoint --quiet best || umount best; rm -rf best")
         self.type(self.machines[1], command)
@@ -130,7 +130,7 @@ def cut_the_power(operator: Operator) -> None:
 def go_on(operator: Operator, town: int) -> None:
     """Tells everybody of the new cluster, in a new shell. All towns are there, and the next one can be written."""
     operator.exports = ""
-    operator.follow("Afterwards")
+    operator.follow("Reconnect the clients after a restore")
     wait_for_portal(operator.machines[1])
     for number in range(1, town + 1):
         operator.kezek(f"territory show {number}")
@@ -150,12 +150,12 @@ def burn_down(operator: Operator) -> None:
     for machine in operator.places("each"):
         machine.run(f"systemctl kill --signal KILL kezekd; systemctl stop kezekd; rm -r {DATA}")
     demand(operator.save("a snapshot")["whole"], "the snapshot is not whole")
-    operator.follow("When everything fails")
+    operator.follow("Restore a cluster from a backup")
 
 
 def put_back(operator: Operator, town: int) -> None:
     """All nodes are as they were before the last town. The portal, the backup and an auditor still know it."""
-    operator.follow("The backup")
+    operator.follow("Set up continuous backup")
     for machine in operator.places("each"):
         machine.run(f"systemctl kill --signal STOP kezekd; cp -a {DATA} /root/copy; systemctl kill --signal CONT kezekd")
     index = add_town(operator, town)
@@ -167,26 +167,26 @@ def put_back(operator: Operator, town: int) -> None:
     for machine in operator.places("each"):  # as at a boot
         machine.run("systemctl start --no-block kezekd")
     operator.wait_ready(1, 2, 3)
-    nodes = operator.save("all nodes, put back from backups of their machines")
-    for copy in ("an auditor's copy", "[the backup](PLANNING.md#the-backup)"):
+    nodes = operator.save("a node")
+    for copy in ("an auditor's mirror", "the continuous backup"):
         demand(operator.save(copy)["last_index"] >= index, f"{copy} is not whole")
-    portal = operator.save("a portal")
+    portal = operator.save("a gateway")
     demand(portal["last_index"] >= index and nodes["term"] >= portal["term"], f"the nodes have {nodes}, the portal {portal}")
 
-    [(_, script)] = BLOCK.findall(operator.sections["When everything fails"])
+    [(_, script)] = BLOCK.findall(operator.sections["Restore a cluster from a backup"])
     said = operator.machines[1].run(f'sudo() {{ "$@"; }}; {script.replace("best", "bets")} ! systemctl is-active kezekd')
     demand("bets holds no ledger" in said, f"a name with a typo was taken: {said}")
-    operator.follow("When everything fails")
+    operator.follow("Restore a cluster from a backup")
 
 
 def leave_one(operator: Operator) -> None:
     for machine in operator.places("each")[1:]:
         machine.run("systemctl kill --signal KILL kezekd; systemctl stop kezekd")
-    operator.follow("One node is left")
+    operator.follow("When two of three nodes are lost")
 
 
 def move_all(operator: Operator) -> None:
-    """To other addresses, as README.md says: into each kezekd.conf, and then into the ledger."""
+    """To other addresses, as membership.md says: into each kezekd.conf, and then into the ledger."""
     numbers = {1: 1, LOST: REPLACED, 3: 3}  # machine → node
     roster = "\\n".join(f"{node} = 10.0.1.{number}:7002" for number, node in numbers.items())
     for machine in operator.places("each"):
@@ -206,25 +206,25 @@ def main(package: str) -> None:
     with machines.Machines(4) as all_machines:
         shutil.copy(package, all_machines.home)
         operator = Operator(all_machines)
-        operator.follow("Ten minutes")
-        operator.follow("The portal")
+        operator.follow("Install three nodes")
+        operator.follow("Start the gateway")
         wait_for_portal(all_machines[1])
         cut_and_heal(operator)
-        operator.follow("Every day")
-        operator.follow("An upgrade")
+        operator.follow("Restart the nodes")
+        operator.follow("Upgrade a cluster")
         units.wait_for_address(all_machines[2])
-        operator.follow("The backup")
+        operator.follow("Set up continuous backup")
         units.fail_to_verify(all_machines[1])
         all_machines[NEW].run("apt-get install --quiet ./kezek_*.deb")
-        operator.follow("Adding a node")
-        operator.follow("Removing a node")
+        operator.follow("Add a node")
+        operator.follow("Remove a node")
         lose_a_disk(operator)
-        operator.follow("Replacing a lost node")
+        operator.follow("Replace a lost node")
         voters = {row["id"] for row in json.loads(operator.kezek("member list -o json")) if row["role"] == "voter"}
         demand(voters == {1, 3, REPLACED}, f"the voters are {voters}")
 
         cut_the_power(operator)
-        operator.follow("Backup")
+        operator.follow("Take a snapshot")
         burn_down(operator)
         go_on(operator, 1)
         put_back(operator, 3)

@@ -12,27 +12,35 @@ import cluster
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
 NOTICE = re.compile(r'KZ_NOTICE_(?:WARNING|ERROR),\s*"([a-z_%]+)')
+GATEWAY_EVENT = re.compile(r'(?:WARNING|ERROR|"warning"|"error"),\s*"([a-z_]+)')
 FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "cluster"}
 
 
 class Guide(unittest.TestCase):
     def test_each_warning_of_the_journal_is_explained(self):
-        guide = (ROOT / "node/ALARMS.md").read_text()
+        guide = (ROOT / "docs/operating/monitoring.md").read_text()
         events = {event for file in (ROOT / "node").rglob("*.c") for event in NOTICE.findall(file.read_text())}
         self.assertGreater(len(events), 20)
         unexplained = {event for event in events if f"`{event}`" not in guide and event != "entry_%s"}
         self.assertEqual(unexplained, set())
 
+    def test_each_warning_of_the_gateway_is_explained(self):
+        guide = (ROOT / "docs/operating/monitoring.md").read_text()
+        sources = (ROOT / "client/gateway").rglob("*.c")
+        events = {event for file in sources for event in GATEWAY_EVENT.findall(file.read_text())} - {"error"}
+        self.assertGreater(len(events), 10)
+        self.assertEqual({event for event in events if f"`{event}`" not in guide}, set())
+
     def test_a_failed_line_ends_each_block(self):
         """People paste them into a shell, which goes on after a failure."""
-        blocks = [block for page in (ROOT / "node").glob("*.md") for block in re.findall(r"```sh \w+\n(.*?)\n```", page.read_text(), re.DOTALL)]
+        blocks = [block for page in (ROOT / "docs/operating").glob("*.md") for block in re.findall(r"```sh \w+\n(.*?)\n```", page.read_text(), re.DOTALL)]
         self.assertGreater(len(blocks), 15)
         for block in blocks:
             commands = re.sub(r"(?s)(?<=<<END &&\n).*?END\n|\\\n|for .*done", "", block).splitlines()
             self.assertEqual([line for line in commands[:-1] if not re.search(r"&&$|^(export )?\w+=", line)], [])
 
     def test_no_two_programs_get_one_actor(self):
-        pages = "".join(page.read_text() for page in (ROOT / "node").glob("*.md"))
+        pages = "".join(page.read_text() for page in (ROOT / "docs/operating").glob("*.md"))
         numbers = re.findall(r"actor set (\d+) .*/var/lib/", pages)
         self.assertEqual(sorted(numbers), ["4", "5", "6"])
 

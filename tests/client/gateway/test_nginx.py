@@ -22,7 +22,7 @@ import test_events
 NGINX = shutil.which("nginx", path="/usr/sbin:/usr/bin")
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 CONFIGURATION = ROOT / "ops/nginx/kezek.conf"
-GUIDE = ROOT / "node/README.md"
+GUIDE = ROOT / "docs/operating/gateway.md"
 PAGES = int(os.environ.get("KEZEK_OPEN_PAGES", "400"))
 
 

@@ -61,8 +61,8 @@ class Alarms(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_guide_explains_each(self) -> None:
-        guide = (ROOT / "node/ALARMS.md").read_text()
-        self.assertEqual([alarm for alarm in self.rules if f"`{alarm}`" not in guide], [])
+        guide = (ROOT / "docs/operating/monitoring.md").read_text()
+        self.assertEqual([alarm for alarm in self.rules if f"### `{alarm}`" not in guide], [])
 
 
 if __name__ == "__main__":
