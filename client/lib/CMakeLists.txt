@@ -52,10 +52,7 @@ install(TARGETS kezek_shared kezek_uv_shared EXPORT kezek)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/include/kezek
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN town EXCLUDE)
-install(FILES # that the headers, and who writes a portal, refer to
-    ${PROJECT_SOURCE_DIR}/client/COMPANIES.md ${PROJECT_SOURCE_DIR}/client/PROTOCOL.md ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json
-    ${PROJECT_SOURCE_DIR}/log/FORMAT.md ${PROJECT_SOURCE_DIR}/statemachine/RULES.md
-    DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
 # ---- How a build finds them: find_package(kezek), or pkg-config ----
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What wishes bring to families: a year of a town's queue, by the leaflet and by wishes (RULES.md,
- * R25). The real state machine decides, and it refuses none of the entries.
+/* What wishes bring to families: a year of a town's queue, by the leaflet and by wishes
+ * (docs/reference/rules.md, R25). The real state machine decides, and it refuses no entry.
  *
  * Both ways see the same town: the same children, the same free places, the same wishes in the
  * ledger. Only the policy differs. What is drawn in races comes from numbers of its own. */

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A small client in Python that keeps client/PROTOCOL.md: it makes records, submits them, asks questions.
+"""A small client in Python that keeps docs/reference/protocol.md: it makes records, submits them, asks questions.
 
 One thread uses a `Session` at a time. What it says about an answer is what the node said; it judges nothing.
 """

@@ -41,7 +41,7 @@ CHILD = 1 << 40
 
 
 def record(kind: int, fields: bytes, actor: int = 0, request: bytes = bytes(16)) -> bytes:
-    """A command's record (log/FORMAT.md), its time zero."""
+    """A command's record (docs/reference/ledger-format.md), its time zero."""
     return struct.pack("<BBHq16sI", 1, kind, 0, 0, request, actor) + fields
 
 

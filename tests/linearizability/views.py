@@ -102,7 +102,7 @@ def holders(ledger: list[dict], model: Model) -> dict[tuple, set[int]]:
     return held
 
 
-# ---- From the bytes of an answer (client/PROTOCOL.md) ----
+# ---- From the bytes of an answer (docs/reference/protocol.md) ----
 
 def question(what: str, key) -> bytes:
     """The bytes of a QUERY's question."""

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads a ledger's data.mdb from log/FORMAT.md and LMDB's page layout alone, sharing no code with the ledger itself.
+"""Reads a ledger's data.mdb from docs/reference/ledger-format.md and LMDB's page layout alone.
+It shares no code with the ledger itself.
 
 Checksums are checked where libxxhash is installed."""
 

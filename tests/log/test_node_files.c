@@ -61,7 +61,7 @@ static void an_identity_is_read_as_written(void **state)
     }
 }
 
-/* log/FORMAT.md */
+/* docs/reference/ledger-format.md */
 static void the_contents_bytes_are_the_documented_ones(void **state)
 {
     (void)state;

@@ -11,7 +11,7 @@
  *   right digests and checkpoints                  notary.h
  *   ledger time: what a right clock may have said  judge_time()
  *   a request acts once                            note_request()
- *   places, children, grants (RULES.md)            judge_grant(), kz_checks_domain()
+ *   places, children, grants (docs/reference/rules.md)            judge_grant(), kz_checks_domain()
  *   bounds of memory                               judge_bounds() */
 #ifndef KZ_TEST_CHECKS_H
 #define KZ_TEST_CHECKS_H

@@ -39,7 +39,7 @@ public class Portal {
     static final String PORTAL = System.getenv().getOrDefault("KEZEK_PORTAL", "http://127.0.0.1:8080");
     static final String[] DAMM = {"0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"};
-    static final byte VACANCY = 14, SIGNED = 2; // log/FORMAT.md
+    static final byte VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
     static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     static final SecureRandom RANDOM = new SecureRandom();
 

@@ -17,7 +17,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 const PORTAL = process.env.KEZEK_PORTAL ?? "http://127.0.0.1:8080";
 const DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
   "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"];
-const VACANCY = 14, SIGNED = 2; // log/FORMAT.md
+const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
 
 function stop(text) {
   console.error(text);

@@ -15,7 +15,7 @@ declare(strict_types=1);
 
 const DAMM = ['0317598642', '7092154863', '4206871359', '1750983426', '6123045978',
     '3674209581', '5869720134', '8945362017', '9438617205', '2581436790'];
-const VACANCY = 14, SIGNED = 2; // log/FORMAT.md
+const VACANCY = 14, SIGNED = 2; // docs/reference/ledger-format.md
 const SPKI = "\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00"; // what stands before an Ed25519 key in DER (RFC 8410)
 
 function stop(string $text): never

@@ -30,7 +30,7 @@ PORTAL = os.environ.get("KEZEK_PORTAL", "http://127.0.0.1:8080")
 KEY_FILE = os.environ.get("KEZEK_KEY")
 DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978",
         "3674209581", "5869720134", "8945362017", "9438617205", "2581436790"]
-VACANCY, SIGNED = 14, 2  # log/FORMAT.md
+VACANCY, SIGNED = 14, 2  # docs/reference/ledger-format.md
 
 
 class Key:

@@ -223,23 +223,23 @@ class Passing(audit.Case):
 
 
 class Questions(audit.Case):
-    """The commands that the README gives for an auditor's questions answer them."""
+    """The commands that the manual gives for an auditor's questions answer them."""
 
     ANSWERS = {  # a part of the question: a part of the answer
         "look at first": "clerk 12: Change of category, № 52",
-        "without a paper": "clerk 12: Change of category, № 53",
-        "without a right": "portal 30                          27            0            7",
+        "without a document": "clerk 12: Change of category, № 53",
+        "without permission": "portal 30                          27            0            7",
         "take them back": "kindergarten 22: Places taken back, Әйгөлек «Өрнек», places: 4",
         "pass child 20": "        72  2025-09-03 02:41  clerk 12",
-        "number of child 20": "Other children's category changed: 3",
+        "position of child 20": "Other children's category changed: 3",
         "clerk 12 do": '72,2025-09-03 02:41,"clerk",12,"Change of category",52',
-        "who entered it": '2025-09-02 05:30,"clerk 11"',
-        "show to everybody": "Not one place has disappeared",
+        "who entered them": '2025-09-02 05:30,"clerk 11"',
+        "can I publish": "Not one place has disappeared",
         "what the servers signed": "88 entries verified",
     }
 
     def answer(self, command):
-        """Runs a command of the README on the town, whose ledger nobody signed."""
+        """Runs a command of the manual on the town, whose ledger nobody signed."""
         page = self.place / "report.html"
         words = command.replace(" --cluster-file astana.kezek", "").split(" > ")[0].split()
         assert words.pop(0) == "kezek-audit"
@@ -249,7 +249,7 @@ class Questions(audit.Case):
 
     def test_ten_questions_are_answered_by_the_documents(self):
         self.import_text(0, TOWN.read_text())
-        text = (pathlib.Path(__file__).parents[3] / "client" / "audit" / "README.md").read_text()
+        text = (pathlib.Path(__file__).parents[3] / "docs" / "using" / "audit.md").read_text()
         rows = re.findall(r"(?m)^\| (.*\?) \| (.*) \|$", text)
         for part, expected in self.ANSWERS.items():
             with self.subTest(part):

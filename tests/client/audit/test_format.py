@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A ledger is what log/FORMAT.md says: a reader written from that page finds in the file what was imported.
+"""A ledger is what docs/reference/ledger-format.md says: a reader written from that page finds what was imported.
 test_format.py KEZEK-AUDIT."""
 
 import json

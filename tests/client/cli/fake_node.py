@@ -6,7 +6,8 @@
         run("kezek", "--endpoints", node.address, "withdraw", "5")
         node.records[0]
 
-The frames are those of client/common/protocol; layouts stand in client/common/protocol/messages.h and log/FORMAT.md.
+The frames are those of client/common/protocol; layouts stand in client/common/protocol/messages.h and
+docs/reference/ledger-format.md.
 """
 from __future__ import annotations
 

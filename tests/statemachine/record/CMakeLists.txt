@@ -13,4 +13,4 @@ kz_test(test_words test_words.c LINKS kz_record)
 
 kz_test(test_format_page test_format_page.c LINKS kz_record)
 target_compile_definitions(test_format_page
-    PRIVATE KZ_FORMAT_PAGE="${PROJECT_SOURCE_DIR}/log/FORMAT.md")
+    PRIVATE KZ_FORMAT_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/ledger-format.md")

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log/FORMAT.md and the schema say the same: the page's tables of types and words are what this
- * program prints when it is called with --print, to be pasted between the page's markers. */
+/* docs/reference/ledger-format.md and the schema say the same: the page's tables of types and words
+ * are what this program prints with --print, to be pasted between the page's markers. */
 #include "tests/statemachine/base/page.h"
 
 #include "statemachine/record/schema.h"

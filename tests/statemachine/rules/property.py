@@ -5,7 +5,7 @@
     property.py KZ_REPLAY [--seeds N] [--from S] [--entries E]
 
 Every second seed has actors. After each entry kz_replay looks at its invariants, works its digest out from nothing,
-and prints the result and all positions; the model's must be equal. RULES.md decides who is wrong.
+and prints the result and all positions; the model's must be equal. docs/reference/rules.md decides who is wrong.
 """
 
 from __future__ import annotations

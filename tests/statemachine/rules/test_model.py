@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The naive model keeps RULES.md: its examples, told as stories, and the ledgers of another model."""
+"""The naive model keeps docs/reference/rules.md: its examples, told as stories, and the ledgers of another model."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ NEXT_MONDAY, NEXT_TUESDAY, NEXT_WEDNESDAY = (f"2026-11-{day}" for day in (23, 24
 
 
 class WorkedExample(unittest.TestCase):
-    """RULES.md's queue of eight."""
+    """docs/reference/rules.md's queue of eight."""
 
     def test_the_worked_example_is_as_written(self) -> None:
         story = Story()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The naive model keeps RULES.md: request ids (R29), actors (R30), and the order in which results are looked for."""
+"""The naive model keeps docs/reference/rules.md: request ids (R29), actors (R30), and the order of results."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def actor(number: int, role: str, territory: int = 0, kindergarten: int = 0) -> 
 
 
 class Refusals(unittest.TestCase):
-    """R30, and the order in which results are looked for."""
+    """R30, and the order of results."""
 
     def story_with_actors(self) -> Story:
         """Two territories, a kindergarten (3) in the second, and actors of every role."""

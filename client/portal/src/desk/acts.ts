@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What staff may do to an application (RULES.md, R15 to R18b, R35 to R38). */
+/** What staff may do to an application (docs/reference/rules.md, R15 to R18b, R35 to R38). */
 import { desk } from "words/staff";
 
 import type { Application, Category, Kind, State } from "../data/answers";

@@ -15,7 +15,7 @@ export interface EntryProof {
   checkpoint: Checkpoint;
 }
 
-/** log/FORMAT.md: a `grant` begins its fields with the application, a number of 8 bytes. */
+/** docs/reference/ledger-format.md: a `grant` begins its fields with the application, a number of 8 bytes. */
 const GRANT = 19;
 const GRANT_SIZE = 48;
 const APPLICATION = 32;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The types that families and staff write, and their fields: made by makeFields.mjs from log/FORMAT.md.
+// Types and fields that families and staff write: made by makeFields.mjs from docs/reference/ledger-format.md.
 // A form is the name of one, or the spellings of a word in the order of their numbers.
 export const types = {
   policy: { number: 2, fields: {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes fields.ts from the tables of log/FORMAT.md, which are those of the one schema: node makeFields.mjs
+// Writes fields.ts from the tables of docs/reference/ledger-format.md, which match the schema: node makeFields.mjs
 import { readFileSync, writeFileSync } from "node:fs";
 
 const written = (
   "policy actor application reclassify correct withdraw reinstate claim decline ready vacancy retract enrol " + "secret rest twin extend revoke redate"
 ).split(" ");
 
-/** The module's text, made from the text of FORMAT.md. */
+/** The module's text, made from the text of docs/reference/ledger-format.md. */
 export function makeFields(page) {
   let text =
     "// SPDX-License-Identifier: Apache-2.0\n" +
-    "// The types that families and staff write, and their fields: made by makeFields.mjs from log/FORMAT.md.\n" +
+    "// Types and fields that families and staff write: made by makeFields.mjs from docs/reference/ledger-format.md.\n" +
     "// A form is the name of one, or the spellings of a word in the order of their numbers.\n" +
     "export const types = {\n";
 
@@ -27,6 +27,6 @@ export function makeFields(page) {
 }
 
 if (process.argv[1]?.endsWith("makeFields.mjs")) {
-  const page = readFileSync(new URL("../../../../log/FORMAT.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../../docs/reference/ledger-format.md", import.meta.url), "utf8");
   writeFileSync(new URL("fields.ts", import.meta.url), makeFields(page));
 }

@@ -11,7 +11,7 @@ const root = `${process.cwd()}/../..`;
 const author = { actor: 41, request: "000102030405060708090a0b0c0d0e0f", signed_at: 1796101199999 };
 
 test("the tables are those of the format", () => {
-  const page = readFileSync(`${root}/log/FORMAT.md`, "utf8");
+  const page = readFileSync(`${root}/docs/reference/ledger-format.md`, "utf8");
   assert.equal(readFileSync("src/record/fields.ts", "utf8"), makeFields(page));
 });
 

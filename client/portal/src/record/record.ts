@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Encodes the entries that staff write, as log/FORMAT.md has them, and the text that is signed.
+// Encodes the entries that staff write, as docs/reference/ledger-format.md has them, and the text that is signed.
 // Only the signed form.
 import { fromHex, fromText, join, type Bytes } from "../bytes";
 import { types } from "./fields";
@@ -19,7 +19,8 @@ type Fields<Type extends keyof typeof types> = {
   -readonly [Field in keyof (typeof types)[Type]["fields"]]: Value<(typeof types)[Type]["fields"][Field]>;
 };
 
-/** The fields of each type, by RULES.md's names: words as spelled there, ids and hashes in hex, hours as "18:00", dates as "2026-11-24". */
+/** The fields of each type, named as in docs/reference/rules.md: words as spelled there,
+ * ids and hashes in hex, hours as "18:00", dates as "2026-11-24". */
 export type Command = {
   [Type in keyof typeof types]: { type: Type } & Omit<Fields<Type>, Optional<Type>> &
     Partial<Pick<Fields<Type>, Optional<Type> & keyof Fields<Type>>>;

@@ -7,4 +7,4 @@ kz_test(test_wire_members test_members.c fixture.c LINKS kz_wire)
 
 kz_test(test_protocol_page test_protocol_page.c LINKS kz_wire)
 target_compile_definitions(test_protocol_page
-    PRIVATE KZ_PROTOCOL_PAGE="${PROJECT_SOURCE_DIR}/client/PROTOCOL.md")
+    PRIVATE KZ_PROTOCOL_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/protocol.md")

@@ -200,7 +200,7 @@ static void a_family_s_code_comes_back_behind_its_command(void **state)
     }
 }
 
-/* The bytes of PROTOCOL.md, so that both sides can not change them together unnoticed. */
+/* The bytes of docs/reference/protocol.md, so that both sides cannot change them unnoticed. */
 static void a_submit_has_the_bytes_of_the_protocol(void **state)
 {
     (void)state;

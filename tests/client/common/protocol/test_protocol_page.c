@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* client/PROTOCOL.md and the table of answers say the same: the page's table is what this program
- * prints when it is called with --print, to be pasted between the page's markers. */
+/* docs/reference/protocol.md and the table of answers say the same: the page's table is what
+ * this program prints when it is called with --print, to be pasted between the page's markers. */
 #include "client/common/protocol/result_fields.h"
 #include "tests/statemachine/base/page.h"
 
@@ -17,7 +17,7 @@ static void print_field(FILE *page, const struct kz_item_field *it)
 
 static void print_table(FILE *page)
 {
-    (void)fputs("\n| thing | fields |\n| --- | --- |\n", page);
+    (void)fputs("\n| item | fields |\n| --- | --- |\n", page);
     for (enum kz_item item = 0; item < KZ_ITEM_END; item++) {
         const struct kz_item_table *table = &kz_items[item];
         unsigned since = 1;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Trees, checkpoints and proofs once more, from the specifications alone: RFC 6962, C2SP tlog-checkpoint, signed-note
-and tlog-proof, and the README of client/replay/proof. It shares nothing with the C code; openssl signs.
+and tlog-proof, and docs/reference/ledger-format.md. It shares nothing with the C code; openssl signs.
 """
 
 import base64

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A naive model of RULES.md: the same results and positions as the state machine, written from the rules alone."""
+"""A naive model of docs/reference/rules.md, written from the rules alone, with the same results and positions."""

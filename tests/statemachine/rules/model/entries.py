@@ -39,7 +39,7 @@ FIELDS: dict[str, tuple[str, ...]] = {
     "revoke": ("application",),
     "redate": ("application", "applied_at", "evidence"),
 }
-"""RULES.md's braces. An application's `applied_at`, `by_wishes` and `halted` may be missing, no other field may."""
+"""The braces of docs/reference/rules.md. Only `applied_at`, `by_wishes` and `halted` may be missing."""
 
 WISHES = FIELDS["wish"][1:]
 
@@ -84,12 +84,12 @@ def content_of(entry: Entry) -> tuple[Any, ...]:
 
 
 def is_out_of_range(entry: Entry) -> bool:
-    """Whether a field of the entry lies outside RULES.md's ranges."""
+    """Whether a field of the entry lies outside docs/reference/rules.md's ranges."""
     return any(name in entry and is_field_out_of_range(entry, name) for name in FIELDS[entry["type"]])
 
 
 def is_field_out_of_range(entry: Entry, name: str) -> bool:
-    """Whether that field of the entry lies outside RULES.md's ranges."""
+    """Whether that field of the entry lies outside docs/reference/rules.md's ranges."""
     value = entry[name]
     if name == "name":
         return not is_name(value)

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Why positions changed, by looking at everybody before and after each stage of each entry."""
+"""Explains position changes by comparing all applications before and after each stage of each entry.
+
+See docs/reference/rules.md, "Explanations of position changes".
+"""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ EXAMPLE = {"C": "first_priority", "F": "out_of_turn", "G": "first_priority"}
 
 
 def worked_example() -> Told:
-    """RULES.md, "Worked example: one queue". Its applications are A to H, in this order."""
+    """docs/reference/rules.md, "Worked example: one queue". Its applications are A to H, in this order."""
     story = Told()
     number = {name: story.apply_for(EXAMPLE.get(name, "general")) for name in "ABCDEFGH"}
     story.vacancy(2)
