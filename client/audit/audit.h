@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the subcommands of `kezek-audit` share. All of them work offline. */
+/* What the subcommands of `kezek-audit` share. All except `follow` work offline. */
 #ifndef KZ_AUDIT_H
 #define KZ_AUDIT_H
 

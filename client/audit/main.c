@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit: works offline on a ledger. This file is the table of its subcommands. */
+/* kezek-audit: verifies and queries a ledger. This file is the table of its subcommands. */
 #include "client/audit/audit.h"
 #include "client/audit/commands/query.h"
 #include "client/cli/cli.h"
@@ -57,7 +57,7 @@ static const size_t command_count = sizeof commands / sizeof commands[0];
 static void print_usage(FILE *out)
 {
     (void)fputs(
-        "kezek-audit: works offline on a ledger\n\nusage: kezek-audit COMMAND [OPTIONS]\n\n", out);
+        "kezek-audit: verify and query a ledger\n\nusage: kezek-audit COMMAND [OPTIONS]\n\n", out);
     for (size_t i = 0; i < command_count; i++) {
         (void)fprintf(out, "  %-9s  %s\n", commands[i].name, commands[i].help);
     }

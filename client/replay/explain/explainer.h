@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Says why the position of one application changed: the causes of PORTAL.md, section 4.
+/* Explains why the position of one application changed.
  *
  * It follows the queue in which the application stands. There it counts how many wait, and how many
  * of them go before the application by date. R8 makes the position of these numbers, so a step
@@ -56,7 +56,7 @@ enum kz_cause {
     KZ_CAUSE_END,
 };
 
-/* Returns: its name in PORTAL.md and in the catalogue: "called", "own_joined" … */
+/* Returns: its name in the message catalogue: "called", "own_joined" … */
 const char *kz_cause_name(enum kz_cause cause);
 
 /* One line of an explanation: what one cause did in one entry. */
