@@ -20,8 +20,9 @@ import urllib.parse
 # Only these folders and the files next to them are sources. Others are build output or a developer's own.
 SOURCE_FOLDERS = ("statemachine", "log", "node", "client", "tests", "ops", "docs", ".ci")
 GENERATED_FOLDERS = {"node_modules", "dist", "__pycache__", ".mypy_cache", ".hypothesis", ".cache"}
-# The checker's own test names missing files on purpose.
-UNCHECKED = {"tests/docs/test_check_links.py", "compile_commands.json"}
+# The checker's own test names missing files on purpose. The package's links are checked by
+# tests/ops/test_installed_docs.py.
+UNCHECKED = {"tests/docs/test_check_links.py", "ops/debian/kezek.links", "compile_commands.json"}
 
 # The package installs the manual here, with links for the names that released programs and configurations use.
 INSTALLED = "usr/share/doc/kezek/"
