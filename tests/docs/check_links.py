@@ -26,14 +26,16 @@ UNCHECKED = {"tests/docs/test_check_links.py", "ops/debian/kezek.links", "compil
 
 # The package installs the manual here, with links for the names that released programs and configurations use.
 INSTALLED = "usr/share/doc/kezek/"
-COMPATIBILITY_LINKS = {name + ".md" for name in ("README", "FAILURES", "PLANNING", "ALARMS")}
+PACKAGE_LINKS = "ops/debian/kezek.links"
+# Messages to operators may name these links without their directory.
+OPERATOR_LINKS = {name + ".md" for name in ("FAILURES", "PLANNING", "ALARMS")}
 
 FENCE = re.compile(r"^ *(```+|~~~+).*?^ *\1 *$", re.MULTILINE | re.DOTALL)
 CODE = re.compile(r"(`+)((?:(?!\n\n).)+?)\1", re.DOTALL)
 LINK = re.compile(r"\]\(<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\)|^ *\[[^\]]+\]: +(\S+)", re.MULTILINE)
 HEADING = re.compile(r"^#{1,6} +(.*?)[ #]*$", re.MULTILINE)
 URL = re.compile(r"https?://[^\s)>\"]+")
-DOCUMENT = re.compile(r"(?<![\w./*-])([\w./-]*\w\.md)\b(?:#([\w-]+))?")
+DOCUMENT = re.compile(r"(?<![\w./*-])(?!-)([\w./-]*\w\.md)\b(?:#([\w-]+))?")
 PLACEHOLDER = re.compile(r"NAME|FOLDER|[{<…$]")
 
 
@@ -77,6 +79,8 @@ class Checker:
         self.root = root
         self.texts = read_sources(root)
         self.anchors = {path: anchors_of(text) for path, text in self.texts.items() if path.endswith(".md")}
+        links = self.texts.get(PACKAGE_LINKS, "")
+        self.installed_links = set(re.findall(r"^[^#\s]+ +(\S+)$", links, re.MULTILINE))
         self.problems: list[str] = []
 
     def report(self, path: str, match: re.Match[str], problem: str) -> None:
@@ -120,8 +124,8 @@ class Checker:
         for match in DOCUMENT.finditer(URL.sub(blank, text)):
             name, anchor = match.groups()
             _, installed, rest = name.rpartition(INSTALLED)
-            # Programs and the packaging may name a compatibility link without its directory. Documents may not.
-            if rest in COMPATIBILITY_LINKS and (installed or path not in self.anchors):
+            may_be_link = installed or (name in OPERATOR_LINKS and path not in self.anchors)
+            if may_be_link and INSTALLED + rest in self.installed_links:
                 continue
             documents = self.find_documents(path, rest)
             if not documents:

@@ -10,6 +10,7 @@ import check_links
 TREE = {
     "docs/guide.md": "# Guide\n\n## The `x_y` option, again\n\n## Twice\n\n## Twice\n\n```sh\n# A comment\n```\n",
     "log/log.c": "",
+    "ops/debian/kezek.links": "usr/share/doc/kezek/docs/guide.md usr/share/doc/kezek/PLANNING.md\n",
     "tests/cluster/kill.py": "",
 }
 
@@ -45,13 +46,13 @@ class Links(unittest.TestCase):
                 self.assertEqual(problems("docs/page.md", "\n" + text), [f"docs/page.md:2: {problem}"])
 
     def test_sources_may_name_documents_and_compatibility_links(self):
-        for text in ("docs/guide.md#twice", "guide.md", "${ROOT}/docs/guide.md", "docs/*.md", "FAILURES.md",
+        for text in ("docs/guide.md#twice", "guide.md", "${ROOT}/docs/guide.md", "docs/*.md", "-X.md", "PLANNING.md",
                      "file:/usr/share/doc/kezek/PLANNING.md", "/usr/share/doc/kezek/docs/guide.md"):
             with self.subTest(text):
                 self.assertEqual(problems("log/a.c", text), [])
 
     def test_a_missing_document_in_a_source_is_reported(self):
-        for text in ("GONE.md", "log/guide.md", "node/ALARMS.md", "/usr/share/doc/kezek/GONE.md", "guide.md#gone"):
+        for text in ("GONE.md", "log/guide.md", "ALARMS.md", "/usr/share/doc/kezek/GONE.md", "guide.md#gone"):
             with self.subTest(text):
                 self.assertEqual(len(problems("log/a.c", f"/* See {text}. */")), 1)
 
