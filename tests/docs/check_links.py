@@ -79,7 +79,7 @@ class Checker:
         self.root = root
         self.texts = read_sources(root)
         self.anchors = {path: anchors_of(text) for path, text in self.texts.items() if path.endswith(".md")}
-        links = self.texts.get(PACKAGE_LINKS, "")
+        links = (root / PACKAGE_LINKS).read_text()
         self.installed_links = set(re.findall(r"^[^#\s]+ +(\S+)$", links, re.MULTILINE))
         self.problems: list[str] = []
 
