@@ -31,9 +31,9 @@ static uint64_t size_of_tail(const struct kz_log *log)
 /* Brings the history up to date with WRITE, which is durable. */
 static void remember(struct kz_log *log, const struct kz_log_write *write)
 {
-    if (write->drop_from != 0) kz_history_drop_from(&log->history, write->drop_from);
+    if (write->drop_from != 0) kz_term_index_drop_from(&log->history, write->drop_from);
     for (uint32_t i = 0; i < write->batch_count; i++)
-        kz_history_add(&log->history, write->batches[i]);
+        kz_term_index_add(&log->history, write->batches[i]);
 }
 
 /* Updates the high-water mark after a write became durable. */
@@ -56,7 +56,7 @@ void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnin
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change)
 {
-    const struct kz_tail *tail = &log->tail;
+    const struct kz_wal_cache *tail = &log->tail;
     struct kz_transaction *transaction = &out_change->transaction;
     KZ_ASSERT(!log->read_only);
     if (log->poisoned) {
@@ -101,8 +101,8 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     KZ_ASSERT(number > log->transaction);
     log->transaction = number;
     log->head = change->head;
-    kz_tail_begin(&log->tail, &log->head);
-    kz_journal_begin(&log->journal);
+    kz_wal_cache_begin(&log->tail, &log->head);
+    kz_wal_begin(&log->journal);
     note_reached(log);
     return KZ_OK;
 }
@@ -135,14 +135,14 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
     if (status != KZ_OK) return status;
     /* A write of nothing has found that there is room. It is not committed: while a reader holds
      * pages, each commit takes new ones. */
-    if (is_nothing(write) && kz_tail_is_empty(&log->tail)) {
+    if (is_nothing(write) && kz_wal_cache_is_empty(&log->tail)) {
         kz_transaction_abort(&change.transaction);
         return KZ_OK;
     }
     status = kz_log_end_change(&change, perform(&change, write));
     if (status != KZ_OK) return status;
     remember(log, write);
-    KZ_ASSERT(log->head.last_term == kz_history_term(&log->history, log->head.last_index));
+    KZ_ASSERT(log->head.last_term == kz_term_index_term(&log->history, log->head.last_index));
     KZ_ASSERT(log->head.run_count == log->history.run_count);
     KZ_ASSERT(log->head.membership_count == log->history.membership_count);
     return KZ_OK;
@@ -152,10 +152,10 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
 
 bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
 {
-    const struct kz_tail *tail = &log->tail;
+    const struct kz_wal_cache *tail = &log->tail;
     size_t size = tail->entries->size;
     uint64_t end = kz_batch_end(tail->entries);
-    uint64_t term = kz_history_term(&log->history, end - 1);
+    uint64_t term = kz_term_index_term(&log->history, end - 1);
     for (uint32_t i = 0; i < write->batch_count; i++) {
         const struct kz_batch *batch = write->batches[i];
         if (batch->count == 0) continue;
@@ -165,14 +165,15 @@ bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
         term = kz_batch_term(batch, batch->count - 1);
     }
     uint64_t result_count = (uint64_t)tail->result_count + write->result_count;
-    return tail->result_first + result_count <= end && result_count <= KZ_TAIL_ITEMS_MAX &&
-           end - tail->entries->first_index <= KZ_TAIL_ITEMS_MAX && size <= tail->entries->capacity;
+    return tail->result_first + result_count <= end && result_count <= KZ_WAL_CACHE_ITEMS_MAX &&
+           end - tail->entries->first_index <= KZ_WAL_CACHE_ITEMS_MAX &&
+           size <= tail->entries->capacity;
 }
 
 void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
 {
     remember(log, write);
-    kz_tail_add(&log->tail, write);
+    kz_wal_cache_add(&log->tail, write);
 }
 
 /* Returns: whether WRITE may go into the journal. On a full disk it may not: LMDB has to find out
@@ -191,7 +192,7 @@ static bool is_small(const struct kz_log *log, const struct kz_log_write *write)
 static bool append_to_journal(struct kz_log *log, const struct kz_log_write *write)
 {
     enum kz_status status =
-        kz_journal_append(&log->journal, log->head.checksum, write, &log->warnings.last);
+        kz_wal_append(&log->journal, log->head.checksum, write, &log->warnings.last);
     if (status != KZ_OK) {
         if (status != KZ_TOO_LARGE) log->warnings.count++;
         return false;
@@ -217,6 +218,6 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
 
 enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error)
 {
-    if (kz_tail_is_empty(&log->tail)) return KZ_OK;
+    if (kz_wal_cache_is_empty(&log->tail)) return KZ_OK;
     return kz_log_append(log, &(struct kz_log_write){.batches = NULL}, error);
 }

@@ -13,8 +13,8 @@
  *
  * References are counted without atomics. They belong to one thread, the loop, which keeps its own
  * reference while another thread reads the batch. */
-#ifndef KZ_BATCH_H
-#define KZ_BATCH_H
+#ifndef KZ_LOG_BATCH_H
+#define KZ_LOG_BATCH_H
 
 #include "log/merkle/hash.h"
 #include "statemachine/base/status.h"

@@ -7,8 +7,8 @@
  *   <root, base64>
  *   state <version> <state, 32 hex> <results, 64 hex>
  *   positions <queues> <positions, base64>              only when queues > 0 */
-#ifndef KZ_CHECKPOINT_H
-#define KZ_CHECKPOINT_H
+#ifndef KZ_LOG_CHECKPOINT_H
+#define KZ_LOG_CHECKPOINT_H
 
 #include "statemachine/record/record.h"
 

@@ -13,8 +13,8 @@
  * 2. The results of all entries after `last` are kept, a byte each, and the newest points among
  *    them, at most KZ_DIGEST_POINTS_MAX.
  * 3. All of this follows from the entries and the interval alone: it is equal on every node. */
-#ifndef KZ_DIGESTS_H
-#define KZ_DIGESTS_H
+#ifndef KZ_LOG_DIGESTS_H
+#define KZ_LOG_DIGESTS_H
 
 #include "statemachine/base/bytes.h"
 #include "statemachine/image/image.h"

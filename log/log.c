@@ -20,7 +20,7 @@ uint64_t kz_log_last_index(const struct kz_log *log)
 
 uint64_t kz_log_last_term(const struct kz_log *log)
 {
-    return kz_history_term(&log->history, kz_log_last_index(log));
+    return kz_term_index_term(&log->history, kz_log_last_index(log));
 }
 
 uint64_t kz_log_applied_index(const struct kz_log *log)
@@ -82,8 +82,8 @@ static enum kz_status lacks_records(const struct kz_log *log, const char *direct
 static enum kz_status read_journal(struct kz_log *log, const char *directory, uint64_t reached,
                                    struct kz_error *error)
 {
-    struct kz_journal_record record;
-    enum kz_status status = kz_journal_open(directory, false, &log->journal, error);
+    struct kz_wal_record record;
+    enum kz_status status = kz_wal_open(directory, false, &log->journal, error);
     if (status == KZ_NOT_FOUND) {
         return kz_error_set(error, KZ_CORRUPT,
                             "%s/journal is missing, which may have the ledger's last entries (put "
@@ -91,7 +91,7 @@ static enum kz_status read_journal(struct kz_log *log, const char *directory, ui
                             directory);
     }
     if (status != KZ_OK) return status;
-    while ((status = kz_journal_next(&log->journal, log->head.checksum, &record, error)) == KZ_OK) {
+    while ((status = kz_wal_next(&log->journal, log->head.checksum, &record, error)) == KZ_OK) {
         const struct kz_batch *batch = record.entries;
         const struct kz_log_write write = {.batches = &batch,
                                            .batch_count = batch != NULL,
@@ -109,7 +109,7 @@ static enum kz_status read_journal(struct kz_log *log, const char *directory, ui
     /* A killed process may have left a record that is only in the page cache. A writer is about to
      * treat it as durable, and a full disk can prevent the commit that would make it so. */
     if (log->read_only || log->journal.count == 0) return KZ_OK;
-    return kz_journal_file_sync(&log->journal.file, error);
+    return kz_wal_file_sync(&log->journal.file, error);
 }
 
 /* Adds advice to the message of a failed read of the journal or the high-water mark. */
@@ -134,7 +134,7 @@ static enum kz_status recover(struct kz_log *log, const char *directory, struct 
     uint64_t records = reached.transaction == log->transaction ? reached.records : 0;
     if (status == KZ_OK && log->head.is_journaled)
         status = read_journal(log, directory, records, error);
-    kz_journal_close(&log->journal);
+    kz_wal_close(&log->journal);
     if (status != KZ_OK) return status == KZ_IO ? refuse_unreadable(error) : status;
     if (log->read_only || reached.transaction <= log->transaction) return KZ_OK;
     return kz_error_set(error, KZ_MISMATCH,
@@ -154,7 +154,7 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
     status = kz_head_read(&transaction, &log->head);
     if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->history);
     if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->history);
-    kz_tail_begin(&log->tail, &log->head);
+    kz_wal_cache_begin(&log->tail, &log->head);
     if (status == KZ_OK) status = recover(log, directory, error);
     if (status == KZ_OK && !log->read_only)
         status = kz_reached_open(&log->reached, directory, error);
@@ -163,15 +163,15 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
 }
 
 /* Appends rows to TABLE, more than a page of them, and drops them again. */
-static enum kz_status rehearse(struct kz_transaction *transaction, enum kz_table_id table)
+static enum kz_status rehearse(struct kz_transaction *transaction, enum kz_store_table_id table)
 {
     uint8_t *room;
     struct kz_row last = {.key = 0, .size = 8};
-    enum kz_status status = kz_table_last(transaction, table, &last);
+    enum kz_status status = kz_store_table_last(transaction, table, &last);
     if (status == KZ_NOT_FOUND) status = KZ_OK;
     for (uint64_t i = 1; i * last.size <= REHEARSED_SIZE && status == KZ_OK; i++)
-        status = kz_table_append(transaction, table, last.key + i, last.size, &room);
-    return status == KZ_OK ? kz_table_drop_from(transaction, table, last.key + 1) : status;
+        status = kz_store_table_append(transaction, table, last.key + i, last.size, &room);
+    return status == KZ_OK ? kz_store_table_drop_from(transaction, table, last.key + 1) : status;
 }
 
 /* LMDB trusts the pages that it writes to, so damaged ones can end the process. That must happen
@@ -180,10 +180,11 @@ static enum kz_status rehearse(struct kz_transaction *transaction, enum kz_table
 static enum kz_status try_to_write(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
-    enum kz_status status = kz_log_begin_change(log, KZ_TABLE_END * REHEARSED_SIZE, error, &change);
+    enum kz_status status =
+        kz_log_begin_change(log, KZ_STORE_TABLE_END * REHEARSED_SIZE, error, &change);
     if (status != KZ_OK) return status == KZ_NO_SPACE ? KZ_OK : status;
-    for (int table = KZ_TABLE_ENTRIES; table < KZ_TABLE_END && status == KZ_OK; table++)
-        status = rehearse(&change.transaction, (enum kz_table_id)table);
+    for (int table = KZ_STORE_TABLE_ENTRIES; table < KZ_STORE_TABLE_END && status == KZ_OK; table++)
+        status = rehearse(&change.transaction, (enum kz_store_table_id)table);
     status = kz_log_end_change(&change, status);
     return status == KZ_NO_SPACE ? KZ_OK : status;
 }
@@ -227,7 +228,7 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     log->read_only = mode == KZ_LOG_READ_ONLY;
     log->reached.descriptor = -1;
     log->journal.file.descriptor = -1;
-    kz_tail_init(&log->tail);
+    kz_wal_cache_init(&log->tail);
     status = kz_store_open(path, log->read_only, map_size, &log->store, error);
     if (status == KZ_OK) status = load(log, directory, error);
     if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
@@ -242,7 +243,7 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     enum kz_status status = kz_log_settle(log, error); /* the journal begins anew */
-    if (status == KZ_OK) status = kz_journal_open(directory, true, &log->journal, error);
+    if (status == KZ_OK) status = kz_wal_open(directory, true, &log->journal, error);
     if (status == KZ_OK) {
         log->journals = true;
     } else {
@@ -266,10 +267,10 @@ void kz_log_close(struct kz_log *log)
 {
     if (log == NULL) return;
     (void)kz_log_end_journal(log, NULL);
-    kz_journal_close(&log->journal);
-    kz_tail_finish(&log->tail);
+    kz_wal_close(&log->journal);
+    kz_wal_cache_finish(&log->tail);
     kz_store_close(log->store);
-    kz_progress_close(&log->reached);
-    kz_history_finish(&log->history);
+    kz_append_close(&log->reached);
+    kz_term_index_finish(&log->history);
     free(log);
 }

@@ -12,8 +12,8 @@
  *
  * Threads: one thread appends; any thread reads. The getters are for the appending thread, or for
  * the time before it starts. */
-#ifndef KZ_LOG_H
-#define KZ_LOG_H
+#ifndef KZ_LOG_LOG_H
+#define KZ_LOG_LOG_H
 
 #include "log/batch.h"
 #include "statemachine/record/record.h"

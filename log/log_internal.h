@@ -3,8 +3,8 @@
  *
  * Invariant: head, history and tail change only after a write is durable. So a write that fails has
  * nothing to take back here. */
-#ifndef KZ_LOG_STATE_H
-#define KZ_LOG_STATE_H
+#ifndef KZ_LOG_LOG_INTERNAL_H
+#define KZ_LOG_LOG_INTERNAL_H
 
 #include "log/ledger/tables.h"
 #include "log/ledger/wal.h"
@@ -13,11 +13,11 @@
 
 struct kz_log {
     struct kz_store *store;
-    struct kz_head head;       /* LMDB's */
-    struct kz_history history; /* of LMDB and the tail */
-    struct kz_journal journal;
-    struct kz_tail tail; /* what the journal says behind `head` */
-    struct kz_progress_file reached;
+    struct kz_head head;          /* LMDB's */
+    struct kz_term_index history; /* of LMDB and the tail */
+    struct kz_logger_write journal;
+    struct kz_wal_cache tail; /* what the journal says behind `head` */
+    struct kz_append_file reached;
     struct kz_log_warnings warnings; /* since kz_log_take_warnings() */
     uint64_t transaction;            /* number of the last commit */
     uint64_t sync_count;

@@ -10,7 +10,7 @@ enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_ma
 {
     KZ_ASSERT(first > 0 && count_max > 0);
     /* First: what leaves the tail is in LMDB by then. */
-    *out_batch = kz_tail_read(&log->tail, first, count_max, size_max);
+    *out_batch = kz_wal_cache_read(&log->tail, first, count_max, size_max);
     if (*out_batch != NULL) return KZ_OK;
 
     struct kz_head head;
@@ -55,7 +55,7 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
                                    struct kz_error *error)
 {
     KZ_ASSERT(first > 0);
-    count -= kz_tail_read_results(&log->tail, first, count, out);
+    count -= kz_wal_cache_read_results(&log->tail, first, count, out);
     if (count == 0) return KZ_OK;
 
     struct kz_head head;

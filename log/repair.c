@@ -21,7 +21,7 @@ static enum kz_status examine(struct kz_transaction *transaction, uint64_t first
                               bool with_results, struct kz_fault *fault)
 {
     struct kz_head head;
-    struct kz_history history = {0};
+    struct kz_term_index history = {0};
     enum kz_status status = kz_head_read(transaction, &head);
     if (status != KZ_OK) return status;
 
@@ -31,7 +31,7 @@ static enum kz_status examine(struct kz_transaction *transaction, uint64_t first
         status = kz_entries_find(transaction, &history, index);
         if (status == KZ_NOT_FOUND) *fault = (struct kz_fault){KZ_DAMAGE_ENTRY, index, 1};
     }
-    kz_history_finish(&history);
+    kz_term_index_finish(&history);
     if (!with_results) return status;
 
     uint64_t in_blocks = head.applied_index - head.applied_index % KZ_RESULTS_PER_BLOCK;
@@ -87,11 +87,12 @@ static enum kz_status count_sound(struct kz_log_change *change, uint64_t index, 
 
 static enum kz_status repair_entry(struct kz_log_change *change, const struct kz_batch *entry)
 {
-    const struct kz_history *history = &change->log->history;
+    const struct kz_term_index *history = &change->log->history;
     uint32_t before = 0;
     uint32_t after = 0;
     uint64_t index = entry->first_index;
-    if (kz_batch_term(entry, 0) != kz_history_term(history, index)) return dropped(change, index);
+    if (kz_batch_term(entry, 0) != kz_term_index_term(history, index))
+        return dropped(change, index);
     enum kz_status status = kz_entries_find(&change->transaction, history, index);
     if (status != KZ_NOT_FOUND) return status;
 

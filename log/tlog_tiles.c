@@ -14,8 +14,8 @@ static enum kz_status read_leaves(void *data, uint64_t first, uint32_t count,
     return kz_log_read_leaves(data, first + 1, count, out, NULL);
 }
 
-enum kz_status kz_published_tiles(struct kz_log *log, uint64_t size, struct kz_tiles **out_tiles,
-                                  struct kz_error *error)
+enum kz_status kz_tlog_tiles(struct kz_log *log, uint64_t size, struct kz_tiles **out_tiles,
+                             struct kz_error *error)
 {
     uint8_t leaves[AT_ONCE][KZ_LEAF_HASH_SIZE];
     struct kz_tiles *tiles = kz_tiles_create(read_leaves, log);
@@ -33,9 +33,9 @@ enum kz_status kz_published_tiles(struct kz_log *log, uint64_t size, struct kz_t
     return KZ_OK;
 }
 
-enum kz_status kz_published_bundle(struct kz_log *log, const struct kz_tile *tile,
-                                   uint8_t out[static KZ_BUNDLE_SIZE_MAX], size_t *out_size,
-                                   struct kz_error *error)
+enum kz_status kz_tlog_bundle(struct kz_log *log, const struct kz_tile *tile,
+                              uint8_t out[static KZ_BUNDLE_SIZE_MAX], size_t *out_size,
+                              struct kz_error *error)
 {
     uint64_t first = tile->number * KZ_TILE_WIDTH + 1;
     size_t written = 0;

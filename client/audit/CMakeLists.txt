@@ -6,7 +6,7 @@ kz_program(kezek-audit
     commands/entry_listing.c commands/explain.c commands/export.c commands/findings.c commands/follow.c
     commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c commands/query.c commands/report.c
     commands/verify.c
-    LINKS kz_cli kz_statemachine kz_proof kz_snapshot kz_lines kz_tls kz_past kz_catalogue kz_report kz_follower
+    LINKS kz_cli kz_statemachine kz_proof kz_backup kz_json kz_crypto kz_history kz_catalogue kz_report kz_mirror
           Threads::Threads)
 install(TARGETS kezek-audit RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 kz_manual(kezek-audit 1)

@@ -12,7 +12,7 @@ static const char *name_of(uint8_t role)
     case KZ_AUTHOR_CLUSTER: return "the cluster";
     case KZ_AUTHOR_BEFORE: return "before the first actor";
     case KZ_AUTHOR_UNKNOWN: return "an unknown actor";
-    default: return kz_word(&kz_role_words, role);
+    default: return kz_enum_name(&kz_role_words, role);
     }
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Counts who wrote a ledger's entries, and how many of them are signed or refused. */
-#ifndef KZ_AUDIT_AUTHORS_H
-#define KZ_AUDIT_AUTHORS_H
+#ifndef KZ_AUDIT_AUTHOR_COUNTS_H
+#define KZ_AUDIT_AUTHOR_COUNTS_H
 
 #include "client/audit/replay.h"
 #include "client/replay/report/actions.h"

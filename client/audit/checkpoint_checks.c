@@ -26,23 +26,24 @@ struct point {
     bool has_thread;
 };
 
-struct kz_examination {
-    struct kz_examiner *examiner;
+struct kz_checkpoint_checks {
+    struct kz_checkpoint_verifier *examiner;
     unsigned next;
     struct point points[POINTS_MAX]; /* a ring; the next one is the oldest */
 };
 
-struct kz_examination *kz_examination_create(const struct kz_known_cluster *known)
+struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known)
 {
-    struct kz_examination *examination = calloc(1, sizeof *examination);
+    struct kz_checkpoint_checks *examination = calloc(1, sizeof *examination);
     if (examination == NULL) return NULL;
-    examination->examiner = kz_examiner_create(known);
+    examination->examiner = kz_checkpoint_verifier_create(known);
     if (examination->examiner != NULL) return examination;
     free(examination);
     return NULL;
 }
 
-const struct kz_examiner *kz_examination_examiner(const struct kz_examination *examination)
+const struct kz_checkpoint_verifier *
+kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *examination)
 {
     return examination->examiner;
 }
@@ -103,11 +104,11 @@ static enum kz_status end(struct point *point, struct kz_error *error)
 
 /* ---- The replay's thread ---- */
 
-static enum kz_status note_point(struct kz_examination *examination,
+static enum kz_status note_point(struct kz_checkpoint_checks *examination,
                                  const struct kz_replay_step *step, struct kz_error *error)
 {
     struct point *point = &examination->points[examination->next];
-    if (!kz_examiner_wants_positions(examination->examiner, step->machine)) return KZ_OK;
+    if (!kz_checkpoint_verifier_wants_positions(examination->examiner, step->machine)) return KZ_OK;
     enum kz_status status = end(point, error);
     if (status != KZ_OK) return status;
 
@@ -117,7 +118,7 @@ static enum kz_status note_point(struct kz_examination *examination,
     return KZ_OK;
 }
 
-static enum kz_status compare(struct kz_examination *examination, uint64_t entry,
+static enum kz_status compare(struct kz_checkpoint_checks *examination, uint64_t entry,
                               const struct kz_checkpoint_fields *checkpoint, struct kz_error *error)
 {
     struct point *point = NULL;
@@ -134,22 +135,23 @@ static enum kz_status compare(struct kz_examination *examination, uint64_t entry
     return KZ_OK;
 }
 
-enum kz_status kz_examination_take(struct kz_examination *examination,
-                                   const struct kz_replay_step *step, struct kz_error *error)
+enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *examination,
+                                         const struct kz_replay_step *step, struct kz_error *error)
 {
     const struct kz_examined examined = {.index = step->index,
                                          .entry = step->entry,
                                          .result = step->result,
                                          .machine = step->machine,
                                          .root = step->root};
-    enum kz_status status = kz_examiner_take(examination->examiner, &examined, error);
+    enum kz_status status = kz_checkpoint_verifier_take(examination->examiner, &examined, error);
     if (status != KZ_OK) return status;
     if (step->entry->type == KZ_BARRIER) return note_point(examination, step, error);
     if (step->entry->type != KZ_CHECKPOINT) return KZ_OK;
     return compare(examination, step->index, &step->entry->checkpoint, error);
 }
 
-enum kz_status kz_examination_finish(struct kz_examination *examination, struct kz_error *error)
+enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *examination,
+                                           struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
     for (unsigned i = 0; i < POINTS_MAX; i++) {
@@ -161,22 +163,22 @@ enum kz_status kz_examination_finish(struct kz_examination *examination, struct 
     return status;
 }
 
-void kz_examination_destroy(struct kz_examination *examination)
+void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *examination)
 {
     struct kz_error error;
     if (examination == NULL) return;
-    (void)kz_examination_finish(examination, &error);
-    kz_examiner_destroy(examination->examiner);
+    (void)kz_checkpoint_checks_finish(examination, &error);
+    kz_checkpoint_verifier_destroy(examination->examiner);
     free(examination);
 }
 
-enum kz_status kz_examination_judge(const struct kz_examination *examination,
-                                    const char *cluster_file, struct kz_error *error)
+enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *examination,
+                                             const char *cluster_file, struct kz_error *error)
 {
-    const struct kz_examiner *examiner = kz_examination_examiner(examination);
-    uint64_t unvouched = kz_examiner_unvouched(examiner);
+    const struct kz_checkpoint_verifier *examiner = kz_checkpoint_checks_verifier(examination);
+    uint64_t unvouched = kz_checkpoint_verifier_unvouched(examiner);
     if (cluster_file == NULL) return KZ_OK;
-    if (kz_examiner_vouched(examiner)->entry == 0)
+    if (kz_checkpoint_verifier_vouched(examiner)->entry == 0)
         return kz_error_set(error, KZ_CORRUPT,
                             "no checkpoint of this ledger is signed by a majority of the nodes "
                             "that %s names%s",

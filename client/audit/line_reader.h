@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Lines of a file, one after the other, in a buffer of fixed size. */
-#ifndef KZ_LINE_READER_H
-#define KZ_LINE_READER_H
+#ifndef KZ_AUDIT_LINE_READER_H
+#define KZ_AUDIT_LINE_READER_H
 
 #include "statemachine/base/status.h"
 

@@ -104,7 +104,7 @@ static struct crossing find_crossing(const struct course courses[static 2], bool
 
 struct telling {
     const struct kz_catalogue *catalogue;
-    struct kz_deeds deeds;
+    struct kz_actions deeds;
     uint32_t index;
 };
 
@@ -112,12 +112,12 @@ static enum kz_status tell_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     struct telling *telling = context;
-    struct kz_deed deed;
-    if (!kz_deeds_read(&telling->deeds, step->machine, step->entry, step->result, step->writer,
-                       &deed))
+    struct kz_action deed;
+    if (!kz_actions_read(&telling->deeds, step->machine, step->entry, step->result, step->writer,
+                         &deed))
         return kz_error_set(error, KZ_NO_MEMORY, "no memory for the entry");
     if (step->index == telling->index)
-        kz_tell_line(telling->catalogue, step->machine, &deed, stdout);
+        kz_describe_line(telling->catalogue, step->machine, &deed, stdout);
     return KZ_OK;
 }
 
@@ -171,7 +171,7 @@ static int tell(struct kz_log *log, const struct course courses[static 2],
                                      .context = &telling};
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     kz_machine_destroy(machine);
-    kz_deeds_finish(&telling.deeds);
+    kz_actions_finish(&telling.deeds);
     if (status != KZ_OK) return kz_report_error(&error);
     say_moved(catalogue, courses[1].application, crossing.before[1], crossing.after[1]);
     say_moved(catalogue, courses[0].application, crossing.before[0], crossing.after[0]);
@@ -191,13 +191,15 @@ static int tell_both_ways(struct kz_log *log, const struct course courses[static
     return tell(log, swapped, catalogue);
 }
 
-int kz_passing_explain(struct kz_log *log, const struct kz_trail *trail, uint64_t application,
-                       uint64_t passing, uint64_t to, const struct kz_catalogue *catalogue)
+int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *trail,
+                         uint64_t application, uint64_t passing, uint64_t to,
+                         const struct kz_catalogue *catalogue)
 {
     int exit_code = KZ_EXIT_OK;
     struct course courses[2] = {{.application = application}, {.application = passing}};
     for (int i = 0; i < 2 && exit_code == KZ_EXIT_OK; i++) {
-        bool is_told = kz_story_tell(trail, courses[i].application, to, on_move, &courses[i]);
+        bool is_told =
+            kz_application_history_read(trail, courses[i].application, to, on_move, &courses[i]);
         if (is_told && !courses[i].failed) continue;
         if (courses[i].failed)
             kz_report("no memory for the explanation");

@@ -14,7 +14,7 @@
 #define PIECE_SIZE_MAX  ((size_t)1 << 20)
 #define QUEUE_SIZE      4
 
-struct kz_feed {
+struct kz_read_ahead {
     struct kz_log *log;
     struct kz_tree tree;             /* of all entries that were read */
     uint8_t (*leaves)[KZ_HASH_SIZE]; /* NULL: nothing is hashed */
@@ -27,7 +27,7 @@ struct kz_feed {
 
     pthread_mutex_t mutex; /* guards what follows */
     pthread_cond_t changed;
-    struct kz_feed_piece queue[QUEUE_SIZE];
+    struct kz_read_ahead_chunk queue[QUEUE_SIZE];
     uint32_t taken; /* pieces ever taken, and put */
     uint32_t put;
     bool stopped; /* by the taker */
@@ -35,18 +35,18 @@ struct kz_feed {
     struct kz_error error;
 };
 
-void kz_feed_piece_finish(struct kz_feed_piece *piece)
+void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *piece)
 {
     kz_batch_release(piece->batch);
     free(piece->results);
     free(piece->roots);
-    *piece = (struct kz_feed_piece){0};
+    *piece = (struct kz_read_ahead_chunk){0};
 }
 
 /* ---- The reader's thread ---- */
 
 /* Returns: whether somebody needs the root up to entry I of BATCH. It costs some joins. */
-static bool needs_root(const struct kz_feed *feed, const struct kz_batch *batch, uint32_t i)
+static bool needs_root(const struct kz_read_ahead *feed, const struct kz_batch *batch, uint32_t i)
 {
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, i, &size);
@@ -55,7 +55,7 @@ static bool needs_root(const struct kz_feed *feed, const struct kz_batch *batch,
 }
 
 /* Adds the leaves of a piece to the tree. */
-static enum kz_status add_leaves(struct kz_feed *feed, struct kz_feed_piece *piece,
+static enum kz_status add_leaves(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *piece,
                                  struct kz_error *error)
 {
     const struct kz_batch *batch = piece->batch;
@@ -70,7 +70,7 @@ static enum kz_status add_leaves(struct kz_feed *feed, struct kz_feed_piece *pie
     return KZ_OK;
 }
 
-static enum kz_status read_results(struct kz_feed *feed, struct kz_feed_piece *piece,
+static enum kz_status read_results(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *piece,
                                    struct kz_error *error)
 {
     const struct kz_batch *batch = piece->batch;
@@ -85,16 +85,16 @@ static enum kz_status read_results(struct kz_feed *feed, struct kz_feed_piece *p
 }
 
 /* Reads at most COUNT_MAX entries. */
-static enum kz_status read_piece(struct kz_feed *feed, uint32_t count_max,
-                                 struct kz_feed_piece *out_piece, struct kz_error *error)
+static enum kz_status read_piece(struct kz_read_ahead *feed, uint32_t count_max,
+                                 struct kz_read_ahead_chunk *out_piece, struct kz_error *error)
 {
-    struct kz_feed_piece piece = {0};
+    struct kz_read_ahead_chunk piece = {0};
     enum kz_status status =
         kz_log_read(feed->log, feed->next_index, count_max, PIECE_SIZE_MAX, &piece.batch, error);
     if (status == KZ_OK) status = read_results(feed, &piece, error);
     if (status == KZ_OK && feed->leaves != NULL) status = add_leaves(feed, &piece, error);
     if (status != KZ_OK) {
-        kz_feed_piece_finish(&piece);
+        kz_read_ahead_chunk_finish(&piece);
         return status;
     }
     *out_piece = piece;
@@ -103,7 +103,7 @@ static enum kz_status read_piece(struct kz_feed *feed, uint32_t count_max,
 
 /* Reads the next piece. If something in it is bad, halves it until the part before that is good, so
  * all good entries come, and the bad one in the end alone. */
-static enum kz_status read_next(struct kz_feed *feed, struct kz_feed_piece *out_piece,
+static enum kz_status read_next(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *out_piece,
                                 struct kz_error *error)
 {
     if (feed->next_index > feed->to) {
@@ -122,7 +122,7 @@ static enum kz_status read_next(struct kz_feed *feed, struct kz_feed_piece *out_
 
 /* One huge page is more than the entries of a piece fill. The taker never waits long for the next
  * piece. */
-static void touch(struct kz_feed *feed)
+static void touch(struct kz_read_ahead *feed)
 {
     struct kz_arena *arena = atomic_load(&feed->arena);
     if (arena != NULL) (void)kz_arena_touch(arena, &feed->touched);
@@ -130,8 +130,8 @@ static void touch(struct kz_feed *feed)
 
 static void *read_all(void *argument)
 {
-    struct kz_feed *feed = argument;
-    struct kz_feed_piece piece = {0};
+    struct kz_read_ahead *feed = argument;
+    struct kz_read_ahead_chunk piece = {0};
     struct kz_error error = {.text = ""};
     enum kz_status status = KZ_OK;
     bool stopped = false;
@@ -152,13 +152,13 @@ static void *read_all(void *argument)
         (void)pthread_cond_broadcast(&feed->changed);
         (void)pthread_mutex_unlock(&feed->mutex);
     }
-    if (stopped) kz_feed_piece_finish(&piece);
+    if (stopped) kz_read_ahead_chunk_finish(&piece);
     return NULL;
 }
 
 /* ---- The taker's side ---- */
 
-static void destroy(struct kz_feed *feed)
+static void destroy(struct kz_read_ahead *feed)
 {
     (void)pthread_cond_destroy(&feed->changed);
     (void)pthread_mutex_destroy(&feed->mutex);
@@ -166,10 +166,11 @@ static void destroy(struct kz_feed *feed)
     free(feed);
 }
 
-enum kz_status kz_feed_start(struct kz_log *log, uint64_t from, uint64_t to, enum kz_feed_kind kind,
-                             struct kz_feed **out_feed, struct kz_error *error)
+enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t to,
+                                   enum kz_read_ahead_kind kind, struct kz_read_ahead **out_feed,
+                                   struct kz_error *error)
 {
-    struct kz_feed *feed = calloc(1, sizeof *feed);
+    struct kz_read_ahead *feed = calloc(1, sizeof *feed);
     if (feed == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read");
     feed->log = log;
     feed->next_index = from;
@@ -191,13 +192,13 @@ enum kz_status kz_feed_start(struct kz_log *log, uint64_t from, uint64_t to, enu
     return KZ_OK;
 }
 
-void kz_feed_touch(struct kz_feed *feed, struct kz_arena *arena)
+void kz_read_ahead_touch(struct kz_read_ahead *feed, struct kz_arena *arena)
 {
     atomic_store(&feed->arena, arena);
 }
 
-enum kz_status kz_feed_next(struct kz_feed *feed, struct kz_feed_piece *out_piece,
-                            struct kz_error *error)
+enum kz_status kz_read_ahead_next(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *out_piece,
+                                  struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
     (void)pthread_mutex_lock(&feed->mutex);
@@ -215,7 +216,7 @@ enum kz_status kz_feed_next(struct kz_feed *feed, struct kz_feed_piece *out_piec
     return status;
 }
 
-void kz_feed_stop(struct kz_feed *feed)
+void kz_read_ahead_stop(struct kz_read_ahead *feed)
 {
     (void)pthread_mutex_lock(&feed->mutex);
     feed->stopped = true;
@@ -223,7 +224,7 @@ void kz_feed_stop(struct kz_feed *feed)
     (void)pthread_mutex_unlock(&feed->mutex);
     (void)pthread_join(feed->thread, NULL);
     while (feed->taken != feed->put) {
-        kz_feed_piece_finish(&feed->queue[feed->taken++ % QUEUE_SIZE]);
+        kz_read_ahead_chunk_finish(&feed->queue[feed->taken++ % QUEUE_SIZE]);
     }
     destroy(feed);
 }

@@ -38,7 +38,7 @@ static uint32_t decode_ahead(const struct kz_batch *batch, uint32_t from,
 }
 
 /* Applies ENTRY, which is entry I of PIECE. */
-static enum kz_status apply(const struct kz_replay *replay, const struct kz_feed_piece *piece,
+static enum kz_status apply(const struct kz_replay *replay, const struct kz_read_ahead_chunk *piece,
                             uint32_t i, const struct kz_entry *entry, struct kz_machine *machine,
                             struct kz_error *error)
 {
@@ -60,9 +60,10 @@ static enum kz_status apply(const struct kz_replay *replay, const struct kz_feed
     }
     uint8_t stored = piece->results[i];
     if (stored != KZ_RESULT_NONE && stored != outcome.result) {
-        return kz_error_set(
-            error, KZ_CORRUPT, "entry %" PRIu64 " is bad: its result is %s, and the rules give %s",
-            index, kz_word(&kz_result_words, stored), kz_word(&kz_result_words, outcome.result));
+        return kz_error_set(error, KZ_CORRUPT,
+                            "entry %" PRIu64 " is bad: its result is %s, and the rules give %s",
+                            index, kz_enum_name(&kz_result_words, stored),
+                            kz_enum_name(&kz_result_words, outcome.result));
     }
     bool has_root = piece->roots != NULL && (entry->type == KZ_BARRIER || index == replay->to);
     struct kz_replay_step step = {
@@ -78,7 +79,8 @@ static enum kz_status apply(const struct kz_replay *replay, const struct kz_feed
     return status;
 }
 
-static enum kz_status apply_piece(const struct kz_replay *replay, const struct kz_feed_piece *piece,
+static enum kz_status apply_piece(const struct kz_replay *replay,
+                                  const struct kz_read_ahead_chunk *piece,
                                   struct kz_machine *machine, struct kz_error *error)
 {
     struct kz_entry entries[AHEAD];
@@ -93,35 +95,35 @@ static enum kz_status apply_piece(const struct kz_replay *replay, const struct k
     return status;
 }
 
-static enum kz_status apply_all(const struct kz_replay *replay, struct kz_feed *feed,
+static enum kz_status apply_all(const struct kz_replay *replay, struct kz_read_ahead *feed,
                                 struct kz_machine *machine, struct kz_error *error)
 {
-    struct kz_feed_piece piece;
-    struct kz_progress progress = kz_progress_start(replay->verb, replay->to);
+    struct kz_read_ahead_chunk piece;
+    struct kz_progress_line progress = kz_progress_line_start(replay->verb, replay->to);
     enum kz_status status = KZ_OK;
     while (status == KZ_OK) {
-        status = kz_feed_next(feed, &piece, error);
+        status = kz_read_ahead_next(feed, &piece, error);
         if (status != KZ_OK) break;
         status = apply_piece(replay, &piece, machine, error);
-        kz_feed_piece_finish(&piece);
-        kz_progress_show(&progress, kz_machine_applied(machine));
+        kz_read_ahead_chunk_finish(&piece);
+        kz_progress_line_show(&progress, kz_machine_applied(machine));
     }
-    kz_progress_end(&progress);
+    kz_progress_line_end(&progress);
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
 enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
                              struct kz_error *error)
 {
-    struct kz_feed *feed = NULL;
-    enum kz_status status = kz_feed_start(
+    struct kz_read_ahead *feed = NULL;
+    enum kz_status status = kz_read_ahead_start(
         replay->log, 1, replay->to, replay->hash ? KZ_FEED_HASHED : KZ_FEED_RESULTS, &feed, error);
     if (status != KZ_OK) return status;
 
     struct kz_machine *machine = kz_replay_machine();
-    kz_feed_touch(feed, arena);
+    kz_read_ahead_touch(feed, arena);
     status = apply_all(replay, feed, machine, error);
-    kz_feed_stop(feed);
+    kz_read_ahead_stop(feed);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return status;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies the rules again to a whole ledger, and compares each result with the stored one. */
-#ifndef KZ_REPLAY_H
-#define KZ_REPLAY_H
+#ifndef KZ_AUDIT_REPLAY_H
+#define KZ_AUDIT_REPLAY_H
 
 #include "client/audit/when_option.h"
 #include "log/log.h"

@@ -19,7 +19,7 @@ static bool is_space(char letter)
 static size_t mend(char *text, size_t size)
 {
     size_t kept = 0;
-    for (size_t i = kz_saved_mark_size(text, size); i < size; i++) {
+    for (size_t i = kz_text_encoding_mark_size(text, size); i < size; i++) {
         if (text[i] != '\n') {
             text[kept++] = text[i];
             continue;
@@ -33,8 +33,8 @@ static size_t mend(char *text, size_t size)
     return kept;
 }
 
-enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
-                            struct kz_error *error)
+enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_proof,
+                                   struct kz_error *error)
 {
     char text[KZ_PROOF_TEXT_SIZE + 1];
     struct kz_error reason = {.text = ""};
@@ -50,7 +50,7 @@ enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
     if (failed)
         return kz_error_set(error, kz_file_classify(code), "cannot read %s: %s", path,
                             strerror(code));
-    const char *fault = kz_saved_fault(text, size);
+    const char *fault = kz_text_encoding_fault(text, size);
     if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
     size = mend(text, size);
     if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
@@ -60,20 +60,20 @@ enum kz_status kz_kept_read(const char *path, struct kz_proof_text *out_proof,
     return kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
 }
 
-enum kz_status kz_kept_read_cluster(const char *path, struct kz_known_cluster *out_cluster,
-                                    struct kz_error *error)
+enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_cluster *out_cluster,
+                                           struct kz_error *error)
 {
     enum kz_status status = kz_cluster_file_read(path, out_cluster, error);
     if (status != KZ_OK) error->status = status == KZ_IO ? kz_file_classify(errno) : KZ_USAGE;
     return status;
 }
 
-enum kz_status kz_kept_compare(const struct kz_kept *kept, struct kz_log *log,
-                               struct kz_error *error)
+enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *kept, struct kz_log *log,
+                                      struct kz_error *error)
 {
     if (kept->path == NULL || kept->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
     const struct kz_entry_proof *proved = &kept->proof->entry;
-    if (proved->index > kz_log_last_index(log)) return KZ_OK; /* kz_kept_judge() says so */
+    if (proved->index > kz_log_last_index(log)) return KZ_OK; /* kz_saved_proof_judge() says so */
 
     uint32_t size = 0;
     struct kz_batch *batch = NULL;
@@ -88,8 +88,8 @@ enum kz_status kz_kept_compare(const struct kz_kept *kept, struct kz_log *log,
     return status;
 }
 
-void kz_kept_take(struct kz_kept *kept, const struct kz_replay_step *step,
-                  const struct kz_vouched *vouched)
+void kz_saved_proof_take(struct kz_saved_proof *kept, const struct kz_replay_step *step,
+                         const struct kz_vouched *vouched)
 {
     if (kept->path == NULL || step->index != kept->proof->checkpoint.fields.at) return;
     kept->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
@@ -97,8 +97,8 @@ void kz_kept_take(struct kz_kept *kept, const struct kz_replay_step *step,
                     memcmp(step->root, kept->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
 }
 
-enum kz_status kz_kept_judge(const struct kz_kept *kept, uint64_t last,
-                             const struct kz_vouched *vouched, struct kz_error *error)
+enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *kept, uint64_t last,
+                                    const struct kz_vouched *vouched, struct kz_error *error)
 {
     if (kept->path == NULL) return KZ_OK;
     uint64_t at = kept->proof->checkpoint.fields.at;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a verification showed, as a text for a case file: which ledger it is, and how far it is the
  * cluster's own word. */
-#ifndef KZ_AUDIT_STATEMENT_H
-#define KZ_AUDIT_STATEMENT_H
+#ifndef KZ_AUDIT_VERIFICATION_STATEMENT_H
+#define KZ_AUDIT_VERIFICATION_STATEMENT_H
 
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "log/log.h"

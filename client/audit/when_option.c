@@ -20,7 +20,7 @@ struct clock {
     bool is_fixed;
 };
 
-static void set_clock(struct clock *clock, const struct kz_feed_piece *piece, uint32_t i)
+static void set_clock(struct clock *clock, const struct kz_read_ahead_chunk *piece, uint32_t i)
 {
     struct kz_entry entry;
     uint32_t size = 0;
@@ -33,7 +33,7 @@ static void set_clock(struct clock *clock, const struct kz_feed_piece *piece, ui
 }
 
 /* Returns: the first entry of PIECE at or after the local time LIMIT; 0 for none. */
-static uint64_t search(const struct kz_feed_piece *piece, int64_t limit, struct clock *clock)
+static uint64_t search(const struct kz_read_ahead_chunk *piece, int64_t limit, struct clock *clock)
 {
     for (uint32_t i = 0; i < piece->batch->count; i++) {
         uint32_t size = 0;
@@ -52,11 +52,11 @@ static uint64_t skip(const struct kz_source *source, int64_t limit, struct clock
 {
     uint64_t index = 0;
     struct kz_error error;
-    struct kz_past_state state;
+    struct kz_history_state state;
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    if (kz_moment_find(source->log, limit - AHEAD_MAX, &index, &error) != KZ_OK || index < 2 ||
-        !kz_past_state_near(source->path, source->log, index - 1, &state))
+    if (kz_time_search_find(source->log, limit - AHEAD_MAX, &index, &error) != KZ_OK || index < 2 ||
+        !kz_history_state_near(source->path, source->log, index - 1, &state))
         return 1;
     bool is_known =
         clock->territory == 0
@@ -65,7 +65,7 @@ static uint64_t skip(const struct kz_source *source, int64_t limit, struct clock
     if (is_known) clock->territory = territory.territory;
     if (is_known) clock->utc_offset_minutes = territory.utc_offset_minutes;
     index = kz_machine_applied(state.machine) + 1;
-    kz_past_state_close(&state);
+    kz_history_state_close(&state);
     return index;
 }
 
@@ -76,22 +76,24 @@ static int find(const struct kz_source *source, const struct kz_point *point, in
 {
     struct clock clock = {territory, point->utc_offset_minutes, point->has_offset};
     struct kz_error error = {.text = ""};
-    struct kz_feed *feed = NULL;
+    struct kz_read_ahead *feed = NULL;
     uint64_t last = kz_log_last_index(source->log);
-    if (clock.is_fixed && kz_moment_find(source->log, limit - clock.utc_offset_minutes * MINUTE_MS,
-                                         out_index, &error) == KZ_OK)
+    if (clock.is_fixed &&
+        kz_time_search_find(source->log, limit - clock.utc_offset_minutes * MINUTE_MS, out_index,
+                            &error) == KZ_OK)
         return KZ_EXIT_OK;
     uint64_t from = clock.is_fixed ? 1 : skip(source, limit, &clock);
-    enum kz_status status = kz_feed_start(source->log, from, last, KZ_FEED_RECORDS, &feed, &error);
+    enum kz_status status =
+        kz_read_ahead_start(source->log, from, last, KZ_FEED_RECORDS, &feed, &error);
     if (status != KZ_OK) return kz_report_error(&error);
 
     uint64_t found = 0;
-    struct kz_feed_piece piece;
-    while (found == 0 && (status = kz_feed_next(feed, &piece, &error)) == KZ_OK) {
+    struct kz_read_ahead_chunk piece;
+    while (found == 0 && (status = kz_read_ahead_next(feed, &piece, &error)) == KZ_OK) {
         found = search(&piece, limit, &clock);
-        kz_feed_piece_finish(&piece);
+        kz_read_ahead_chunk_finish(&piece);
     }
-    kz_feed_stop(feed);
+    kz_read_ahead_stop(feed);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return kz_report_error(&error);
     *out_index = found == 0 ? last + 1 : found;
     return KZ_EXIT_OK;
@@ -105,7 +107,8 @@ static void tell_end(const struct kz_source *source, const struct kz_point *poin
     struct kz_error error;
     uint64_t last = kz_log_last_index(source->log);
     int64_t ahead = point->has_offset ? point->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
-    if (kz_moment_find(source->log, point->begin - ahead, &next, &error) == KZ_OK && next > last)
+    if (kz_time_search_find(source->log, point->begin - ahead, &next, &error) == KZ_OK &&
+        next > last)
         kz_report("the ledger ends before that, at entry %" PRIu64, last);
 }
 

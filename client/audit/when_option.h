@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the entry that an option's WHEN names. The local time is that of the territory that the
  * command is about, or of the ledger's first one, as it was set at each entry (R2). */
-#ifndef KZ_AUDIT_POINT_H
-#define KZ_AUDIT_POINT_H
+#ifndef KZ_AUDIT_WHEN_OPTION_H
+#define KZ_AUDIT_WHEN_OPTION_H
 
 #include "client/cli/arguments/when_option.h"
 #include "log/backup/source_ledger.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the subcommands of `kezek` share. */
-#ifndef KZ_CLI_H
-#define KZ_CLI_H
+#ifndef KZ_CLI_CLI_H
+#define KZ_CLI_CLI_H
 
 #include "client/common/json/field_text.h"
 #include "client/common/protocol/result_fields.h"

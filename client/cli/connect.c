@@ -133,7 +133,7 @@ const char *kz_cli_explain(const char *result, const char *type)
     if (strcmp(result, "no_place") == 0 && strcmp(type, "claim") == 0) {
         return "the kindergarten has no open place for this child";
     }
-    (void)kz_word_find(&kz_result_words, result, strlen(result), &number);
+    (void)kz_enum_name_find(&kz_result_words, result, strlen(result), &number);
     return kz_result_text(number);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads lines of a file or a pipe. Never waits for a line that has not come yet. */
-#ifndef KZ_INPUT_H
-#define KZ_INPUT_H
+#ifndef KZ_CLI_LINE_INPUT_H
+#define KZ_CLI_LINE_INPUT_H
 
 #include <stdbool.h>
 #include <stddef.h>

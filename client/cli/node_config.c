@@ -15,7 +15,7 @@
 
 struct reading {
     struct kz_ini_lines lines;
-    struct kz_configuration *configuration;
+    struct kz_node_config *configuration;
 };
 
 /* Takes a key as kezekd does, behind [cluster] too. What else is wrong in the file is kezekd's to
@@ -23,7 +23,7 @@ struct reading {
 static int take_key(void *context, const char *section, const char *name, const char *value)
 {
     struct reading *reading = context;
-    struct kz_configuration *configuration = reading->configuration;
+    struct kz_node_config *configuration = reading->configuration;
     if (section[0] != '\0' && strcmp(section, "cluster") != 0) return 1;
 
     if (strcmp(name, "id") == 0) {
@@ -39,10 +39,10 @@ static int take_key(void *context, const char *section, const char *name, const 
     return 1;
 }
 
-enum kz_status kz_configuration_read(const char *path, struct kz_configuration *out,
-                                     struct kz_error *error)
+enum kz_status kz_node_config_read(const char *path, struct kz_node_config *out,
+                                   struct kz_error *error)
 {
-    *out = (struct kz_configuration){.path = path};
+    *out = (struct kz_node_config){.path = path};
     struct reading reading = {.lines = {.file = fopen(path, "re")}, .configuration = out};
     if (reading.lines.file == NULL) return kz_file_fail("open", path, error);
 
@@ -56,9 +56,9 @@ enum kz_status kz_configuration_read(const char *path, struct kz_configuration *
                         out->id == 0 ? "id" : "data");
 }
 
-enum kz_status kz_configuration_check(const struct kz_configuration *configuration,
-                                      const struct kz_membership_fields *members,
-                                      struct kz_error *error)
+enum kz_status kz_node_config_check(const struct kz_node_config *configuration,
+                                    const struct kz_membership_fields *members,
+                                    struct kz_error *error)
 {
     const char *path = configuration->path;
     const char *peer = configuration->peer;
@@ -85,7 +85,7 @@ enum kz_status kz_configuration_check(const struct kz_configuration *configurati
 /* ---- The line of the number ---- */
 
 /* Copies FROM to TO, with the new number in its line. Returns: false when that failed. */
-static bool copy_lines(const struct kz_configuration *configuration, FILE *from, FILE *to)
+static bool copy_lines(const struct kz_node_config *configuration, FILE *from, FILE *to)
 {
     char *line = NULL;
     size_t capacity = 0;
@@ -102,7 +102,7 @@ static bool copy_lines(const struct kz_configuration *configuration, FILE *from,
 }
 
 /* Replaces the file at PATH with a copy that has the new number, and the same mode and owner. */
-static enum kz_status replace(const struct kz_configuration *configuration, const char *path,
+static enum kz_status replace(const struct kz_node_config *configuration, const char *path,
                               struct kz_error *error)
 {
     struct stat before;
@@ -128,9 +128,9 @@ static enum kz_status replace(const struct kz_configuration *configuration, cons
     return status;
 }
 
-enum kz_status kz_configuration_set_cluster(struct kz_configuration *configuration,
-                                            const uint8_t cluster[static KZ_ID_SIZE],
-                                            struct kz_error *error)
+enum kz_status kz_node_config_set_cluster(struct kz_node_config *configuration,
+                                          const uint8_t cluster[static KZ_ID_SIZE],
+                                          struct kz_error *error)
 {
     char number[2 * KZ_ID_SIZE + 1];
     (void)kz_hex_write(cluster, KZ_ID_SIZE, number);

@@ -28,7 +28,7 @@ static json_t *numbers_of(const struct kz_item_field *it, const uint8_t *member)
     json_t *numbers = json_array();
     uint8_t size = kz_forms[it->field.form].size;
     for (unsigned at = 0; at < it->size; at += size) {
-        int64_t number = kz_form_get(it->field.form, member + at);
+        int64_t number = kz_field_type_get(it->field.form, member + at);
         if (number == 0) break;
         (void)json_array_append_new(numbers, json_integer(number));
     }
@@ -40,28 +40,28 @@ static json_t *value_of(const struct cli *cli, const struct kz_item_field *it, c
                         int32_t offset_minutes)
 {
     const uint8_t *member = (const uint8_t *)thing + it->offset;
-    const struct kz_form *form = &kz_forms[it->field.form];
+    const struct kz_field_type *form = &kz_forms[it->field.form];
     const char *word;
 
     switch (it->field.form) {
-    case KZ_FORM_WORD:
+    case KZ_FIELD_TYPE_ENUM:
         word = *(const char *const *)(const void *)member;
         return word == NULL ? json_null() : json_string(word);
-    case KZ_FORM_TEXT:
-    case KZ_FORM_ADDRESS: return json_string((const char *)member);
-    case KZ_FORM_BOOL:
-    case KZ_FORM_SETTING: return json_boolean(*(const bool *)member);
-    case KZ_FORM_ID:
-    case KZ_FORM_HASH: return kz_cli_hex(member, form->size);
+    case KZ_FIELD_TYPE_TEXT:
+    case KZ_FIELD_TYPE_ADDRESS: return json_string((const char *)member);
+    case KZ_FIELD_TYPE_BOOL:
+    case KZ_FIELD_TYPE_SETTING: return json_boolean(*(const bool *)member);
+    case KZ_FIELD_TYPE_ID:
+    case KZ_FIELD_TYPE_HASH: return kz_cli_hex(member, form->size);
     default: break;
     }
     if (it->size > form->size) return numbers_of(it, member);
-    int64_t number = kz_form_get(it->field.form, member);
+    int64_t number = kz_field_type_get(it->field.form, member);
     if (it->field.optional && number == 0) return json_null();
     switch (it->field.form) {
-    case KZ_FORM_DATE: return date_of((int32_t)number);
-    case KZ_FORM_HOUR: return hour_of((int32_t)number);
-    case KZ_FORM_TIME: return kz_cli_time(cli, number, offset_minutes);
+    case KZ_FIELD_TYPE_DATE: return date_of((int32_t)number);
+    case KZ_FIELD_TYPE_HOUR: return hour_of((int32_t)number);
+    case KZ_FIELD_TYPE_TIME: return kz_cli_time(cli, number, offset_minutes);
     default: return json_integer(number);
     }
 }

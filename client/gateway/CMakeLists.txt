@@ -28,7 +28,7 @@ kz_library(kz_gateway
     views/position_changes.c views/preview.c views/queue.c views/territory.c
     whatif/child_timelines.c whatif/family_model.c whatif/launcher.c whatif/place_tally.c whatif/process.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
-    LINKS kz_follower kz_statemachine kz_explain kz_lines kz_catalogue kz_report kz_tls kezek_client_uv
+    LINKS kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
           PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::inih kz_llhttp m)
 
 target_include_directories(kz_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)

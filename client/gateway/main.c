@@ -15,7 +15,7 @@ static int run_keys(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     if (kz_key_file_open(options->pseudonym_keys, &keys, &error) == KZ_OK)
-        return kz_keeper_run(options->pseudonyms, &keys, options->rate);
+        return kz_pseudonym_server_run(options->pseudonyms, &keys, options->rate);
     (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
     return 1;
 }
@@ -32,7 +32,7 @@ static int run(int argc, char **argv)
     static struct kz_gateway_options options;
     struct kz_error error = {.text = ""};
     enum kz_gateway_command command = read_command(argc, argv);
-    if (argc == 3 && strcmp(argv[1], "trial") == 0) return kz_trials_run(argv[2]);
+    if (argc == 3 && strcmp(argv[1], "trial") == 0) return kz_whatif_process_run(argv[2]);
     int skipped = command == KZ_COMMAND_SERVE ? 1 : 2;
 
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=

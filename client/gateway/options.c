@@ -270,7 +270,7 @@ static enum kz_status check_gateway(struct kz_gateway_options *options, struct k
     if (options->demo && !is_loopback(&options->address))
         return kz_error_set(error, KZ_USAGE, "demo: only with a loopback address, not %s",
                             options->listen);
-    const char *wrong = kz_origins_wrong(options->origins);
+    const char *wrong = kz_cors_wrong(options->origins);
     if (wrong != NULL)
         return kz_error_set(error, KZ_USAGE, "origins: \"%.60s\" is not allowed; allowed: %s",
                             options->origins, wrong);

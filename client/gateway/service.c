@@ -86,11 +86,11 @@ static void close_all(struct serving *serving)
     struct kz_gateway *gateway = &serving->gateway;
 
     if (gateway->pseudonyms != NULL) kz_pseudonyms_close(gateway->pseudonyms);
-    if (gateway->messages != NULL) kz_asker_close(gateway->messages);
+    if (gateway->messages != NULL) kz_ipc_client_close(gateway->messages);
     kz_claims_close(gateway->claims);
     kz_events_close(gateway->events);
-    kz_nodes_clock_close(gateway->clock);
-    kz_follower_close(gateway->follower, on_closed, NULL);
+    kz_cluster_clock_close(gateway->clock);
+    kz_mirror_close(gateway->follower, on_closed, NULL);
     kezek_uv_close(gateway->kezek, NULL, NULL);
     if (gateway->administrator != NULL) kezek_uv_close(gateway->administrator, NULL, NULL);
     for (size_t i = 0; i < sizeof serving->signals / sizeof serving->signals[0]; i++)
@@ -120,27 +120,27 @@ static void on_signal(uv_signal_t *signal, int number)
     serving->gateway.is_stopping = true;
     kz_gateway_journal("info", "stopping signal=%d", number);
     kz_http_server_stop(serving->gateway.server);
-    kz_trials_stop(serving->gateway.trials);
+    kz_whatif_launcher_stop(serving->gateway.trials);
     (void)uv_timer_start(&serving->stopping, on_stopping, 0, 20);
 }
 
 /* ---- The start ---- */
 
-static void on_entry(void *context, const struct kz_follower_entry *entry)
+static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
     const struct serving *serving = context;
     kz_events_take(serving->gateway.events, entry);
     kz_codes_take(serving->gateway.codes, entry);
 }
 
-static void on_event(void *context, enum kz_follower_level level, const char *text)
+static void on_event(void *context, enum kz_mirror_level level, const char *text)
 {
     static const char *const levels[] = {"info", "warning", "error"};
     const struct serving *serving = context;
-    const struct kz_follower *follower = serving->gateway.follower;
+    const struct kz_mirror *follower = serving->gateway.follower;
 
     kz_gateway_journal(levels[level], "ledger text=%s", text);
-    if (follower != NULL && kz_follower_stopped(follower, NULL) == KZ_CORRUPT)
+    if (follower != NULL && kz_mirror_stopped(follower, NULL) == KZ_CORRUPT)
         kz_gateway_journal("error",
                            "ledger_damaged help=stop the gateway, delete %s, and start it "
                            "again: the nodes have all of it",
@@ -172,7 +172,7 @@ static bool open_cluster(struct serving *serving)
         .cluster_file = given(options->cluster_file),
         .key_file = given(options->key),
     };
-    const struct kz_follower_options follower = {
+    const struct kz_mirror_options follower = {
         .data = options->data,
         .cluster_file = client.cluster_file,
         .endpoints = client.endpoints,
@@ -188,7 +188,7 @@ static bool open_cluster(struct serving *serving)
         return false;
     }
     if (options->demo_key[0] != '\0' && !open_administrator(serving, &client)) return false;
-    if (kz_follower_open(&serving->loop, &follower, &gateway->follower, &follower_error) == KZ_OK)
+    if (kz_mirror_open(&serving->loop, &follower, &gateway->follower, &follower_error) == KZ_OK)
         return true;
     kz_gateway_journal("error", "start_failed reason=%s", follower_error.text);
     return false;
@@ -254,10 +254,10 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->gives_entries = options->open_entries;
     gateway->demo_clock_file = given(options->demo_clock_file);
     gateway->cache = kz_cache_create();
-    gateway->pasts = kz_pasts_create();
-    gateway->limits = kz_limits_create();
-    kz_limits_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, options->day);
-    kz_limits_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, options->hour);
+    gateway->pasts = kz_past_positions_create();
+    gateway->limits = kz_rate_limit_create();
+    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, options->day);
+    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, options->hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
     if (kz_event_loop_init(&serving.loop, &error) != KZ_OK) {
@@ -267,15 +267,15 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->loop = &serving.loop;
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_codes_create();
-    gateway->trials = kz_trials_create(&serving.loop, options->data);
+    gateway->trials = kz_whatif_launcher_create(&serving.loop, options->data);
     watch_signals(&serving);
     raise_files();
     if (!read_files(&serving) || !open_cluster(&serving)) return 1;
-    gateway->clock = kz_nodes_clock_open(&serving.loop, kezek_uv_client(gateway->kezek));
+    gateway->clock = kz_cluster_clock_open(&serving.loop, kezek_uv_client(gateway->kezek));
     if (options->pseudonyms[0] != '\0')
         gateway->pseudonyms = kz_pseudonyms_open(&serving.loop, options->pseudonyms);
     if (options->messages[0] != '\0')
-        gateway->messages = kz_asker_open(&serving.loop, options->messages);
+        gateway->messages = kz_ipc_client_open(&serving.loop, options->messages);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_devices_create();
     if (!listen_for_browsers(&serving)) return 1;
@@ -283,13 +283,13 @@ int kz_serve(const struct kz_gateway_options *options)
 
     kz_http_server_destroy(gateway->server);
     kz_cache_destroy(gateway->cache);
-    kz_pasts_destroy(gateway->pasts);
-    kz_limits_destroy(gateway->limits);
+    kz_past_positions_destroy(gateway->pasts);
+    kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
     kz_devices_destroy(gateway->devices);
     kz_events_destroy(gateway->events);
     kz_codes_destroy(gateway->codes);
-    kz_trials_destroy(gateway->trials);
+    kz_whatif_launcher_destroy(gateway->trials);
     kz_files_close(gateway->pages);
     json_decref(gateway->contacts);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)

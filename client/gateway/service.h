@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The gateway from its start to its end. */
-#ifndef KZ_SERVING_H
-#define KZ_SERVING_H
+#ifndef KZ_GATEWAY_SERVICE_H
+#define KZ_GATEWAY_SERVICE_H
 
 #include "client/gateway/options.h"
 

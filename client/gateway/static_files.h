@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The portal's files, all in memory: so a request never waits for the disk, and no path can lead
  * out of their folder. */
-#ifndef KZ_FILES_H
-#define KZ_FILES_H
+#ifndef KZ_GATEWAY_STATIC_FILES_H
+#define KZ_GATEWAY_STATIC_FILES_H
 
 #include "statemachine/base/status.h"
 

@@ -4,7 +4,7 @@ add_subdirectory(trust)
 kz_library(kezek_client
     answer_decode.c blocking.c buffer.c client.c command_convert.c dial.c endpoints.c error.c family_code.c
     membership_changes.c node_link.c pending_requests.c queries.c setup.c submit.c tls_session.c watch.c
-    LINKS kz_wire kz_known kz_tls)
+    LINKS kz_protocol kz_trust kz_crypto)
 target_include_directories(kezek_client PUBLIC ${PROJECT_SOURCE_DIR}/client/include)
 
 kz_library(kezek_client_uv
@@ -23,8 +23,8 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${HEADER})
 set(EXPORTS ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
 
 add_library(kezek_shared SHARED $<TARGET_OBJECTS:kezek_client>)
-target_link_libraries(kezek_shared PRIVATE $<BUILD_INTERFACE:kz_options> $<BUILD_INTERFACE:kz_wire>
-    $<BUILD_INTERFACE:kz_known> $<BUILD_INTERFACE:kz_tls>)
+target_link_libraries(kezek_shared PRIVATE $<BUILD_INTERFACE:kz_options> $<BUILD_INTERFACE:kz_protocol>
+    $<BUILD_INTERFACE:kz_trust> $<BUILD_INTERFACE:kz_crypto>)
 set_target_properties(kezek_shared PROPERTIES OUTPUT_NAME kezek EXPORT_NAME kezek)
 
 # A thread may still wait for a name server after the program has closed the library (dlclose).

@@ -27,14 +27,16 @@ void kz_contents_take(const struct kz_field *field, const void *from, void *to, 
     const uint8_t *member = (const uint8_t *)from + field->offset;
 
     switch (field->form) {
-    case KZ_FORM_WORD:
-        *(const char **)to = field->optional && !kz_word_exists(field->words, *member)
+    case KZ_FIELD_TYPE_ENUM:
+        *(const char **)to = field->optional && !kz_enum_name_exists(field->words, *member)
                                  ? NULL
-                                 : kz_word(field->words, *member);
+                                 : kz_enum_name(field->words, *member);
         break;
-    case KZ_FORM_TEXT:
-    case KZ_FORM_ADDRESS: take_text((const struct kz_text *)(const void *)member, to, size); break;
-    case KZ_FORM_SETTING: *(bool *)to = *member == KZ_SETTING_ON; break;
+    case KZ_FIELD_TYPE_TEXT:
+    case KZ_FIELD_TYPE_ADDRESS:
+        take_text((const struct kz_text *)(const void *)member, to, size);
+        break;
+    case KZ_FIELD_TYPE_SETTING: *(bool *)to = *member == KZ_SETTING_ON; break;
     default: memcpy(to, member, size); break;
     }
 }

@@ -62,7 +62,7 @@ struct kezek_connection *kezek_connect(const struct kezek_options *options,
     return connection;
 }
 
-struct kezek_connection *kz_answering_connect(kz_answering answering, void *data)
+struct kezek_connection *kz_local_connect(kz_answering answering, void *data)
 {
     struct kezek_connection *connection = calloc(1, sizeof *connection);
     if (connection == NULL) return NULL;

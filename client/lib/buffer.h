@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A queue of bytes: appended at its end, taken from its start. */
-#ifndef KZ_BUFFER_H
-#define KZ_BUFFER_H
+#ifndef KZ_LIB_BUFFER_H
+#define KZ_LIB_BUFFER_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -50,7 +50,7 @@ static void tell_state(struct kezek_client *client)
         state.leader = client->welcome.leader;
         state.actor = client->welcome.actor;
         state.role =
-            client->welcome.actor == 0 ? NULL : kz_word(&kz_role_words, client->welcome.role);
+            client->welcome.actor == 0 ? NULL : kz_enum_name(&kz_role_words, client->welcome.role);
         state.text = text;
         write_welcome(client, &state, text, sizeof text);
     } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
@@ -72,7 +72,7 @@ static void tell_state(struct kezek_client *client)
 void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms)
 {
     if (client == NULL) return;
-    kz_calls_advance(client, now_ms);
+    kz_pending_advance(client, now_ms);
     if (client->phase == PHASE_CONNECTING) kz_link_open(client);
 }
 
@@ -92,7 +92,7 @@ void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const
         kezek_client_on_closed(client, now_ms, reason);
         return;
     }
-    kz_calls_advance(client, now_ms);
+    kz_pending_advance(client, now_ms);
     kz_link_note_trouble(client, reason == NULL ? "no connection" : reason);
     tell_state(client);
 }
@@ -100,11 +100,11 @@ void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const
 void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const char *reason)
 {
     if (client == NULL) return;
-    kz_calls_advance(client, now_ms);
+    kz_pending_advance(client, now_ms);
     kz_link_on_closed(client, reason == NULL ? "the connection was lost" : reason);
-    kz_calls_on_closed(client);
+    kz_pending_on_closed(client);
     if (client->strangers >= client->endpoint_count)
-        kz_calls_end(client, KEZEK_UNTRUSTED, client->trouble);
+        kz_pending_end(client, KEZEK_UNTRUSTED, client->trouble);
     client->watch.sent = false;
     tell_state(client);
 }
@@ -170,7 +170,7 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
     struct kz_error error;
 
     if (client == NULL || bytes == NULL || client->tls == NULL) return;
-    kz_calls_advance(client, now_ms);
+    kz_pending_advance(client, now_ms);
     client->quiet_since_ms = client->now_ms;
     client->is_pinged = false;
     bool is_greeting = !kz_tls_is_ready(client->tls);
@@ -201,7 +201,7 @@ size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_byte
     if (client == NULL || out_bytes == NULL) return 0;
     if (client->phase == PHASE_READY) {
         kz_watch_send(client);
-        kz_calls_send(client);
+        kz_pending_send(client);
         if (kz_link_leads(client)) kz_commands_send(client);
     }
     return kz_session_output(client, out_bytes);
@@ -218,16 +218,16 @@ uint64_t kezek_client_deadline(const struct kezek_client *client)
 {
     if (client == NULL) return UINT64_MAX;
     uint64_t link = kz_link_deadline(client);
-    uint64_t calls = kz_calls_deadline(client);
+    uint64_t calls = kz_pending_deadline(client);
     return link < calls ? link : calls;
 }
 
 void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms)
 {
     if (client == NULL) return;
-    kz_calls_advance(client, now_ms);
+    kz_pending_advance(client, now_ms);
     kz_link_check(client);
-    kz_calls_expire(client);
+    kz_pending_expire(client);
 }
 
 uint32_t kezek_client_waiting(const struct kezek_client *client)

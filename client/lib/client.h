@@ -13,8 +13,8 @@
  * 5. All calls before `unsent` are sent.
  * 6. The time of the calls from `unbegun` on begins when the client is next told the time. No call
  *    ends before `earliest_ms`. */
-#ifndef KZ_CLIENT_H
-#define KZ_CLIENT_H
+#ifndef KZ_LIB_CLIENT_H
+#define KZ_LIB_CLIENT_H
 
 #include "client/common/crypto/tls.h"
 #include "client/common/protocol/messages.h"
@@ -88,7 +88,7 @@ struct kezek_client {
     struct kz_key *key;
     uint8_t key_hash[KZ_KEY_HASH_SIZE];
     struct kz_tls_context *tls_context;
-    struct kz_known known;
+    struct kz_trust_store known;
 
     bool knows_endpoints; /* they come from the cluster file, and follow it */
     char endpoints[ENDPOINTS_MAX][KEZEK_ADDRESS_SIZE];
@@ -211,30 +211,30 @@ uint64_t kz_link_deadline(const struct kezek_client *client);
 /* ---- pending_requests.c ---- */
 
 /* Returns: KEZEK_OK; KEZEK_CLOSED while the client is destroyed, when nothing more may be asked. */
-enum kezek_code kz_calls_check(const struct kezek_client *client, struct kezek_error *error);
+enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error);
 /* Adds CALL. Without a time of its own it gets the client's. */
-void kz_calls_add(struct kezek_client *client, struct call *call);
+void kz_pending_add(struct kezek_client *client, struct call *call);
 /* Takes the time, and begins that of the calls that were added since the last one. */
-void kz_calls_advance(struct kezek_client *client, uint64_t now_ms);
+void kz_pending_advance(struct kezek_client *client, uint64_t now_ms);
 /* Returns: the place in the list of the call that was sent in a MESSAGE with TAG, at or after AT;
  * NULL when there is none: it expired, say. */
-struct call **kz_calls_find(struct call **at, enum kz_message_type message, uint64_t tag);
+struct call **kz_pending_find(struct call **at, enum kz_message_type message, uint64_t tag);
 /* Takes the call at AT out of the list. */
-struct call *kz_calls_take(struct kezek_client *client, struct call **at);
+struct call *kz_pending_take(struct kezek_client *client, struct call **at);
 /* The node answered CALL, which is in the list, with CODE and did not do it. It is sent again after
  * RETRY_MS (0: soon). */
-void kz_calls_again(struct kezek_client *client, struct call *call, uint8_t code, const char *why,
-                    uint32_t retry_ms);
+void kz_pending_again(struct kezek_client *client, struct call *call, uint8_t code, const char *why,
+                      uint32_t retry_ms);
 /* Returns: the first call that is not sent; NULL when all are. */
-struct call *kz_calls_unsent(struct kezek_client *client);
+struct call *kz_pending_unsent(struct kezek_client *client);
 /* Sends the questions, and to a leader the changes. */
-void kz_calls_send(struct kezek_client *client);
-void kz_calls_on_closed(struct kezek_client *client);
-void kz_calls_expire(struct kezek_client *client);
-uint64_t kz_calls_deadline(const struct kezek_client *client);
+void kz_pending_send(struct kezek_client *client);
+void kz_pending_on_closed(struct kezek_client *client);
+void kz_pending_expire(struct kezek_client *client);
+uint64_t kz_pending_deadline(const struct kezek_client *client);
 /* Ends all calls: with KEZEK_UNTRUSTED, as every node showed a key that is not known, or with
  * KEZEK_CLOSED. */
-void kz_calls_end(struct kezek_client *client, enum kezek_code code, const char *text);
+void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text);
 
 /* ---- answer_decode.c ---- */
 

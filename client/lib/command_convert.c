@@ -70,23 +70,24 @@ static bool put(const struct kz_field *field, const struct member *member,
     const uint8_t *from = (const uint8_t *)command + member->offset;
     uint8_t *to = (uint8_t *)entry + field->offset;
 
-    if (field->form == KZ_FORM_WORD) {
+    if (field->form == KZ_FIELD_TYPE_ENUM) {
         const char *word = *(const char *const *)(const void *)from;
-        return word != NULL && kz_word_find(field->words, word, strlen(word), to);
+        return word != NULL && kz_enum_name_find(field->words, word, strlen(word), to);
     }
-    if (field->form == KZ_FORM_TEXT) {
+    if (field->form == KZ_FIELD_TYPE_TEXT) {
         const char *text = (const char *)from;
         size_t size = strnlen(text, member->size);
         return size < member->size && kz_field_parse(field, text, size, entry);
     }
-    if (field->form == KZ_FORM_SETTING) {
+    if (field->form == KZ_FIELD_TYPE_SETTING) {
         *to = *(const bool *)from ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
     }
     KZ_ASSERT(member->size == kz_forms[field->form].size);
     memcpy(to, from, member->size);
-    if (field->form == KZ_FORM_TIME && field->optional) entry->application.has_applied_at = true;
-    return field->form != KZ_FORM_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
+    if (field->form == KZ_FIELD_TYPE_TIME && field->optional)
+        entry->application.has_applied_at = true;
+    return field->form != KZ_FIELD_TYPE_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
 }
 
 /* Brings FIELD from the entry into the command. */
@@ -110,7 +111,7 @@ static void describe_stranger(const struct kz_field *field, const char *value,
     out[0] = '\0';
     while (value[begin] != '\0' && (value[begin] & 0x80) == 0)
         begin++;
-    if (value[begin] == '\0' || field->form == KZ_FORM_TEXT) return;
+    if (value[begin] == '\0' || field->form == KZ_FIELD_TYPE_TEXT) return;
     if (!kz_utf8_is_text(value, strlen(value))) return;
     while ((value[begin + size] & 0xc0) == 0x80)
         size++;
@@ -126,7 +127,7 @@ static enum kezek_code find_type(const struct kezek_command *command, uint8_t *o
 {
     const char *type = command->type == NULL ? "" : command->type;
 
-    if (!kz_word_find(&kz_entry_type_words, type, strlen(type), out_type)) {
+    if (!kz_enum_name_find(&kz_entry_type_words, type, strlen(type), out_type)) {
         return kz_fail(error, KEZEK_USAGE, "\"%s\" is no type of entry", type);
     }
     if (kz_type_is_clock(*out_type) || kz_type_is_cluster(*out_type)) {
@@ -309,7 +310,7 @@ enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_c
     size_t size = command.size;
     command = (struct kezek_command){
         size,
-        .type = kz_word(&kz_entry_type_words, entry.type),
+        .type = kz_enum_name(&kz_entry_type_words, entry.type),
         .actor = entry.actor,
     };
     memcpy(command.request, entry.request, KZ_ID_SIZE);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* TCP for the blocking wrapper: connects to several addresses at once, and waits for none. */
-#ifndef KZ_DIAL_H
-#define KZ_DIAL_H
+#ifndef KZ_LIB_DIAL_H
+#define KZ_LIB_DIAL_H
 
 #include "client/lib/client.h"
 

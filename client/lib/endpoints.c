@@ -12,11 +12,11 @@
 
 void kz_endpoints_take_known(struct kezek_client *client)
 {
-    const struct kz_known_cluster *cluster = &client->known.cluster;
+    const struct kz_trusted_cluster *cluster = &client->known.cluster;
     unsigned count = 0;
 
     for (unsigned i = 0; i < cluster->count && count < ENDPOINTS_MAX; i++) {
-        const struct kz_known_node *node = &cluster->nodes[i];
+        const struct kz_trusted_node *node = &cluster->nodes[i];
         if (node->until == 0) memcpy(client->endpoints[count++], node->client, sizeof node->client);
     }
     if (count == 0) return;

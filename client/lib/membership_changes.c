@@ -68,7 +68,7 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
     struct kezek_change wanted;
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_calls_check(client, error);
+    enum kezek_code code = kz_pending_check(client, error);
     if (code == KEZEK_OK) code = kz_copy_sized(&wanted, sizeof wanted, given, error);
     if (code == KEZEK_OK) code = check(&wanted, error);
     if (code != KEZEK_OK) return code;
@@ -93,7 +93,7 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
                                  .size = kz_writer_size(&writer),
                                  .data = data,
                                  .fail = fail};
-    kz_calls_add(client, &change->call);
+    kz_pending_add(client, &change->call);
     return KEZEK_OK;
 }
 
@@ -104,7 +104,7 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
         kz_link_close(client, "its answer to a change is malformed");
         return;
     }
-    struct call **at = kz_calls_find(&client->calls, KZ_MESSAGE_CHANGE, frame->tag);
+    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_CHANGE, frame->tag);
     if (at == NULL) return; /* it expired already */
 
     struct change *change = (struct change *)*at;
@@ -118,13 +118,13 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
     if (told.code == KZ_ANSWER_REFUSED) {
         changed.code = told.reason == KZ_REASON_NO_MEMBER ? KEZEK_NOT_FOUND : KEZEK_REFUSED;
         if (told.result != KZ_RESULT_OK) {
-            changed.result = kz_word(&kz_result_words, told.result);
+            changed.result = kz_enum_name(&kz_result_words, told.result);
             why = "this actor is no operator";
         }
         if (why != NULL) (void)snprintf(changed.text, sizeof changed.text, "%s", why);
     } else if (told.code != KZ_ANSWER_APPLIED) {
-        kz_calls_again(client, *at, told.code, why, told.retry_ms);
+        kz_pending_again(client, *at, told.code, why, told.retry_ms);
         return;
     }
-    give((struct change *)kz_calls_take(client, at), &changed);
+    give((struct change *)kz_pending_take(client, at), &changed);
 }

@@ -103,7 +103,7 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
                                      kz_tls_other_key(client->tls)};
     struct kz_error error;
 
-    if (kz_known_check(&client->known, &node, &error) == KZ_OK) {
+    if (kz_trust_store_check(&client->known, &node, &error) == KZ_OK) {
         client->strangers = 0;
         return true;
     }
@@ -117,7 +117,7 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
 static void follow(struct kezek_client *client, const struct kz_welcome *welcome)
 {
     const struct kz_text *address = &welcome->leader_client;
-    struct kz_known_node leader = {.id = welcome->leader};
+    struct kz_trusted_node leader = {.id = welcome->leader};
 
     if (!kz_cluster_file_is_address(address->bytes, address->size)) {
         kz_link_close(client, "it does not lead, and does not know the leader's address");
@@ -126,7 +126,7 @@ static void follow(struct kezek_client *client, const struct kz_welcome *welcome
     memcpy(leader.client, address->bytes, address->size);
     memcpy(client->redirect, leader.client, sizeof leader.client);
     memcpy(leader.key, welcome->leader_key, KZ_KEY_SIZE);
-    kz_known_add(&client->known, &leader);
+    kz_trust_store_add(&client->known, &leader);
     kz_link_close(client, "it does not lead");
 }
 
@@ -207,7 +207,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
 
 void kz_link_on_members(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct kz_known_node nodes[KZ_MEMBERS_MAX] = {{0}};
+    struct kz_trusted_node nodes[KZ_MEMBERS_MAX] = {{0}};
     struct kz_answer_header header;
     struct kz_members_view view;
     struct kz_reader reader;
@@ -227,7 +227,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         memcpy(nodes[i].key, member->key, KZ_KEY_SIZE);
     }
     if (!is_member) return; /* it was removed, or the ledger has no keys yet */
-    kz_known_refresh(&client->known, nodes, view.count, view.last_index);
+    kz_trust_store_refresh(&client->known, nodes, view.count, view.last_index);
     if (client->knows_endpoints) kz_endpoints_take_known(client);
 }
 

@@ -8,13 +8,13 @@
 
 #define RETRY_MS 50 /* when the node does not say */
 
-enum kezek_code kz_calls_check(const struct kezek_client *client, struct kezek_error *error)
+enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error)
 {
     if (client->ended) return kz_fail(error, KEZEK_CLOSED, "the client is being destroyed");
     return KEZEK_OK;
 }
 
-void kz_calls_add(struct kezek_client *client, struct call *call)
+void kz_pending_add(struct kezek_client *client, struct call *call)
 {
     call->next = NULL;
     call->deadline_ms = UINT64_MAX;
@@ -26,7 +26,7 @@ void kz_calls_add(struct kezek_client *client, struct call *call)
     client->waiting++;
 }
 
-void kz_calls_advance(struct kezek_client *client, uint64_t now_ms)
+void kz_pending_advance(struct kezek_client *client, uint64_t now_ms)
 {
     if (now_ms > client->now_ms) client->now_ms = now_ms;
     for (struct call *call = client->unbegun; call != NULL; call = call->next) {
@@ -36,7 +36,7 @@ void kz_calls_advance(struct kezek_client *client, uint64_t now_ms)
     client->unbegun = NULL;
 }
 
-struct call **kz_calls_find(struct call **at, enum kz_message_type message, uint64_t tag)
+struct call **kz_pending_find(struct call **at, enum kz_message_type message, uint64_t tag)
 {
     for (; *at != NULL; at = &(*at)->next) {
         if ((*at)->sent && (*at)->tag == tag && (*at)->message == message) return at;
@@ -44,7 +44,7 @@ struct call **kz_calls_find(struct call **at, enum kz_message_type message, uint
     return NULL;
 }
 
-struct call *kz_calls_take(struct kezek_client *client, struct call **at)
+struct call *kz_pending_take(struct kezek_client *client, struct call **at)
 {
     struct call *call = *at;
 
@@ -57,8 +57,8 @@ struct call *kz_calls_take(struct kezek_client *client, struct call **at)
     return call;
 }
 
-void kz_calls_again(struct kezek_client *client, struct call *call, uint8_t code, const char *why,
-                    uint32_t retry_ms)
+void kz_pending_again(struct kezek_client *client, struct call *call, uint8_t code, const char *why,
+                      uint32_t retry_ms)
 {
     call->sent = false;
     call->busy = code == KZ_ANSWER_BUSY;
@@ -68,7 +68,7 @@ void kz_calls_again(struct kezek_client *client, struct call *call, uint8_t code
     client->unsent = client->calls;
 }
 
-struct call *kz_calls_unsent(struct kezek_client *client)
+struct call *kz_pending_unsent(struct kezek_client *client)
 {
     while (client->unsent != NULL && client->unsent->sent)
         client->unsent = client->unsent->next;
@@ -84,9 +84,9 @@ static void end_at_next_tick(struct kezek_client *client, struct call *call)
     client->earliest_ms = 0;
 }
 
-void kz_calls_send(struct kezek_client *client)
+void kz_pending_send(struct kezek_client *client)
 {
-    for (struct call *call = kz_calls_unsent(client); call != NULL; call = call->next) {
+    for (struct call *call = kz_pending_unsent(client); call != NULL; call = call->next) {
         bool goes = call->message == KZ_MESSAGE_QUERY ||
                     (call->message == KZ_MESSAGE_CHANGE && kz_link_leads(client));
         if (!goes || call->sent || call->not_before_ms > client->now_ms) continue;
@@ -101,7 +101,7 @@ void kz_calls_send(struct kezek_client *client)
     }
 }
 
-void kz_calls_on_closed(struct kezek_client *client)
+void kz_pending_on_closed(struct kezek_client *client)
 {
     for (struct call *call = client->calls; call != NULL; call = call->next) {
         call->uncertain |= call->sent;
@@ -136,14 +136,14 @@ static void expire(const struct kezek_client *client, struct call *call)
                text);
 }
 
-void kz_calls_expire(struct kezek_client *client)
+void kz_pending_expire(struct kezek_client *client)
 {
     if (client->now_ms < client->earliest_ms) return;
 
     client->earliest_ms = UINT64_MAX;
     for (struct call **at = &client->calls; *at != NULL;) {
         if ((*at)->deadline_ms <= client->now_ms) {
-            expire(client, kz_calls_take(client, at));
+            expire(client, kz_pending_take(client, at));
             continue;
         }
         if ((*at)->deadline_ms < client->earliest_ms) client->earliest_ms = (*at)->deadline_ms;
@@ -151,7 +151,7 @@ void kz_calls_expire(struct kezek_client *client)
     }
 }
 
-uint64_t kz_calls_deadline(const struct kezek_client *client)
+uint64_t kz_pending_deadline(const struct kezek_client *client)
 {
     if (client->calls == NULL) return UINT64_MAX;
     if (client->unbegun != NULL) return 0;
@@ -175,11 +175,11 @@ void kezek_client_cancel(struct kezek_client *client, const void *data)
     }
 }
 
-void kz_calls_end(struct kezek_client *client, enum kezek_code code, const char *text)
+void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text)
 {
     /* A callback may ask again: that stands behind the others, and is for the next connection. */
     for (uint32_t left = client->waiting; left > 0; left--) {
-        struct call *call = kz_calls_take(client, &client->calls);
+        struct call *call = kz_pending_take(client, &client->calls);
         bool may_be_done = call->uncertain && code == KEZEK_UNTRUSTED;
         call->fail(call, may_be_done ? KEZEK_UNKNOWN : code, text);
     }

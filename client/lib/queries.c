@@ -54,8 +54,8 @@ static enum kezek_code check(const struct kezek_question *question, struct kezek
     return KEZEK_OK;
 }
 
-enum kezek_code kz_asked_read(const struct kezek_question *given, struct kz_asked *out,
-                              struct kezek_error *error)
+enum kezek_code kz_client_query_read(const struct kezek_question *given,
+                                     struct kz_client_query *out, struct kezek_error *error)
 {
     struct kezek_question question;
     enum kezek_code code = kz_copy_sized(&question, sizeof question, given, error);
@@ -78,7 +78,8 @@ enum kezek_code kz_asked_read(const struct kezek_question *given, struct kz_aske
         kz_put_u64(out->numbers + 8 * (size_t)i, question.numbers[i]);
     const char *kind = question.kind;
     if (question.what == KEZEK_ASK_QUEUE &&
-        (kind == NULL || !kz_word_find(&kz_kind_words, kind, strlen(kind), &out->query.kind))) {
+        (kind == NULL ||
+         !kz_enum_name_find(&kz_kind_words, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
         return kezek_command_set(&command, "kind", kind, error); /* says what is wrong */
     }
@@ -89,11 +90,11 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
                                  kezek_answer_callback callback, void *data,
                                  struct kezek_error *error)
 {
-    struct kz_asked asked;
+    struct kz_client_query asked;
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_calls_check(client, error);
-    if (code == KEZEK_OK) code = kz_asked_read(given, &asked, error);
+    enum kezek_code code = kz_pending_check(client, error);
+    if (code == KEZEK_OK) code = kz_client_query_read(given, &asked, error);
     if (code != KEZEK_OK) return code;
 
     size_t room = SMALL_FRAME_SIZE;
@@ -114,7 +115,7 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
     struct kz_writer writer = kz_writer_init(question->frame, room);
     kz_query_encode(&writer, question->call.tag, &asked.query);
     question->call.size = kz_writer_size(&writer);
-    kz_calls_add(client, &question->call);
+    kz_pending_add(client, &question->call);
     return KEZEK_OK;
 }
 
@@ -156,7 +157,7 @@ static void take_answer(struct kezek_client *client, struct question *question,
 
 void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct call **at = kz_calls_find(&client->calls, KZ_MESSAGE_QUERY, frame->tag);
+    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_QUERY, frame->tag);
     struct kz_answer_header header;
     struct kz_reader reader;
     if (at == NULL) return; /* a ping's, or it expired already */
@@ -165,12 +166,12 @@ void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.what != question->what) {
         kz_link_close(client, "its answer is malformed");
     } else if (header.code == KZ_ANSWER_APPLIED) {
-        take_answer(client, (struct question *)kz_calls_take(client, at), &header, &reader);
+        take_answer(client, (struct question *)kz_pending_take(client, at), &header, &reader);
     } else if (header.code == KZ_ANSWER_MALFORMED) {
-        fail(kz_calls_take(client, at), KEZEK_PROTOCOL, "the node does not know this question");
+        fail(kz_pending_take(client, at), KEZEK_PROTOCOL, "the node does not know this question");
     } else if (header.code == KZ_ANSWER_REFUSED) {
-        fail(kz_calls_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
+        fail(kz_pending_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
     } else {
-        kz_calls_again(client, *at, header.code, kz_why(header.reason), header.retry_ms);
+        kz_pending_again(client, *at, header.code, kz_why(header.reason), header.retry_ms);
     }
 }

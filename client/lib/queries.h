@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A question as it is sent, and what its answer holds as the public structs. With these a program
  * that asks nodes can ask something else too. */
-#ifndef KZ_QUESTIONS_H
-#define KZ_QUESTIONS_H
+#ifndef KZ_LIB_QUERIES_H
+#define KZ_LIB_QUERIES_H
 
 #include "client/common/protocol/messages.h"
 #include "client/common/protocol/result_fields.h"
 
 #include <kezek/kezek_client.h>
 
-struct kz_asked {
+struct kz_client_query {
     struct kz_query query; /* points into `numbers` */
     uint8_t numbers[8 * KZ_NUMBERS_MAX];
     uint32_t timeout_ms;
 };
 
 /* Checks a caller's question. Returns: KEZEK_OK; KEZEK_USAGE with ERROR. */
-enum kezek_code kz_asked_read(const struct kezek_question *given, struct kz_asked *out,
-                              struct kezek_error *error);
+enum kezek_code kz_client_query_read(const struct kezek_question *given,
+                                     struct kz_client_query *out, struct kezek_error *error);
 
 /* What an answer points to. Texts in it are static or copied: nothing points into the answer's
  * bytes. */
@@ -45,6 +45,6 @@ typedef const struct kezek_answer *(*kz_answering)(void *data,
 
 /* Makes a connection on which kezek_ask() calls ANSWERING with DATA; commands and changes are
  * refused. Returns: NULL without memory. */
-struct kezek_connection *kz_answering_connect(kz_answering answering, void *data);
+struct kezek_connection *kz_local_connect(kz_answering answering, void *data);
 
 #endif

@@ -20,7 +20,7 @@ static const char *variable(const char *name)
 /* ---- Keys ---- */
 
 /* Writes the folder of the user's own key, and makes it. */
-static enum kz_status find_own_folder(char out_folder[static KZ_KNOWN_PATH_SIZE],
+static enum kz_status find_own_folder(char out_folder[static KZ_TRUSTED_PATH_SIZE],
                                       struct kz_error *error)
 {
     const char *configuration = getenv("XDG_CONFIG_HOME");
@@ -32,20 +32,20 @@ static enum kz_status find_own_folder(char out_folder[static KZ_KNOWN_PATH_SIZE]
                             "there is no place for the key: give a key file, or set KEZEK_KEY");
     }
     int size =
-        snprintf(out_folder, KZ_KNOWN_PATH_SIZE, "%s%s/kezek",
+        snprintf(out_folder, KZ_TRUSTED_PATH_SIZE, "%s%s/kezek",
                  has_configuration ? configuration : home, has_configuration ? "" : "/.config");
-    if (size >= KZ_KNOWN_PATH_SIZE)
+    if (size >= KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", out_folder);
-    return kz_known_make_directory(out_folder, error);
+    return kz_trust_store_make_directory(out_folder, error);
 }
 
 /* Opens the key of the file GIVEN (NULL: the environment's, else the user's own). OUT_KNOWN: the
  * folder for what is remembered beside it, empty for a key in memory. */
 static enum kz_status open_key(const char *given, struct kz_key **out_key,
-                               char out_known[static KZ_KNOWN_PATH_SIZE], struct kz_error *error)
+                               char out_known[static KZ_TRUSTED_PATH_SIZE], struct kz_error *error)
 {
-    char folder[KZ_KNOWN_PATH_SIZE] = "";
-    char path[KZ_KNOWN_PATH_SIZE + 8];
+    char folder[KZ_TRUSTED_PATH_SIZE] = "";
+    char path[KZ_TRUSTED_PATH_SIZE + 8];
     const char *named = given != NULL ? given : variable("KEZEK_KEY");
 
     out_known[0] = '\0';
@@ -63,7 +63,8 @@ static enum kz_status open_key(const char *given, struct kz_key **out_key,
         if (status != KZ_OK) return status;
         (void)snprintf(path, sizeof path, "%s/key", folder);
     }
-    if (snprintf(out_known, KZ_KNOWN_PATH_SIZE, "%s" KNOWN_FOLDER, folder) >= KZ_KNOWN_PATH_SIZE)
+    if (snprintf(out_known, KZ_TRUSTED_PATH_SIZE, "%s" KNOWN_FOLDER, folder) >=
+        KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", path);
     return kz_key_open(path, out_key, error);
 }
@@ -72,11 +73,12 @@ static enum kz_status open_key(const char *given, struct kz_key **out_key,
 static enum kezek_code open_identity(struct kezek_client *client, const char *key_file,
                                      const char *cluster_file, struct kezek_error *error)
 {
-    char known[KZ_KNOWN_PATH_SIZE];
+    char known[KZ_TRUSTED_PATH_SIZE];
     struct kz_error trouble;
 
     enum kz_status status = open_key(key_file, &client->key, known, &trouble);
-    if (status == KZ_OK) status = kz_known_init(&client->known, cluster_file, known, &trouble);
+    if (status == KZ_OK)
+        status = kz_trust_store_init(&client->known, cluster_file, known, &trouble);
     if (status != KZ_OK)
         return kz_fail(error, status == KZ_NO_MEMORY ? KEZEK_NO_MEMORY : KEZEK_USAGE, "%s",
                        trouble.text);
@@ -184,7 +186,7 @@ void kezek_client_destroy(struct kezek_client *client)
 {
     if (client == NULL) return;
     client->ended = true;
-    kz_calls_end(client, KEZEK_CLOSED, "the client was closed");
+    kz_pending_end(client, KEZEK_CLOSED, "the client was closed");
     kz_buffer_finish(&client->input);
     kz_buffer_finish(&client->output);
     kz_session_end(client);

@@ -75,7 +75,7 @@ enum kezek_code kezek_client_submit_record(struct kezek_client *client, const ui
                                            struct kezek_error *error)
 {
     if (client == NULL || record == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_calls_check(client, error);
+    enum kezek_code code = kz_pending_check(client, error);
     if (code != KEZEK_OK) return code;
     if (size < KZ_RECORD_HEADER_SIZE || size > KZ_RECORD_SIZE_MAX) {
         return kz_fail(error, KEZEK_USAGE, "a record of %zu bytes: it has %d to %d", size,
@@ -87,7 +87,7 @@ enum kezek_code kezek_client_submit_record(struct kezek_client *client, const ui
     }
     struct command *command = make(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
-    kz_calls_add(client, &command->call);
+    kz_pending_add(client, &command->call);
     return KEZEK_OK;
 }
 
@@ -100,7 +100,7 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     uint8_t record[KZ_RECORD_SIZE_MAX];
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
-    enum kezek_code code = kz_calls_check(client, error);
+    enum kezek_code code = kz_pending_check(client, error);
     if (code == KEZEK_OK) code = kz_copy_sized(&wanted, sizeof wanted, given, error);
     if (code == KEZEK_OK) code = kz_command_entry(&wanted, &entry, error);
     if (code == KEZEK_OK && !kz_has_request(entry.request)) {
@@ -116,7 +116,7 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     if (command->has_code) (void)kz_code_read(wanted.code, command->code, error); /* was checked */
     command->call.uncertain = wanted.submitted;
     command->call.timeout_ms = wanted.timeout_ms;
-    kz_calls_add(client, &command->call);
+    kz_pending_add(client, &command->call);
     memcpy(given->request, entry.request, KZ_ID_SIZE);
     given->submitted = true;
     return KEZEK_OK;
@@ -184,7 +184,7 @@ static bool add(const struct kezek_client *client, struct kz_message_writer *sub
 /* Puts the next commands into one SUBMIT. Returns: false when none is to be sent now. */
 static bool send_some(struct kezek_client *client)
 {
-    struct call *first = kz_calls_unsent(client);
+    struct call *first = kz_pending_unsent(client);
     if (first == NULL || kz_buffer_size(&client->output) > OUTPUT_SIZE_MAX) return false;
 
     uint8_t *room = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
@@ -263,7 +263,7 @@ static bool ends(const struct kezek_client *client, const struct call *call,
     case KZ_ANSWER_REPEATED:
     case KZ_ANSWER_REFUSED:
         outcome->code = answer->result == KZ_RESULT_OK ? KEZEK_OK : KEZEK_REFUSED;
-        outcome->result = kz_word(&kz_result_words, answer->result);
+        outcome->result = kz_enum_name(&kz_result_words, answer->result);
         outcome->repeated = answer->code == KZ_ANSWER_REPEATED;
         if (answer->code == KZ_ANSWER_REFUSED) {
             outcome->as_of = answer->index;
@@ -314,16 +314,16 @@ static void take_answer(struct kezek_client *client, struct call **at,
     call->sent = false;
     if (!is_to_be_signed(client, (struct command *)call, answer) &&
         ends(client, call, answer, &outcome)) {
-        give((struct command *)kz_calls_take(client, at), &outcome);
+        give((struct command *)kz_pending_take(client, at), &outcome);
     } else {
-        kz_calls_again(client, call, answer->code, find_why(client, answer), answer->retry_ms);
+        kz_pending_again(client, call, answer->code, find_why(client, answer), answer->retry_ms);
     }
 }
 
 void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *frame)
 {
     struct kz_answer answers[KZ_COMMANDS_MAX];
-    struct call **at = kz_calls_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
+    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
     uint16_t count;
 
     if (kz_results_decode(frame, answers, KZ_COMMANDS_MAX, &count) != KZ_OK) {
@@ -337,6 +337,6 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
     while (at != NULL) { /* some of its commands may have expired */
         uint16_t place = ((struct command *)*at)->place;
         take_answer(client, at, &answers[place]);
-        at = place + 1 < count ? kz_calls_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
+        at = place + 1 < count ? kz_pending_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
     }
 }

@@ -33,7 +33,7 @@ static enum kz_status check_identity(const char *data, struct kz_error *error)
 }
 
 /* Returns: the size of the membership's record at OUT. */
-static size_t encode(const struct kz_founding *founding, int64_t time,
+static size_t encode(const struct kz_cluster_bootstrap *founding, int64_t time,
                      uint8_t out[static KZ_RECORD_SIZE_MAX])
 {
     struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = time};
@@ -51,9 +51,9 @@ static enum kz_status read_entry(struct kz_log *log, uint64_t index, struct kz_b
 }
 
 /* Checks that entry INDEX of LOG is the membership of FOUNDING: it begins a term and has the same
- * bytes. Errors: as kz_founding_find(). */
-static enum kz_status find_membership(const struct kz_founding *founding, struct kz_log *log,
-                                      uint64_t index, struct kz_error *error)
+ * bytes. Errors: as kz_cluster_bootstrap_find(). */
+static enum kz_status find_membership(const struct kz_cluster_bootstrap *founding,
+                                      struct kz_log *log, uint64_t index, struct kz_error *error)
 {
     uint32_t run_count = 0;
     uint32_t size = 0;
@@ -73,7 +73,7 @@ static enum kz_status find_membership(const struct kz_founding *founding, struct
     return is_same ? KZ_OK : KZ_NOT_FOUND;
 }
 
-static struct kz_entry administrator_of(const struct kz_founding *founding, int64_t time)
+static struct kz_entry administrator_of(const struct kz_cluster_bootstrap *founding, int64_t time)
 {
     struct kz_entry entry = {.type = KZ_ACTOR, .time = time};
     entry.actor_entry.number = founding->actor;
@@ -83,13 +83,13 @@ static struct kz_entry administrator_of(const struct kz_founding *founding, int6
 }
 
 /* How many entries there are behind the membership. */
-static uint64_t count_behind(const struct kz_founding *founding)
+static uint64_t count_behind(const struct kz_cluster_bootstrap *founding)
 {
     return founding->administrator != NULL ? 1 : 0;
 }
 
-enum kz_status kz_founding_find(const struct kz_founding *founding, struct kz_log *log,
-                                struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *founding,
+                                         struct kz_log *log, struct kz_error *error)
 {
     uint32_t size = 0;
     struct kz_batch *batch = NULL;
@@ -108,7 +108,7 @@ enum kz_status kz_founding_find(const struct kz_founding *founding, struct kz_lo
 }
 
 /* Gives the cluster that is founded behind entry INDEX of LOG its number. */
-static enum kz_status choose_number(struct kz_founding *founding, struct kz_log *log,
+static enum kz_status choose_number(struct kz_cluster_bootstrap *founding, struct kz_log *log,
                                     uint64_t index, struct kz_error *error)
 {
     uint32_t size = 0;
@@ -135,8 +135,8 @@ static enum kz_status choose_number(struct kz_founding *founding, struct kz_log 
     return KZ_OK;
 }
 
-static enum kz_status append(struct kz_log *log, const struct kz_founding *founding, int64_t time,
-                             struct kz_error *error)
+static enum kz_status append(struct kz_log *log, const struct kz_cluster_bootstrap *founding,
+                             int64_t time, struct kz_error *error)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     size_t size = encode(founding, time, record);
@@ -156,7 +156,7 @@ static enum kz_status append(struct kz_log *log, const struct kz_founding *found
     return status;
 }
 
-static enum kz_status check_number(const struct kz_founding *founding, struct kz_log *log,
+static enum kz_status check_number(const struct kz_cluster_bootstrap *founding, struct kz_log *log,
                                    struct kz_error *error)
 {
     struct kz_membership_fields members;
@@ -173,8 +173,8 @@ static enum kz_status check_number(const struct kz_founding *founding, struct kz
                         "needs a number of its own; type: openssl rand -hex 16");
 }
 
-enum kz_status kz_founding_prepare(struct kz_founding *founding, struct kz_log *log,
-                                   struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *founding,
+                                            struct kz_log *log, struct kz_error *error)
 {
     uint64_t last = kz_log_last_index(log);
     bool has_number = kz_has_request(founding->cluster);
@@ -187,7 +187,7 @@ enum kz_status kz_founding_prepare(struct kz_founding *founding, struct kz_log *
     if (!has_number && founding->index > 1)
         status = choose_number(founding, log, founding->index - 1, error);
     if (status != KZ_OK) return status;
-    status = kz_founding_find(founding, log, error);
+    status = kz_cluster_bootstrap_find(founding, log, error);
     if (status != KZ_NOT_FOUND) return status;
 
     founding->index = last + 1;
@@ -196,12 +196,12 @@ enum kz_status kz_founding_prepare(struct kz_founding *founding, struct kz_log *
                       : choose_number(founding, log, last, error);
 }
 
-enum kz_status kz_founding_append(struct kz_founding *founding, struct kz_log *log,
-                                  struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *founding,
+                                           struct kz_log *log, struct kz_error *error)
 {
     struct kz_batch *last = NULL;
     uint32_t size = 0;
-    enum kz_status status = kz_founding_prepare(founding, log, error);
+    enum kz_status status = kz_cluster_bootstrap_prepare(founding, log, error);
     if (status != KZ_OK || founding->index <= kz_log_last_index(log)) return status;
 
     status = kz_log_read(log, founding->index - 1, 1, SIZE_MAX, &last, error);
@@ -211,8 +211,8 @@ enum kz_status kz_founding_append(struct kz_founding *founding, struct kz_log *l
     return status;
 }
 
-enum kz_status kz_founding_sign(const struct kz_founding *founding, const char *directory,
-                                struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_sign(const struct kz_cluster_bootstrap *founding,
+                                         const char *directory, struct kz_error *error)
 {
     struct kz_vote vote = {.term = founding->term, .voted_for = 0};
     struct kz_identity identity = {.id = 0};
@@ -220,11 +220,12 @@ enum kz_status kz_founding_sign(const struct kz_founding *founding, const char *
     return kz_identity_write(directory, &identity, &vote, error);
 }
 
-enum kz_status kz_founding_run(struct kz_founding *founding, const char *directory,
-                               struct kz_log *log, struct kz_error *error)
+enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *founding,
+                                        const char *directory, struct kz_log *log,
+                                        struct kz_error *error)
 {
     enum kz_status status = check_identity(directory, error);
-    if (status == KZ_OK) status = kz_founding_append(founding, log, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_append(founding, log, error);
     if (status != KZ_OK) return status;
-    return kz_founding_sign(founding, directory, error);
+    return kz_cluster_bootstrap_sign(founding, directory, error);
 }

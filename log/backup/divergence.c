@@ -36,8 +36,8 @@ static enum kz_status compare(struct kz_log *one, struct kz_log *other, uint64_t
 }
 
 /* Ledgers that parted never meet again, as each entry has its time. So halving finds the place. */
-enum kz_status kz_parting_find(struct kz_log *one, struct kz_log *other, uint64_t last,
-                               uint64_t *out_shared, struct kz_error *error)
+enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other, uint64_t last,
+                                        uint64_t *out_shared, struct kz_error *error)
 {
     uint64_t shared = 0;
     while (shared < last) {
@@ -54,8 +54,9 @@ enum kz_status kz_parting_find(struct kz_log *one, struct kz_log *other, uint64_
     return KZ_OK;
 }
 
-enum kz_status kz_parting_count_commands(struct kz_log *log, uint64_t shared, uint64_t last,
-                                         uint64_t *out_count, struct kz_error *error)
+enum kz_status kz_divergence_point_count_commands(struct kz_log *log, uint64_t shared,
+                                                  uint64_t last, uint64_t *out_count,
+                                                  struct kz_error *error)
 {
     uint64_t count = 0;
     for (uint64_t index = shared + 1; index <= last; index++) {

@@ -12,9 +12,9 @@
 
 struct survey {
     struct kz_log *log;
-    struct kz_copy *copy; /* NULL: nowhere */
+    struct kz_ledger_copy *copy; /* NULL: nowhere */
     struct kz_ledger_end end;
-    struct kz_progress progress;
+    struct kz_progress_line progress;
     uint8_t results[CHUNK_COUNT];
 };
 
@@ -65,7 +65,7 @@ static enum kz_status take_batch(struct survey *survey, const struct kz_batch *b
         entry.record = kz_batch_record(batch, i, &entry.size);
         status = check(&survey->end, &entry, error);
         if (status == KZ_OK && survey->copy != NULL)
-            status = kz_copy_add(survey->copy, &entry, error);
+            status = kz_ledger_copy_add(survey->copy, &entry, error);
     }
     return status;
 }
@@ -80,23 +80,24 @@ static enum kz_status run(struct survey *survey, struct kz_error *error)
         if (status != KZ_OK) break;
         status = take_batch(survey, batch, error);
         next = kz_batch_end(batch);
-        kz_progress_show(&survey->progress, next - 1);
+        kz_progress_line_show(&survey->progress, next - 1);
         kz_batch_release(batch);
     }
     return status;
 }
 
-enum kz_status kz_survey_run(struct kz_log *log, const char *verb, struct kz_copy *copy,
-                             struct kz_ledger_end *out_end, struct kz_error *error)
+enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
+                                      struct kz_ledger_copy *copy, struct kz_ledger_end *out_end,
+                                      struct kz_error *error)
 {
     struct survey *survey = calloc(1, sizeof *survey);
     if (survey == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read a ledger");
 
     survey->log = log;
     survey->copy = copy;
-    survey->progress = kz_progress_start(verb, kz_log_last_index(log));
+    survey->progress = kz_progress_line_start(verb, kz_log_last_index(log));
     enum kz_status status = run(survey, error);
-    kz_progress_end(&survey->progress);
+    kz_progress_line_end(&survey->progress);
     if (status == KZ_OK) *out_end = survey->end;
     free(survey);
     return status;

@@ -10,7 +10,7 @@
 #define BATCH_COUNT 16384
 #define BATCH_SIZE  (4u << 20)
 
-struct kz_copy {
+struct kz_ledger_copy {
     struct kz_log *log;
     struct kz_batch *batch; /* what is not stored yet */
     uint64_t last_index;
@@ -20,10 +20,10 @@ struct kz_copy {
     uint8_t results[BATCH_COUNT];
 };
 
-enum kz_status kz_copy_create(const char *directory, struct kz_copy **out_copy,
-                              struct kz_error *error)
+enum kz_status kz_ledger_copy_create(const char *directory, struct kz_ledger_copy **out_copy,
+                                     struct kz_error *error)
 {
-    struct kz_copy *copy = calloc(1, sizeof *copy);
+    struct kz_ledger_copy *copy = calloc(1, sizeof *copy);
     if (copy == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for a copy");
 
     enum kz_status status = kz_log_open(directory, KZ_LOG_CREATE, 0, &copy->log, error);
@@ -36,7 +36,7 @@ enum kz_status kz_copy_create(const char *directory, struct kz_copy **out_copy,
     return KZ_OK;
 }
 
-void kz_copy_destroy(struct kz_copy *copy)
+void kz_ledger_copy_destroy(struct kz_ledger_copy *copy)
 {
     if (copy == NULL) return;
     kz_batch_release(copy->batch);
@@ -44,17 +44,17 @@ void kz_copy_destroy(struct kz_copy *copy)
     free(copy);
 }
 
-uint64_t kz_copy_last_index(const struct kz_copy *copy)
+uint64_t kz_ledger_copy_last_index(const struct kz_ledger_copy *copy)
 {
     return copy->last_index;
 }
 
-struct kz_log *kz_copy_log(struct kz_copy *copy)
+struct kz_log *kz_ledger_copy_log(struct kz_ledger_copy *copy)
 {
     return copy->log;
 }
 
-enum kz_status kz_copy_finish(struct kz_copy *copy, struct kz_error *error)
+enum kz_status kz_ledger_copy_finish(struct kz_ledger_copy *copy, struct kz_error *error)
 {
     struct kz_batch *batch = copy->batch;
     if (batch->count == 0) return KZ_OK;
@@ -79,7 +79,7 @@ static enum kz_status bad(struct kz_error *error, enum kz_status status, uint64_
     return kz_error_set(error, status, "entry %" PRIu64 " %s", index, what);
 }
 
-static enum kz_status check(const struct kz_copy *copy, const struct kz_copied *entry,
+static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_copied *entry,
                             struct kz_error *error)
 {
     struct kz_entry decoded;
@@ -104,15 +104,15 @@ static enum kz_status check(const struct kz_copy *copy, const struct kz_copied *
     return KZ_OK;
 }
 
-enum kz_status kz_copy_add(struct kz_copy *copy, const struct kz_copied *entry,
-                           struct kz_error *error)
+enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied *entry,
+                                  struct kz_error *error)
 {
     enum kz_status status = check(copy, entry, error);
     if (status != KZ_OK) return status;
 
     uint8_t *room = kz_batch_add(copy->batch, entry->term, entry->size);
     if (room == NULL) {
-        status = kz_copy_finish(copy, error);
+        status = kz_ledger_copy_finish(copy, error);
         if (status != KZ_OK) return status;
         room = kz_batch_add(copy->batch, entry->term, entry->size);
         KZ_ASSERT(room != NULL);

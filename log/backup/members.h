@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads `--cluster-id HEX` and `--cluster 1=ADDR:PORT[#KEY],2=…`: who a new cluster is. */
-#ifndef KZ_SNAPSHOT_MEMBERS_H
-#define KZ_SNAPSHOT_MEMBERS_H
+#ifndef KZ_BACKUP_MEMBERS_H
+#define KZ_BACKUP_MEMBERS_H
 
 #include "statemachine/record/record.h"
 

@@ -16,7 +16,7 @@ static const char *const parts[] = {"ledger", "journal", "reached", "state", "tr
 
 #define PART_COUNT (sizeof parts / sizeof parts[0])
 
-bool kz_aside_is_own(const char *name)
+bool kz_move_aside_is_own(const char *name)
 {
     return strcmp(name, "identity") == 0 || strcmp(name, "ledger") == 0 || strcmp(name, "key") == 0;
 }
@@ -62,7 +62,7 @@ static bool is_nobodys(const char *directory)
            !kz_has_request(identity.cluster);
 }
 
-enum kz_status kz_aside_move(const char *directory, char out_path[static KZ_PATH_SIZE],
+enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH_SIZE],
                              struct kz_error *error)
 {
     const struct kz_identity nobody = {.id = 0};

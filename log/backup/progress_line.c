@@ -15,13 +15,13 @@ static int64_t now_ms(void)
     return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-struct kz_progress kz_progress_start(const char *verb, uint64_t total)
+struct kz_progress_line kz_progress_line_start(const char *verb, uint64_t total)
 {
     bool on_terminal = isatty(STDERR_FILENO) == 1;
-    return (struct kz_progress){verb, total, now_ms() + PROGRESS_PERIOD_MS, on_terminal};
+    return (struct kz_progress_line){verb, total, now_ms() + PROGRESS_PERIOD_MS, on_terminal};
 }
 
-void kz_progress_show(struct kz_progress *progress, uint64_t done)
+void kz_progress_line_show(struct kz_progress_line *progress, uint64_t done)
 {
     if (!progress->on_terminal) return;
     int64_t now = now_ms();
@@ -35,7 +35,7 @@ void kz_progress_show(struct kz_progress *progress, uint64_t done)
     (void)fputs("\033[K", stderr);
 }
 
-void kz_progress_end(const struct kz_progress *progress)
+void kz_progress_line_end(const struct kz_progress_line *progress)
 {
     if (progress->on_terminal) (void)fputs("\r\033[K", stderr);
 }

@@ -35,7 +35,7 @@ static void take_voters(struct kz_membership_fields *members,
 }
 
 /* Notes what SOURCE's ledger ends with; FOUNDING's own entry counts for nothing there. */
-static enum kz_status note_end(struct kz_restoring *restoring, struct kz_log *log,
+static enum kz_status note_end(struct kz_restore *restoring, struct kz_log *log,
                                struct kz_error *error)
 {
     uint32_t size = 0;
@@ -53,10 +53,10 @@ static enum kz_status note_end(struct kz_restoring *restoring, struct kz_log *lo
     return KZ_OK;
 }
 
-enum kz_status kz_restoring_begin(struct kz_restoring *restoring, struct kz_source *out_source,
-                                  struct kz_error *error)
+enum kz_status kz_restore_begin(struct kz_restore *restoring, struct kz_source *out_source,
+                                struct kz_error *error)
 {
-    struct kz_founding *founding = &restoring->founding;
+    struct kz_cluster_bootstrap *founding = &restoring->founding;
     enum kz_status status = kz_source_open(restoring->source, KZ_LOG_READ_ONLY, out_source, error);
     if (status != KZ_OK) return status;
 
@@ -69,13 +69,13 @@ enum kz_status kz_restoring_begin(struct kz_restoring *restoring, struct kz_sour
                               "the ledger names no nodes: name those of the new cluster with "
                               "--cluster 1=ADDR:PORT,2=ADDR:PORT,…");
     }
-    if (status == KZ_OK) status = kz_founding_prepare(founding, log, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_prepare(founding, log, error);
     if (status == KZ_OK) status = note_end(restoring, log, error);
     if (status != KZ_OK) kz_source_close(out_source);
     return status;
 }
 
-void kz_restoring_finish(struct kz_restoring *restoring)
+void kz_restore_finish(struct kz_restore *restoring)
 {
     kz_batch_release(restoring->former_batch);
     restoring->former_batch = NULL;
@@ -83,7 +83,7 @@ void kz_restoring_finish(struct kz_restoring *restoring)
 
 /* Gives the new administrator a number that nobody has. Errors: KZ_USAGE: the ledger's rules know
  * no way to one. */
-static enum kz_status number_administrator(struct kz_founding *founding,
+static enum kz_status number_administrator(struct kz_cluster_bootstrap *founding,
                                            const struct kz_ledger_end *end, struct kz_error *error)
 {
     if (founding->administrator == NULL) return KZ_OK;
@@ -116,7 +116,7 @@ static bool is_same_directory(const char *a, const char *b)
 }
 
 /* Returns: whether a lone node is to be alone with the same address. It needs nobody to go on. */
-static bool is_alone(const struct kz_restoring *restoring, const struct kz_identity *identity)
+static bool is_alone(const struct kz_restore *restoring, const struct kz_identity *identity)
 {
     const struct kz_member *present = &restoring->former.members[0];
     const struct kz_member *wanted = &restoring->founding.members.members[0];
@@ -126,7 +126,7 @@ static bool is_alone(const struct kz_restoring *restoring, const struct kz_ident
 }
 
 /* Adds the membership to the ledger of DATA, which nobody can start meanwhile. */
-static enum kz_status found_in_place(struct kz_restoring *restoring, struct kz_source *source,
+static enum kz_status found_in_place(struct kz_restore *restoring, struct kz_source *source,
                                      struct kz_error *error)
 {
     const char *data = restoring->data;
@@ -154,8 +154,8 @@ static enum kz_status found_in_place(struct kz_restoring *restoring, struct kz_s
     if (status == KZ_OK) status = kz_identity_write(data, &nobody, &none, error);
     if (status != KZ_OK) return status;
 
-    status = kz_founding_append(&restoring->founding, source->log, error);
-    if (status == KZ_OK) return kz_founding_sign(&restoring->founding, data, error);
+    status = kz_cluster_bootstrap_append(&restoring->founding, source->log, error);
+    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restoring->founding, data, error);
     if (has_identity) (void)kz_identity_write(data, &identity, &vote, NULL);
     return status;
 }
@@ -180,7 +180,7 @@ static uint64_t find_last(const struct kz_log *present, const struct kz_identity
 /* Compares the ledger PRESENT of DATA with SOURCE, which is to take its place. No command that may
  * have been acknowledged is left behind unasked. Entries that the nodes wrote by themselves give
  * way to commands that SOURCE alone has: the new cluster's clock writes them again. */
-static enum kz_status compare(const struct kz_restoring *restoring, struct kz_log *source,
+static enum kz_status compare(const struct kz_restore *restoring, struct kz_log *source,
                               struct kz_log *present, const struct kz_identity *identity,
                               struct kz_error *error)
 {
@@ -196,11 +196,12 @@ static enum kz_status compare(const struct kz_restoring *restoring, struct kz_lo
     uint64_t shared = 0;
     uint64_t here = 0;
     uint64_t there = 0;
-    enum kz_status status =
-        kz_parting_find(source, present, last < end->index ? last : end->index, &shared, error);
-    if (status == KZ_OK) status = kz_parting_count_commands(present, shared, counted, &here, error);
+    enum kz_status status = kz_divergence_point_find(
+        source, present, last < end->index ? last : end->index, &shared, error);
     if (status == KZ_OK)
-        status = kz_parting_count_commands(source, shared, end->index, &there, error);
+        status = kz_divergence_point_count_commands(present, shared, counted, &here, error);
+    if (status == KZ_OK)
+        status = kz_divergence_point_count_commands(source, shared, end->index, &there, error);
     if (status != KZ_OK) return status;
 
     if (here == 0 && (there > 0 || !is_newer)) return KZ_OK;
@@ -222,11 +223,11 @@ static enum kz_status compare(const struct kz_restoring *restoring, struct kz_lo
 }
 
 /* Looks at the ledger that DATA holds, unless it is missing or damaged. */
-static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_log *source,
+static enum kz_status look_at_present(struct kz_restore *restoring, struct kz_log *source,
                                       struct kz_error *error)
 {
     const char *data = restoring->data;
-    const struct kz_founding *founding = &restoring->founding;
+    const struct kz_cluster_bootstrap *founding = &restoring->founding;
     struct kz_log *present = NULL;
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote;
@@ -245,63 +246,64 @@ static enum kz_status look_at_present(struct kz_restoring *restoring, struct kz_
                             reason.text, data, data);
     }
 
-    status = kz_founding_find(founding, present, error);
+    status = kz_cluster_bootstrap_find(founding, present, error);
     restoring->was_done = status == KZ_OK;
     if (status == KZ_NOT_FOUND) {
         status = compare(restoring, source, present, &identity, error);
     } else if (status == KZ_OK && memcmp(identity.cluster, founding->cluster, KZ_ID_SIZE) != 0) {
-        status = kz_founding_sign(founding, data, error);
+        status = kz_cluster_bootstrap_sign(founding, data, error);
     }
     kz_log_close(present);
     return status;
 }
 
 /* Copies the whole of LOG into the draft, founds the cluster there, and gives it DATA's place. */
-static enum kz_status fill(struct kz_restoring *restoring, const struct kz_draft *draft,
+static enum kz_status fill(struct kz_restore *restoring, const struct kz_staging *draft,
                            struct kz_log *log, struct kz_error *error)
 {
-    struct kz_copy *copy = NULL;
+    struct kz_ledger_copy *copy = NULL;
     struct kz_ledger_end end;
-    struct kz_founding *founding = &restoring->founding;
-    enum kz_status status = kz_copy_create(draft->place, &copy, error);
-    if (status == KZ_OK) status = kz_survey_run(log, "restored", copy, &end, error);
+    struct kz_cluster_bootstrap *founding = &restoring->founding;
+    enum kz_status status = kz_ledger_copy_create(draft->place, &copy, error);
+    if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
     if (status == KZ_OK) status = number_administrator(founding, &end, error);
-    if (status == KZ_OK) status = kz_copy_finish(copy, error);
-    if (status == KZ_OK) status = kz_founding_append(founding, kz_copy_log(copy), error);
-    kz_copy_destroy(copy);
-    if (status == KZ_OK) status = kz_aside_move(draft->path, restoring->moved_to, error);
-    if (status == KZ_OK) status = kz_draft_keep(draft, error);
-    if (status == KZ_OK) status = kz_founding_sign(founding, draft->path, error);
+    if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
+    if (status == KZ_OK)
+        status = kz_cluster_bootstrap_append(founding, kz_ledger_copy_log(copy), error);
+    kz_ledger_copy_destroy(copy);
+    if (status == KZ_OK) status = kz_move_aside(draft->path, restoring->moved_to, error);
+    if (status == KZ_OK) status = kz_staging_keep(draft, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_sign(founding, draft->path, error);
     return status;
 }
 
-static enum kz_status copy_to_data(struct kz_restoring *restoring, struct kz_log *log,
+static enum kz_status copy_to_data(struct kz_restore *restoring, struct kz_log *log,
                                    struct kz_error *error)
 {
-    struct kz_draft draft;
-    enum kz_status status = kz_draft_open(restoring->data, true, &draft, error);
+    struct kz_staging draft;
+    enum kz_status status = kz_staging_open(restoring->data, true, &draft, error);
     if (status != KZ_OK) return status;
 
     status = look_at_present(restoring, log, error);
     if (status == KZ_OK && !restoring->was_done) status = fill(restoring, &draft, log, error);
-    kz_draft_close(&draft);
+    kz_staging_close(&draft);
     return status;
 }
 
-enum kz_status kz_restoring_run(struct kz_restoring *restoring, struct kz_source *source,
-                                struct kz_error *error)
+enum kz_status kz_restore_run(struct kz_restore *restoring, struct kz_source *source,
+                              struct kz_error *error)
 {
     struct kz_ledger_end end;
     bool is_in_place = is_same_directory(restoring->source, restoring->data);
-    enum kz_status status = kz_owner_become(restoring->data, error);
+    enum kz_status status = kz_file_owner_become(restoring->data, error);
     if (status == KZ_OK && is_in_place) {
-        status = kz_survey_run(source->log, "checked", NULL, &end, error);
+        status = kz_integrity_check_run(source->log, "checked", NULL, &end, error);
         if (status == KZ_OK) status = number_administrator(&restoring->founding, &end, error);
         if (status == KZ_OK) status = found_in_place(restoring, source, error);
     } else if (status == KZ_OK) {
         status = copy_to_data(restoring, source->log, error);
     }
-    kz_owner_end();
+    kz_file_owner_end();
     kz_source_close(source);
     return status;
 }

@@ -12,18 +12,18 @@
  * 2. Nothing is deleted. Whenever this is interrupted, the same call completes it, and kezekd does
  *    not start on DATA meanwhile.
  * 3. The same call on other machines makes the same ledger. Once it is done, it does nothing. */
-#ifndef KZ_RESTORING_H
-#define KZ_RESTORING_H
+#ifndef KZ_BACKUP_RESTORE_H
+#define KZ_BACKUP_RESTORE_H
 
 #include "log/backup/cluster_bootstrap.h"
 #include "log/backup/integrity_check.h"
 #include "log/backup/source_ledger.h"
 #include "log/files/directory.h"
 
-struct kz_restoring {
+struct kz_restore {
     const char *source;
     const char *data;
-    struct kz_founding founding; /* without members: the voters that the ledger names */
+    struct kz_cluster_bootstrap founding; /* without members: the voters that the ledger names */
 
     /* What the caller can tell: */
     struct kz_ledger_end end;           /* of SOURCE */
@@ -36,14 +36,14 @@ struct kz_restoring {
 };
 
 /* Opens SOURCE, fills `founding` and `former`. Errors: those of kz_source_open() and
- * kz_founding_prepare(), KZ_USAGE (the ledger names no members). */
-enum kz_status kz_restoring_begin(struct kz_restoring *restoring, struct kz_source *out_source,
-                                  struct kz_error *error);
+ * kz_cluster_bootstrap_prepare(), KZ_USAGE (the ledger names no members). */
+enum kz_status kz_restore_begin(struct kz_restore *restoring, struct kz_source *out_source,
+                                struct kz_error *error);
 
 /* Does it, and closes SOURCE. Errors: KZ_EXISTS (DATA is no node's directory, or has entries that
  * would be missed), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
-enum kz_status kz_restoring_run(struct kz_restoring *restoring, struct kz_source *source,
-                                struct kz_error *error);
-void kz_restoring_finish(struct kz_restoring *restoring);
+enum kz_status kz_restore_run(struct kz_restore *restoring, struct kz_source *source,
+                              struct kz_error *error);
+void kz_restore_finish(struct kz_restore *restoring);
 
 #endif

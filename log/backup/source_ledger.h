@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A directory that holds a ledger, and that this process holds: a stopped node's, a copy of one, a
  * snapshot, an import. */
-#ifndef KZ_SOURCE_H
-#define KZ_SOURCE_H
+#ifndef KZ_BACKUP_SOURCE_LEDGER_H
+#define KZ_BACKUP_SOURCE_LEDGER_H
 
 #include "log/log.h"
 

@@ -34,7 +34,7 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
         for (size_t i = 0; i < sizeof allowed / sizeof allowed[0]; i++) {
             if (strcmp(name, allowed[i]) == 0) is_allowed = true;
         }
-        is_node = may_be_node && kz_aside_is_own(name);
+        is_node = may_be_node && kz_move_aside_is_own(name);
         if (!is_allowed && status == KZ_OK) {
             status = kz_error_set(error, KZ_EXISTS, "%s is not empty: it has %s. Name a new folder",
                                   path, name);
@@ -44,10 +44,10 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
     return is_node || listed != KZ_OK ? listed : status;
 }
 
-static void remove_draft(const struct kz_draft *directory)
+static void remove_draft(const struct kz_staging *directory)
 {
     static const char *const parts[] = {"/ledger", "/ledger.new"};
-    char name[KZ_DRAFT_PATH_SIZE + 32];
+    char name[KZ_STAGING_PATH_SIZE + 32];
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         (void)snprintf(name, sizeof name, "%s%s", directory->place, parts[i]);
         if (access(name, F_OK) == 0 && kz_directory_make_empty(name, NULL) == KZ_OK) {
@@ -58,10 +58,10 @@ static void remove_draft(const struct kz_draft *directory)
     (void)rmdir(directory->place);
 }
 
-enum kz_status kz_draft_open(const char *path, bool may_be_node, struct kz_draft *out_directory,
-                             struct kz_error *error)
+enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_staging *out_directory,
+                               struct kz_error *error)
 {
-    struct kz_draft directory = {.path = path, .lock = -1};
+    struct kz_staging directory = {.path = path, .lock = -1};
     int size = snprintf(directory.place, sizeof directory.place, "%s/" PLACE, path);
     if (size < 0 || (size_t)size >= sizeof directory.place) {
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long", path);
@@ -83,10 +83,10 @@ enum kz_status kz_draft_open(const char *path, bool may_be_node, struct kz_draft
     return KZ_OK;
 }
 
-enum kz_status kz_draft_keep(const struct kz_draft *directory, struct kz_error *error)
+enum kz_status kz_staging_keep(const struct kz_staging *directory, struct kz_error *error)
 {
-    char from[KZ_DRAFT_PATH_SIZE + 32];
-    char to[KZ_DRAFT_PATH_SIZE + 32];
+    char from[KZ_STAGING_PATH_SIZE + 32];
+    char to[KZ_STAGING_PATH_SIZE + 32];
     (void)snprintf(from, sizeof from, "%s/ledger", directory->place);
     (void)snprintf(to, sizeof to, "%s/ledger", directory->path);
     const struct kz_identity identity = {.id = 0};
@@ -96,9 +96,9 @@ enum kz_status kz_draft_keep(const struct kz_draft *directory, struct kz_error *
     return kz_identity_write(directory->path, &identity, &vote, error);
 }
 
-void kz_draft_close(struct kz_draft *directory)
+void kz_staging_close(struct kz_staging *directory)
 {
-    char name[KZ_DRAFT_PATH_SIZE + 32];
+    char name[KZ_STAGING_PATH_SIZE + 32];
     remove_draft(directory);
     (void)snprintf(name, sizeof name, "%s/ledger", directory->path);
     if (access(name, F_OK) != 0 && errno == ENOENT) {

@@ -16,7 +16,7 @@
 #define FILE_SIZE ((size_t)4 << 20)
 #define ZERO_SIZE ((size_t)64 << 10)
 
-static enum kz_status open_file(struct kz_progress_file *file, const char *directory,
+static enum kz_status open_file(struct kz_append_file *file, const char *directory,
                                 const char *name, int flags, struct kz_error *error)
 {
     KZ_ASSERT(file->descriptor < 0);
@@ -26,7 +26,7 @@ static enum kz_status open_file(struct kz_progress_file *file, const char *direc
     return file->descriptor >= 0 ? KZ_OK : kz_file_fail("open", file->path, error);
 }
 
-void kz_progress_close(struct kz_progress_file *file)
+void kz_append_close(struct kz_append_file *file)
 {
     if (file->descriptor >= 0) (void)close(file->descriptor);
     file->descriptor = -1;
@@ -36,12 +36,12 @@ void kz_progress_close(struct kz_progress_file *file)
 
 /* Fills FILE with zeros. Space that is only reserved would need a metadata update at its first use.
  * If the whole file does not fit, its space is released. */
-static enum kz_status clear(const struct kz_progress_file *file, struct kz_error *error)
+static enum kz_status clear(const struct kz_append_file *file, struct kz_error *error)
 {
     static const uint8_t zeros[ZERO_SIZE];
     enum kz_status status = KZ_OK;
     for (size_t at = 0; at < FILE_SIZE && status == KZ_OK; at += ZERO_SIZE)
-        status = kz_journal_file_write(file, at, zeros, ZERO_SIZE, error);
+        status = kz_wal_file_write(file, at, zeros, ZERO_SIZE, error);
     if (status == KZ_OK && fsync(file->descriptor) != 0)
         status = kz_file_fail("sync", file->path, error);
     int failed = status == KZ_OK ? 0 : ftruncate(file->descriptor, 0);
@@ -49,8 +49,8 @@ static enum kz_status clear(const struct kz_progress_file *file, struct kz_error
     return status;
 }
 
-enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
-                                    bool to_write, struct kz_error *error)
+enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
+                                struct kz_error *error)
 {
     struct stat found = {0};
     enum kz_status status =
@@ -59,24 +59,24 @@ enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *d
     if (status == KZ_OK && to_write) status = kz_directory_sync(directory, error);
     if (status == KZ_OK && fstat(file->descriptor, &found) != 0)
         status = kz_file_fail("read", file->path, error);
-    if (status != KZ_OK) kz_progress_close(file);
+    if (status != KZ_OK) kz_append_close(file);
     file->size = (size_t)found.st_size;
     return status;
 }
 
-enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
-                                     const void *bytes, size_t size, struct kz_error *error)
+enum kz_status kz_wal_file_write(const struct kz_append_file *file, size_t offset,
+                                 const void *bytes, size_t size, struct kz_error *error)
 {
     return kz_file_write_at(file->descriptor, file->path, offset, bytes, size, error);
 }
 
-enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
+enum kz_status kz_wal_file_sync(const struct kz_append_file *file, struct kz_error *error)
 {
     return fdatasync(file->descriptor) == 0 ? KZ_OK : kz_file_fail("sync", file->path, error);
 }
 
-enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
-                                    void *out, struct kz_error *error)
+enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset, size_t size,
+                                void *out, struct kz_error *error)
 {
     size_t read_size = 0;
     KZ_ASSERT(offset + size <= file->size);
@@ -101,7 +101,7 @@ enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_rea
     return KZ_OK;
 }
 
-enum kz_status kz_reached_open(struct kz_progress_file *file, const char *directory,
+enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error)
 {
     return open_file(file, directory, REACHED, O_WRONLY | O_CREAT, error);
@@ -115,7 +115,7 @@ enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
     return kz_file_fail("remove", path, error);
 }
 
-enum kz_status kz_reached_note(const struct kz_progress_file *file, struct kz_reached reached,
+enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached reached,
                                struct kz_error *error)
 {
     uint8_t copy[KZ_COPY_SIZE];

@@ -5,8 +5,8 @@
  *
  * Every file that is replaced as a whole is written this way. The one exception is image_files.c,
  * whose images are streamed to disk instead of being assembled in memory. */
-#ifndef KZ_ATOMIC_FILE_H
-#define KZ_ATOMIC_FILE_H
+#ifndef KZ_FILES_ATOMIC_FILE_H
+#define KZ_FILES_ATOMIC_FILE_H
 
 #include "statemachine/base/status.h"
 

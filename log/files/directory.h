@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A directory that holds a ledger: its lock, and changes to its files that survive a crash. */
-#ifndef KZ_LOG_DIRECTORY_H
-#define KZ_LOG_DIRECTORY_H
+#ifndef KZ_FILES_DIRECTORY_H
+#define KZ_FILES_DIRECTORY_H
 
 #include "statemachine/base/status.h"
 

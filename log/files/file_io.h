@@ -2,8 +2,8 @@
 /* Positional reads and writes that transfer all bytes or fail. They continue after a signal or a
  * short transfer, and they never report an error as the end of the file. PATH is used in messages
  * only. */
-#ifndef KZ_LOG_FILE_IO_H
-#define KZ_LOG_FILE_IO_H
+#ifndef KZ_FILES_FILE_IO_H
+#define KZ_FILES_FILE_IO_H
 
 #include "statemachine/base/status.h"
 

@@ -4,8 +4,8 @@
  *
  *   DIR/state/image-N   the state after entry N, durable
  *   DIR/state/new       one that is being written */
-#ifndef KZ_STATE_FILES_H
-#define KZ_STATE_FILES_H
+#ifndef KZ_FILES_IMAGE_FILES_H
+#define KZ_FILES_IMAGE_FILES_H
 
 #include "statemachine/base/arena.h"
 #include "statemachine/base/status.h"

@@ -10,8 +10,8 @@
  * 1. The first copy is written and durable before the second one is touched. So the first is the
  *    newer one, if it is whole.
  * 2. Between writes both copies are equal: damage to one of them loses nothing. */
-#ifndef KZ_NODE_FILES_H
-#define KZ_NODE_FILES_H
+#ifndef KZ_FILES_NODE_FILES_H
+#define KZ_FILES_NODE_FILES_H
 
 #include "log/files/small_file.h"
 

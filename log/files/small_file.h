@@ -22,8 +22,8 @@
  *      448 32·n the public key of each, zero: not known
  *
  * The content of `reached`: log/files/append_files.h. */
-#ifndef KZ_SMALL_FILE_H
-#define KZ_SMALL_FILE_H
+#ifndef KZ_FILES_SMALL_FILE_H
+#define KZ_FILES_SMALL_FILE_H
 
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"

@@ -3,8 +3,8 @@
  *
  * Where a parent left a stream closed, the next file that is opened gets its number, and a message
  * that is written to the stream goes into that file, which may be the ledger's. */
-#ifndef KZ_STREAMS_H
-#define KZ_STREAMS_H
+#ifndef KZ_FILES_STANDARD_STREAMS_H
+#define KZ_FILES_STANDARD_STREAMS_H
 
 /* Opens /dev/null for each of standard input, output and error that is closed. To be called before
  * anything else is opened. Ends the process with 1 when it can not. */

@@ -46,7 +46,7 @@ enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *
 {
     struct kz_row row;
     struct kz_error *error = transaction->error;
-    enum kz_status status = kz_table_find(transaction, KZ_TABLE_HEAD, HEAD_KEY, &row);
+    enum kz_status status = kz_store_table_find(transaction, KZ_STORE_TABLE_HEAD, HEAD_KEY, &row);
     if (status == KZ_NOT_FOUND || (status == KZ_OK && row.size < MAGIC_SIZE + 4)) {
         return kz_error_set(error, KZ_MALFORMED, "the ledger has no head");
     }
@@ -74,8 +74,8 @@ enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head 
     KZ_ASSERT(head->run_count <= head->last_index && head->membership_count <= head->last_index);
     uint8_t *row = NULL;
     size_t summed = FIELDS_SIZE + result_count(head);
-    enum kz_status status =
-        kz_table_replace(transaction, KZ_TABLE_HEAD, HEAD_KEY, summed + CHECKSUM_SIZE, &row);
+    enum kz_status status = kz_store_table_replace(transaction, KZ_STORE_TABLE_HEAD, HEAD_KEY,
+                                                   summed + CHECKSUM_SIZE, &row);
     if (status != KZ_OK) return status;
 
     struct kz_writer writer = kz_writer_init(row, summed);

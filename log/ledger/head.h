@@ -16,8 +16,8 @@
  *     64+n    8 XXH3-64 of all before
  *
  * If that number is not the last transaction's, the head is of an older state of the ledger. */
-#ifndef KZ_HEAD_H
-#define KZ_HEAD_H
+#ifndef KZ_LEDGER_HEAD_H
+#define KZ_LEDGER_HEAD_H
 
 #include "log/store/store.h"
 

@@ -32,9 +32,9 @@ static enum kz_status past_the_end(const struct kz_transaction *transaction, uin
 
 /* ---- Rows that end with their checksum: blocks, runs, memberships ---- */
 
-static enum kz_status write_summed(struct kz_transaction *transaction, enum kz_table_id table,
+static enum kz_status write_summed(struct kz_transaction *transaction, enum kz_store_table_id table,
                                    uint64_t key, const uint8_t *bytes, size_t size,
-                                   kz_table_put *put)
+                                   kz_store_table_put *put)
 {
     uint8_t *row = NULL;
     enum kz_status status = put(transaction, table, key, size + CHECKSUM_SIZE, &row);
@@ -54,7 +54,7 @@ static bool is_summed(const struct kz_row *row, size_t size)
 /* ---- All tables ---- */
 
 /* Returns: whether ROW is a run that can follow those of HISTORY. */
-static bool is_next_run(const struct kz_history *history, const struct kz_row *row)
+static bool is_next_run(const struct kz_term_index *history, const struct kz_row *row)
 {
     if (!is_summed(row, TERM_SIZE)) return false;
     if (history->run_count == 0) return row->key == 1 && kz_get_u64(row->bytes) > 0;
@@ -63,34 +63,35 @@ static bool is_next_run(const struct kz_history *history, const struct kz_row *r
 }
 
 enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
-                                      struct kz_history *history)
+                                      struct kz_term_index *history)
 {
     struct kz_row row;
-    enum kz_status status = kz_table_first(transaction, KZ_TABLE_RUNS, &row);
-    for (; status == KZ_OK; status = kz_table_next(transaction, KZ_TABLE_RUNS, &row)) {
+    enum kz_status status = kz_store_table_first(transaction, KZ_STORE_TABLE_RUNS, &row);
+    for (; status == KZ_OK; status = kz_store_table_next(transaction, KZ_STORE_TABLE_RUNS, &row)) {
         if (!is_next_run(history, &row))
             return damaged(transaction, row.key, "its row in the table of runs");
-        kz_history_add_run(history, row.key, kz_get_u64(row.bytes));
+        kz_term_index_add_run(history, row.key, kz_get_u64(row.bytes));
     }
     if (status != KZ_NOT_FOUND) return status;
 
-    status = kz_table_first(transaction, KZ_TABLE_MEMBERSHIPS, &row);
-    for (; status == KZ_OK; status = kz_table_next(transaction, KZ_TABLE_MEMBERSHIPS, &row)) {
+    status = kz_store_table_first(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row);
+    for (; status == KZ_OK;
+         status = kz_store_table_next(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row)) {
         if (!is_summed(&row, 0))
             return damaged(transaction, row.key, "its row in the table of memberships");
-        kz_history_add_membership(history, row.key);
+        kz_term_index_add_membership(history, row.key);
     }
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
-                               const struct kz_history *history)
+                               const struct kz_term_index *history)
 {
     struct kz_row row = {.key = 0};
-    enum kz_status status = kz_table_last(transaction, KZ_TABLE_ENTRIES, &row);
+    enum kz_status status = kz_store_table_last(transaction, KZ_STORE_TABLE_ENTRIES, &row);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
     uint64_t last_index = row.key;
-    status = kz_table_last(transaction, KZ_TABLE_RESULTS, &row);
+    status = kz_store_table_last(transaction, KZ_STORE_TABLE_RESULTS, &row);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
     uint64_t last_result = status == KZ_OK ? row.key + KZ_RESULTS_PER_BLOCK - 1 : 0;
 
@@ -107,7 +108,7 @@ enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct 
     }
     if (history->run_count != head->run_count ||
         history->membership_count != head->membership_count ||
-        kz_history_term(history, last_index) != head->last_term) {
+        kz_term_index_term(history, last_index) != head->last_term) {
         return kz_error_set(transaction->error, KZ_CORRUPT,
                             "the ledger's terms or memberships differ from its head");
     }
@@ -123,7 +124,7 @@ static uint64_t checksum(uint64_t index, const uint8_t *row, size_t size)
 
 /* Writes entry I of BATCH into the row that PUT makes. */
 static enum kz_status write_row(struct kz_transaction *transaction, const struct kz_batch *batch,
-                                uint32_t i, kz_table_put *put)
+                                uint32_t i, kz_store_table_put *put)
 {
     uint32_t size = 0;
     uint8_t *row = NULL;
@@ -131,7 +132,7 @@ static enum kz_status write_row(struct kz_transaction *transaction, const struct
     const uint8_t *record = kz_batch_record(batch, i, &size);
     KZ_ASSERT(size >= KZ_RECORD_HEADER_SIZE && size <= KZ_RECORD_SIZE_MAX);
     enum kz_status status =
-        put(transaction, KZ_TABLE_ENTRIES, index, HEADER_SIZE + (size_t)size, &row);
+        put(transaction, KZ_STORE_TABLE_ENTRIES, index, HEADER_SIZE + (size_t)size, &row);
     if (status != KZ_OK) return status;
 
     kz_put_u64(row + CHECKSUM_SIZE, kz_batch_term(batch, i));
@@ -162,38 +163,39 @@ enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_h
         uint64_t index = ++head->last_index;
         uint64_t term = kz_batch_term(batch, i);
         KZ_ASSERT(term >= head->last_term);
-        status = write_row(transaction, batch, i, kz_table_append);
+        status = write_row(transaction, batch, i, kz_store_table_append);
         if (status == KZ_OK && term > head->last_term) {
             uint8_t run[TERM_SIZE];
             kz_put_u64(run, term);
             head->last_term = term;
             head->run_count++;
-            status =
-                write_summed(transaction, KZ_TABLE_RUNS, index, run, TERM_SIZE, kz_table_append);
+            status = write_summed(transaction, KZ_STORE_TABLE_RUNS, index, run, TERM_SIZE,
+                                  kz_store_table_append);
         }
         if (status == KZ_OK && kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP) {
             head->membership_count++;
-            status =
-                write_summed(transaction, KZ_TABLE_MEMBERSHIPS, index, NULL, 0, kz_table_append);
+            status = write_summed(transaction, KZ_STORE_TABLE_MEMBERSHIPS, index, NULL, 0,
+                                  kz_store_table_append);
         }
     }
     return status;
 }
 
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
-                                    const struct kz_history *history, uint64_t index)
+                                    const struct kz_term_index *history, uint64_t index)
 {
     KZ_ASSERT(index > head->applied_index && index <= head->last_index);
-    struct kz_history kept = *history;
-    kz_history_drop_from(&kept, index);
+    struct kz_term_index kept = *history;
+    kz_term_index_drop_from(&kept, index);
     head->last_index = index - 1;
-    head->last_term = kz_history_term(&kept, index - 1);
+    head->last_term = kz_term_index_term(&kept, index - 1);
     head->run_count = kept.run_count;
     head->membership_count = kept.membership_count;
 
-    enum kz_status status = kz_table_drop_from(transaction, KZ_TABLE_ENTRIES, index);
-    if (status == KZ_OK) status = kz_table_drop_from(transaction, KZ_TABLE_RUNS, index);
-    if (status == KZ_OK) status = kz_table_drop_from(transaction, KZ_TABLE_MEMBERSHIPS, index);
+    enum kz_status status = kz_store_table_drop_from(transaction, KZ_STORE_TABLE_ENTRIES, index);
+    if (status == KZ_OK) status = kz_store_table_drop_from(transaction, KZ_STORE_TABLE_RUNS, index);
+    if (status == KZ_OK)
+        status = kz_store_table_drop_from(transaction, KZ_STORE_TABLE_MEMBERSHIPS, index);
     return status;
 }
 
@@ -203,9 +205,9 @@ static enum kz_status find_row(struct kz_transaction *transaction, uint64_t inde
                                struct kz_row *out_row)
 {
     enum kz_status status =
-        follows ? kz_table_next(transaction, KZ_TABLE_ENTRIES, out_row) : KZ_NOT_FOUND;
+        follows ? kz_store_table_next(transaction, KZ_STORE_TABLE_ENTRIES, out_row) : KZ_NOT_FOUND;
     if (status == KZ_NOT_FOUND || (status == KZ_OK && out_row->key != index))
-        status = kz_table_find(transaction, KZ_TABLE_ENTRIES, index, out_row);
+        status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, out_row);
     if (status == KZ_NOT_FOUND) return damaged(transaction, index, "it is missing");
     if (status == KZ_CORRUPT) return damaged(transaction, index, "its page can not be read");
     if (status != KZ_OK) return status;
@@ -240,7 +242,8 @@ static enum kz_status check_terms(struct kz_transaction *transaction, const stru
     for (uint32_t left = batch->count; left > 0;) {
         struct kz_row run;
         uint64_t index = batch->first_index + left - 1;
-        enum kz_status status = kz_table_find_up_to(transaction, KZ_TABLE_RUNS, index, &run);
+        enum kz_status status =
+            kz_store_table_find_up_to(transaction, KZ_STORE_TABLE_RUNS, index, &run);
         if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
         if (status == KZ_NOT_FOUND || !is_summed(&run, TERM_SIZE))
             return damaged(transaction, index, "its row in the table of runs");
@@ -276,15 +279,15 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
     return status;
 }
 
-enum kz_status kz_entries_find(struct kz_transaction *transaction, const struct kz_history *history,
-                               uint64_t index)
+enum kz_status kz_entries_find(struct kz_transaction *transaction,
+                               const struct kz_term_index *history, uint64_t index)
 {
     struct kz_row row;
-    enum kz_status status = kz_table_find(transaction, KZ_TABLE_ENTRIES, index, &row);
+    enum kz_status status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, &row);
     if (status != KZ_OK) return status;
     if (find_fault(&row, index) != NULL) return KZ_NOT_FOUND;
     uint64_t term = kz_get_u64(row.bytes + CHECKSUM_SIZE);
-    return term == kz_history_term(history, index) ? KZ_OK : KZ_NOT_FOUND;
+    return term == kz_term_index_term(history, index) ? KZ_OK : KZ_NOT_FOUND;
 }
 
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry)
@@ -294,13 +297,13 @@ enum kz_status kz_entries_restore(struct kz_transaction *transaction, const stru
     uint64_t index = entry->first_index;
     KZ_ASSERT(entry->count == 1);
     (void)kz_batch_record(entry, 0, &size);
-    enum kz_status status = kz_table_find(transaction, KZ_TABLE_ENTRIES, index, &row);
+    enum kz_status status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, &row);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
     bool fits =
         status == KZ_NOT_FOUND || (row.key == index && row.size == HEADER_SIZE + (size_t)size);
     if (!fits && find_fault(&row, index) != NULL)
         return damaged(transaction, index, "the size of its row");
-    return write_row(transaction, entry, 0, kz_table_replace);
+    return write_row(transaction, entry, 0, kz_store_table_replace);
 }
 
 /* ---- Results ---- */
@@ -333,8 +336,9 @@ enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_he
         if (added < room) return KZ_OK;
 
         uint64_t first = head->applied_index - KZ_RESULTS_PER_BLOCK + 1;
-        enum kz_status status = write_summed(transaction, KZ_TABLE_RESULTS, first, head->results,
-                                             KZ_RESULTS_PER_BLOCK, kz_table_append);
+        enum kz_status status =
+            write_summed(transaction, KZ_STORE_TABLE_RESULTS, first, head->results,
+                         KZ_RESULTS_PER_BLOCK, kz_store_table_append);
         if (status != KZ_OK) return status;
     }
     return KZ_OK;
@@ -343,7 +347,8 @@ enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_he
 enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first_index,
                               struct kz_row *out_row)
 {
-    enum kz_status status = kz_table_find(transaction, KZ_TABLE_RESULTS, first_index, out_row);
+    enum kz_status status =
+        kz_store_table_find(transaction, KZ_STORE_TABLE_RESULTS, first_index, out_row);
     if (status != KZ_OK) return status;
     bool is_whole = out_row->key == first_index && is_summed(out_row, KZ_RESULTS_PER_BLOCK);
     return is_whole ? KZ_OK : KZ_NOT_FOUND;
@@ -378,12 +383,13 @@ enum kz_status kz_blocks_restore(struct kz_transaction *transaction, uint64_t fi
 {
     struct kz_row row;
     KZ_ASSERT(kz_blocks_first(first_index) == first_index);
-    enum kz_status status = kz_table_find(transaction, KZ_TABLE_RESULTS, first_index, &row);
+    enum kz_status status =
+        kz_store_table_find(transaction, KZ_STORE_TABLE_RESULTS, first_index, &row);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
     if (status == KZ_OK &&
         (row.key != first_index || row.size != KZ_RESULTS_PER_BLOCK + CHECKSUM_SIZE))
         return damaged_block(transaction, first_index);
     if (status == KZ_OK && is_summed(&row, KZ_RESULTS_PER_BLOCK)) return KZ_OK;
-    return write_summed(transaction, KZ_TABLE_RESULTS, first_index, results, KZ_RESULTS_PER_BLOCK,
-                        kz_table_replace);
+    return write_summed(transaction, KZ_STORE_TABLE_RESULTS, first_index, results,
+                        KZ_RESULTS_PER_BLOCK, kz_store_table_replace);
 }

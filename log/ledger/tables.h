@@ -14,19 +14,19 @@
  *
  * Errors of all: KZ_CORRUPT (LMDB's own pages, or a row that ERROR names), KZ_IO; of those that
  * write KZ_NO_SPACE too. */
-#ifndef KZ_TABLES_H
-#define KZ_TABLES_H
+#ifndef KZ_LEDGER_TABLES_H
+#define KZ_LEDGER_TABLES_H
 
 #include "log/ledger/head.h"
 #include "log/ledger/term_index.h"
 
 /* Reads the terms and memberships into HISTORY, which is all zero. */
 enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
-                                      struct kz_history *history);
+                                      struct kz_term_index *history);
 
 /* Compares HEAD with the ends of all tables, whose HISTORY was read. */
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
-                               const struct kz_history *history);
+                               const struct kz_term_index *history);
 
 /* ---- Entries ---- */
 
@@ -37,7 +37,7 @@ enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_h
 /* Drops the entries from INDEX on, with their runs and memberships. HISTORY: of all entries, and
  * not changed. */
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
-                                    const struct kz_history *history, uint64_t index);
+                                    const struct kz_term_index *history, uint64_t index);
 
 /* Reads up to COUNT entries from FIRST on, as kz_log_read() does. Errors: KZ_NOT_FOUND. */
 enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct kz_head *head,
@@ -45,8 +45,8 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
                                struct kz_batch **out_batch);
 
 /* Looks for a whole row of INDEX, with the term that HISTORY says. Errors: KZ_NOT_FOUND. */
-enum kz_status kz_entries_find(struct kz_transaction *transaction, const struct kz_history *history,
-                               uint64_t index);
+enum kz_status kz_entries_find(struct kz_transaction *transaction,
+                               const struct kz_term_index *history, uint64_t index);
 
 /* Writes ENTRY, which is one alone, over its damaged row, over a whole one of another term, or
  * where it is missing. Errors: KZ_CORRUPT when a damaged row has another size: then LMDB's own

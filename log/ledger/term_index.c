@@ -21,27 +21,27 @@ uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t 
     return low == 0 ? 0 : runs[low - 1].term;
 }
 
-void kz_history_finish(struct kz_history *history)
+void kz_term_index_finish(struct kz_term_index *history)
 {
     free(history->runs);
     free(history->memberships);
-    *history = (struct kz_history){0};
+    *history = (struct kz_term_index){0};
 }
 
-uint64_t kz_history_term(const struct kz_history *history, uint64_t index)
+uint64_t kz_term_index_term(const struct kz_term_index *history, uint64_t index)
 {
     return kz_terms_find(history->runs, history->run_count, index);
 }
 
-void kz_history_add_run(struct kz_history *history, uint64_t first_index, uint64_t term)
+void kz_term_index_add_run(struct kz_term_index *history, uint64_t first_index, uint64_t term)
 {
-    KZ_ASSERT(term > kz_history_term(history, first_index));
+    KZ_ASSERT(term > kz_term_index_term(history, first_index));
     history->runs = kz_memory_room(history->runs, history->run_count, &history->run_capacity,
                                    sizeof *history->runs);
     history->runs[history->run_count++] = (struct kz_term_run){first_index, term};
 }
 
-void kz_history_add_membership(struct kz_history *history, uint64_t index)
+void kz_term_index_add_membership(struct kz_term_index *history, uint64_t index)
 {
     history->memberships =
         kz_memory_room(history->memberships, history->membership_count,
@@ -49,20 +49,20 @@ void kz_history_add_membership(struct kz_history *history, uint64_t index)
     history->memberships[history->membership_count++] = index;
 }
 
-void kz_history_add(struct kz_history *history, const struct kz_batch *batch)
+void kz_term_index_add(struct kz_term_index *history, const struct kz_batch *batch)
 {
-    uint64_t last_term = kz_history_term(history, batch->first_index);
+    uint64_t last_term = kz_term_index_term(history, batch->first_index);
     for (uint32_t i = 0; i < batch->count; i++) {
         uint32_t size = 0;
         uint64_t term = kz_batch_term(batch, i);
-        if (term != last_term) kz_history_add_run(history, batch->first_index + i, term);
+        if (term != last_term) kz_term_index_add_run(history, batch->first_index + i, term);
         if (kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP)
-            kz_history_add_membership(history, batch->first_index + i);
+            kz_term_index_add_membership(history, batch->first_index + i);
         last_term = term;
     }
 }
 
-void kz_history_drop_from(struct kz_history *history, uint64_t index)
+void kz_term_index_drop_from(struct kz_term_index *history, uint64_t index)
 {
     while (history->run_count > 0 && history->runs[history->run_count - 1].first_index >= index) {
         history->run_count--;

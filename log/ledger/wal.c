@@ -11,20 +11,20 @@
 #define HEADER_SIZE   ((size_t)32)
 #define CHECKSUM_SIZE 8
 
-enum kz_status kz_journal_open(const char *directory, bool to_write, struct kz_journal *out_journal,
-                               struct kz_error *error)
+enum kz_status kz_wal_open(const char *directory, bool to_write,
+                           struct kz_logger_write *out_journal, struct kz_error *error)
 {
-    kz_journal_begin(out_journal);
+    kz_wal_begin(out_journal);
     out_journal->file.descriptor = -1;
-    return kz_journal_file_open(&out_journal->file, directory, to_write, error);
+    return kz_wal_file_open(&out_journal->file, directory, to_write, error);
 }
 
-void kz_journal_close(struct kz_journal *journal)
+void kz_wal_close(struct kz_logger_write *journal)
 {
-    kz_progress_close(&journal->file);
+    kz_append_close(&journal->file);
 }
 
-void kz_journal_begin(struct kz_journal *journal)
+void kz_wal_begin(struct kz_logger_write *journal)
 {
     journal->end = 0;
     journal->count = 0;
@@ -35,8 +35,8 @@ static size_t round_up(size_t size)
     return (size + STEP - 1) & ~(STEP - 1);
 }
 
-enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
-                                 const struct kz_log_write *write, struct kz_error *error)
+enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
+                             const struct kz_log_write *write, struct kz_error *error)
 {
     uint32_t count = 0;
     size_t size = HEADER_SIZE + write->result_count;
@@ -45,8 +45,7 @@ enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
         size += write->batches[i]->size;
     }
     size_t room = round_up(size);
-    if (size > KZ_JOURNAL_RECORD_MAX || room > journal->file.size - journal->end)
-        return KZ_TOO_LARGE;
+    if (size > KZ_WAL_RECORD_MAX || room > journal->file.size - journal->end) return KZ_TOO_LARGE;
 
     uint8_t *buffer = journal->buffer;
     struct kz_writer writer = kz_writer_init(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE);
@@ -61,9 +60,8 @@ enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
     KZ_ASSERT(!writer.failed);
     kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head));
     memset(buffer + size, 0, room - size);
-    enum kz_status status =
-        kz_journal_file_write(&journal->file, journal->end, buffer, room, error);
-    if (status == KZ_OK) status = kz_journal_file_sync(&journal->file, error);
+    enum kz_status status = kz_wal_file_write(&journal->file, journal->end, buffer, room, error);
+    if (status == KZ_OK) status = kz_wal_file_sync(&journal->file, error);
     if (status != KZ_OK) return status;
     journal->end += room;
     journal->count++;
@@ -72,20 +70,20 @@ enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
 
 /* Reads the record at OFFSET into the buffer. Errors: KZ_NOT_FOUND (the bytes there are not a valid
  * record that follows HEAD), KZ_IO. */
-static enum kz_status read_at(struct kz_journal *journal, uint64_t head, size_t offset,
+static enum kz_status read_at(struct kz_logger_write *journal, uint64_t head, size_t offset,
                               size_t *out_size, struct kz_error *error)
 {
-    const struct kz_progress_file *file = &journal->file;
+    const struct kz_append_file *file = &journal->file;
     uint8_t *buffer = journal->buffer;
     if (offset + STEP > file->size) return KZ_NOT_FOUND;
-    enum kz_status status = kz_journal_file_read(file, offset, STEP, buffer, error);
+    enum kz_status status = kz_wal_file_read(file, offset, STEP, buffer, error);
     if (status != KZ_OK) return status;
 
     size_t size = kz_get_u32(buffer + CHECKSUM_SIZE);
-    if (size < HEADER_SIZE || size > KZ_JOURNAL_RECORD_MAX || size > file->size - offset)
+    if (size < HEADER_SIZE || size > KZ_WAL_RECORD_MAX || size > file->size - offset)
         return KZ_NOT_FOUND;
     if (size > STEP)
-        status = kz_journal_file_read(file, offset + STEP, size - STEP, buffer + STEP, error);
+        status = kz_wal_file_read(file, offset + STEP, size - STEP, buffer + STEP, error);
     if (status != KZ_OK) return status;
     if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head) != kz_get_u64(buffer))
         return KZ_NOT_FOUND;
@@ -95,7 +93,8 @@ static enum kz_status read_at(struct kz_journal *journal, uint64_t head, size_t 
 
 /* Decides what the bad record at the journal's end means, by reading the rest of the file. Returns:
  * KZ_NOT_FOUND if it is the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
-static enum kz_status check_end(struct kz_journal *journal, uint64_t head, struct kz_error *error)
+static enum kz_status check_end(struct kz_logger_write *journal, uint64_t head,
+                                struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = KZ_NOT_FOUND;
@@ -107,7 +106,7 @@ static enum kz_status check_end(struct kz_journal *journal, uint64_t head, struc
 
 /* Reads the SIZE bytes of a whole record. */
 static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number,
-                             struct kz_journal_record *out_record)
+                             struct kz_wal_record *out_record)
 {
     struct kz_reader reader = kz_reader_init(record + 12, HEADER_SIZE - 12);
     bool is_next = kz_read_u32(&reader) == number;
@@ -117,15 +116,15 @@ static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number
     if (!is_next || result_count > size - HEADER_SIZE || (count == 0) != (first == 0))
         return KZ_CORRUPT;
 
-    *out_record = (struct kz_journal_record){.result_count = result_count,
-                                             .results = record + size - result_count};
+    *out_record = (struct kz_wal_record){.result_count = result_count,
+                                         .results = record + size - result_count};
     if (count == 0) return size == HEADER_SIZE + result_count ? KZ_OK : KZ_CORRUPT;
     return kz_batch_parse(first, count, record + HEADER_SIZE, size - HEADER_SIZE - result_count,
                           &out_record->entries);
 }
 
-enum kz_status kz_journal_next(struct kz_journal *journal, uint64_t head,
-                               struct kz_journal_record *out_record, struct kz_error *error)
+enum kz_status kz_wal_next(struct kz_logger_write *journal, uint64_t head,
+                           struct kz_wal_record *out_record, struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = read_at(journal, head, journal->end, &size, error);

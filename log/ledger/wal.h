@@ -20,37 +20,37 @@
  * is followed by a valid one means corruption. A corrupted last record looks like a torn write;
  * only the count in DIR/reached reveals it (log/files/append_files.h). A failed read is an error,
  * and never the end. */
-#ifndef KZ_LOG_JOURNAL_H
-#define KZ_LOG_JOURNAL_H
+#ifndef KZ_LEDGER_WAL_H
+#define KZ_LEDGER_WAL_H
 
 #include "log/files/append_files.h"
 #include "log/log.h"
 
-#define KZ_JOURNAL_RECORD_MAX ((size_t)64 << 10)
+#define KZ_WAL_RECORD_MAX ((size_t)64 << 10)
 
-struct kz_journal {
-    struct kz_progress_file file;
+struct kz_logger_write {
+    struct kz_append_file file;
     size_t end;     /* of the records that count */
     uint32_t count; /* of these records */
-    uint8_t buffer[KZ_JOURNAL_RECORD_MAX];
+    uint8_t buffer[KZ_WAL_RECORD_MAX];
 };
 
-/* Opens DIRECTORY's journal: to read, when kz_journal_next() finds the records; or to write an
+/* Opens DIRECTORY's journal: to read, when kz_wal_next() finds the records; or to write an
  * empty one. Errors: KZ_NOT_FOUND (only to read), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_journal_open(const char *directory, bool to_write, struct kz_journal *out_journal,
-                               struct kz_error *error);
-void kz_journal_close(struct kz_journal *journal); /* a closed one is fine */
+enum kz_status kz_wal_open(const char *directory, bool to_write,
+                           struct kz_logger_write *out_journal, struct kz_error *error);
+void kz_wal_close(struct kz_logger_write *journal); /* a closed one is fine */
 
 /* The next record begins at the file's beginning. */
-void kz_journal_begin(struct kz_journal *journal);
+void kz_wal_begin(struct kz_logger_write *journal);
 
 /* Appends WRITE, which drops nothing, behind the HEAD with that checksum, and syncs it. Errors:
  * KZ_TOO_LARGE (it does not fit; ERROR is untouched), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_journal_append(struct kz_journal *journal, uint64_t head,
-                                 const struct kz_log_write *write, struct kz_error *error);
+enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
+                             const struct kz_log_write *write, struct kz_error *error);
 
 /* A record, as read. */
-struct kz_journal_record {
+struct kz_wal_record {
     struct kz_batch *entries; /* to be released; NULL: none */
     const uint8_t *results;   /* valid until the next call */
     uint32_t result_count;
@@ -59,7 +59,7 @@ struct kz_journal_record {
 /* Reads the next record behind the HEAD with that checksum. Errors: KZ_NOT_FOUND (there is none),
  * KZ_CORRUPT (it is damaged, and another one is behind it), KZ_NEWER (only a later version can read
  * its entries), KZ_IO. */
-enum kz_status kz_journal_next(struct kz_journal *journal, uint64_t head,
-                               struct kz_journal_record *out_record, struct kz_error *error);
+enum kz_status kz_wal_next(struct kz_logger_write *journal, uint64_t head,
+                           struct kz_wal_record *out_record, struct kz_error *error);
 
 #endif

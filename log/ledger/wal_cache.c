@@ -7,20 +7,20 @@
 
 #define ENTRIES_SIZE ((size_t)4 << 20) /* untouched, and so free, unless there is a journal */
 
-void kz_tail_init(struct kz_tail *tail)
+void kz_wal_cache_init(struct kz_wal_cache *tail)
 {
     int failed = pthread_mutex_init(&tail->mutex, NULL);
     KZ_ASSERT(failed == 0);
-    tail->entries = kz_batch_create(1, KZ_TAIL_ITEMS_MAX, ENTRIES_SIZE);
+    tail->entries = kz_batch_create(1, KZ_WAL_CACHE_ITEMS_MAX, ENTRIES_SIZE);
 }
 
-void kz_tail_finish(struct kz_tail *tail)
+void kz_wal_cache_finish(struct kz_wal_cache *tail)
 {
     (void)pthread_mutex_destroy(&tail->mutex);
     kz_batch_release(tail->entries);
 }
 
-void kz_tail_begin(struct kz_tail *tail, const struct kz_head *head)
+void kz_wal_cache_begin(struct kz_wal_cache *tail, const struct kz_head *head)
 {
     (void)pthread_mutex_lock(&tail->mutex);
     tail->entries->first_index = head->last_index + 1;
@@ -31,7 +31,7 @@ void kz_tail_begin(struct kz_tail *tail, const struct kz_head *head)
     (void)pthread_mutex_unlock(&tail->mutex);
 }
 
-void kz_tail_add(struct kz_tail *tail, const struct kz_log_write *write)
+void kz_wal_cache_add(struct kz_wal_cache *tail, const struct kz_log_write *write)
 {
     (void)pthread_mutex_lock(&tail->mutex);
     for (uint32_t i = 0; i < write->batch_count; i++) {
@@ -47,7 +47,7 @@ void kz_tail_add(struct kz_tail *tail, const struct kz_log_write *write)
     (void)pthread_mutex_unlock(&tail->mutex);
 }
 
-bool kz_tail_is_empty(const struct kz_tail *tail)
+bool kz_wal_cache_is_empty(const struct kz_wal_cache *tail)
 {
     return tail->entries->count == 0 && tail->result_count == 0;
 }
@@ -65,8 +65,8 @@ static uint64_t end_of(const struct kz_batch *entries, uint64_t first, uint32_t 
     return entries->first_index + end;
 }
 
-struct kz_batch *kz_tail_read(struct kz_tail *tail, uint64_t first, uint32_t count_max,
-                              size_t size_max)
+struct kz_batch *kz_wal_cache_read(struct kz_wal_cache *tail, uint64_t first, uint32_t count_max,
+                                   size_t size_max)
 {
     const struct kz_batch *entries = tail->entries;
     struct kz_batch *batch = NULL;
@@ -77,7 +77,8 @@ struct kz_batch *kz_tail_read(struct kz_tail *tail, uint64_t first, uint32_t cou
     return batch;
 }
 
-uint32_t kz_tail_read_results(struct kz_tail *tail, uint64_t first, uint32_t count, uint8_t *out)
+uint32_t kz_wal_cache_read_results(struct kz_wal_cache *tail, uint64_t first, uint32_t count,
+                                   uint8_t *out)
 {
     uint32_t copied = 0;
     (void)pthread_mutex_lock(&tail->mutex);

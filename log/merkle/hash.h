@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hashes of the Merkle tree (RFC 6962, section 2.1): of a leaf SHA-256(0x00 ‖ record), of an inner
  * node SHA-256(0x01 ‖ left ‖ right). */
-#ifndef KZ_HASH_H
-#define KZ_HASH_H
+#ifndef KZ_MERKLE_HASH_H
+#define KZ_MERKLE_HASH_H
 
 #include <stddef.h>
 #include <stdint.h>

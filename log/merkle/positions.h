@@ -17,8 +17,8 @@
  *                   16  32 root of its list
  *
  * Both are trees of RFC 6962, so a position is proved by two ordinary inclusion proofs. */
-#ifndef KZ_POSITIONS_H
-#define KZ_POSITIONS_H
+#ifndef KZ_MERKLE_POSITIONS_H
+#define KZ_MERKLE_POSITIONS_H
 
 #include "log/merkle/proof.h"
 

@@ -9,8 +9,8 @@
  *   level 0  0   1   2   3   4
  *
  * Sizes and leaves are below 2^63. */
-#ifndef KZ_PROOF_H
-#define KZ_PROOF_H
+#ifndef KZ_MERKLE_PROOF_H
+#define KZ_MERKLE_PROOF_H
 
 #include "log/merkle/hash.h"
 #include "statemachine/base/status.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* SHA-256 of bytes in one piece. */
-#ifndef KZ_SHA256_H
-#define KZ_SHA256_H
+#ifndef KZ_MERKLE_SHA256_H
+#define KZ_MERKLE_SHA256_H
 
 #include <stdbool.h>
 #include <stddef.h>

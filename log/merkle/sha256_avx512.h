@@ -2,8 +2,8 @@
 /* SHA-256 (FIPS 180-4) of eight short messages at once, each in one lane of AVX-512's vectors.
  * OpenSSL hashes one at a time. On Xeons without instructions for SHA-256 that takes five times as
  * long, and a third of a busy node's time. */
-#ifndef KZ_LANES_H
-#define KZ_LANES_H
+#ifndef KZ_MERKLE_SHA256_AVX512_H
+#define KZ_MERKLE_SHA256_AVX512_H
 
 #include "log/merkle/hash.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The names of tiles as files of a web server (C2SP tlog-tiles). */
-#ifndef KZ_TILE_PATH_H
-#define KZ_TILE_PATH_H
+#ifndef KZ_MERKLE_TILE_PATH_H
+#define KZ_MERKLE_TILE_PATH_H
 
 #include <stdbool.h>
 #include <stddef.h>

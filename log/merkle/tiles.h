@@ -10,8 +10,8 @@
  * leaves, and up to twice as many after they grew. The leaves are read from where they are stored.
  *
  * One thread at a time. */
-#ifndef KZ_TILES_H
-#define KZ_TILES_H
+#ifndef KZ_MERKLE_TILES_H
+#define KZ_MERKLE_TILES_H
 
 #include "log/merkle/proof.h"
 #include "log/merkle/tile_path.h"

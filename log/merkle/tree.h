@@ -6,8 +6,8 @@
  *
  * Invariant: for each bit that is set in SIZE, nodes[bit] is the root of a complete subtree of
  * 2^bit leaves. The larger ones stand on the left. */
-#ifndef KZ_TREE_H
-#define KZ_TREE_H
+#ifndef KZ_MERKLE_TREE_H
+#define KZ_MERKLE_TREE_H
 
 #include "log/merkle/hash.h"
 

@@ -5,8 +5,8 @@
  *
  * How: LMDB's assertions and the signals of a wrong address jump back to where the read began. A
  * read holds no lock and no memory, so nothing is left behind. */
-#ifndef KZ_STORE_GUARD_H
-#define KZ_STORE_GUARD_H
+#ifndef KZ_STORE_FAULT_GUARD_H
+#define KZ_STORE_FAULT_GUARD_H
 
 #include <lmdb.h>
 

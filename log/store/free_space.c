@@ -196,7 +196,7 @@ static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, 
     return end <= have || ftruncate(store->file, (off_t)end) == 0 ? 0 : errno;
 }
 
-enum kz_status kz_room_reserve(struct kz_store *store, uint64_t size, struct kz_error *error)
+enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error)
 {
     struct stat file;
     if (fstat(store->file, &file) != 0) return kz_lmdb_fail(store, errno, error);

@@ -7,8 +7,8 @@
  * longer. LMDB's list of free pages has one row for each transaction that freed some.
  *
  * Invariant: the data file is never shorter than its pages in use. */
-#ifndef KZ_STORE_ROOM_H
-#define KZ_STORE_ROOM_H
+#ifndef KZ_STORE_FREE_SPACE_H
+#define KZ_STORE_FREE_SPACE_H
 
 #include "log/store/store.h"
 
@@ -34,6 +34,6 @@ int kz_free_pages_check(const struct kz_store *store, struct MDB_txn *txn);
 /* Makes sure that a write of SIZE bytes finds space, and beyond that the bytes STORE->room, if they
  * can be had: STORE->has_room says so. Free pages count as space where disk or map is full. Errors:
  * KZ_NO_SPACE, KZ_CORRUPT (the file's first pages are damaged), KZ_IO. */
-enum kz_status kz_room_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);
+enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);
 
 #endif

@@ -10,7 +10,7 @@
 
 struct kz_store {
     MDB_env *environment;
-    MDB_dbi tables[KZ_TABLE_END];
+    MDB_dbi tables[KZ_STORE_TABLE_END];
     int file;      /* LMDB's own descriptor of the data file */
     int lock_file; /* lock_file.h; -1 if there is none */
     uint64_t page_size;

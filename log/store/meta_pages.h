@@ -19,8 +19,8 @@
  *      144    8 transaction
  *
  * Transaction t writes page t mod 2, so the other page holds t − 1. */
-#ifndef KZ_META_PAGES_H
-#define KZ_META_PAGES_H
+#ifndef KZ_STORE_META_PAGES_H
+#define KZ_STORE_META_PAGES_H
 
 #include "statemachine/base/status.h"
 

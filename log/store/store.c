@@ -27,10 +27,10 @@ static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a ledger is little-end
 #define FILE_MODE        0600
 #define ROOM_SHARE       8 /* the room is at most this part of the map */
 
-static const char *const table_names[KZ_TABLE_END] = {
-    [KZ_TABLE_HEAD] = NULL, /* LMDB's unnamed table, which has keys of bytes */
-    [KZ_TABLE_ENTRIES] = "entries", [KZ_TABLE_RESULTS] = "results",
-    [KZ_TABLE_RUNS] = "runs",       [KZ_TABLE_MEMBERSHIPS] = "memberships",
+static const char *const table_names[KZ_STORE_TABLE_END] = {
+    [KZ_STORE_TABLE_HEAD] = NULL, /* LMDB's unnamed table, which has keys of bytes */
+    [KZ_STORE_TABLE_ENTRIES] = "entries", [KZ_STORE_TABLE_RESULTS] = "results",
+    [KZ_STORE_TABLE_RUNS] = "runs",       [KZ_STORE_TABLE_MEMBERSHIPS] = "memberships",
 };
 
 /* ---- Room ---- */
@@ -68,7 +68,7 @@ enum kz_status kz_transaction_begin_write(struct kz_store *store, uint64_t size,
                                           struct kz_transaction *out_transaction)
 {
     MDB_txn *txn = NULL;
-    enum kz_status status = kz_room_reserve(store, size, error);
+    enum kz_status status = kz_free_space_reserve(store, size, error);
     if (status != KZ_OK) return status;
     int code = mdb_txn_begin(store->environment, NULL, 0, &txn);
     if (code != MDB_SUCCESS) return kz_lmdb_fail(store, code, error);
@@ -78,7 +78,7 @@ enum kz_status kz_transaction_begin_write(struct kz_store *store, uint64_t size,
 
 static void close_cursors(struct kz_transaction *transaction)
 {
-    for (int table = 0; table < KZ_TABLE_END; table++) {
+    for (int table = 0; table < KZ_STORE_TABLE_END; table++) {
         if (transaction->cursors[table] != NULL) mdb_cursor_close(transaction->cursors[table]);
         transaction->cursors[table] = NULL;
     }
@@ -126,15 +126,15 @@ uint64_t kz_transaction_number(const struct kz_transaction *transaction)
 
 /* ---- Rows ---- */
 
-static int open_cursor(struct kz_transaction *transaction, enum kz_table_id table)
+static int open_cursor(struct kz_transaction *transaction, enum kz_store_table_id table)
 {
     if (transaction->cursors[table] != NULL) return MDB_SUCCESS;
     return mdb_cursor_open(transaction->txn, transaction->store->tables[table],
                            &transaction->cursors[table]);
 }
 
-static enum kz_status get(struct kz_transaction *transaction, enum kz_table_id table, uint64_t key,
-                          MDB_cursor_op operation, struct kz_row *out_row)
+static enum kz_status get(struct kz_transaction *transaction, enum kz_store_table_id table,
+                          uint64_t key, MDB_cursor_op operation, struct kz_row *out_row)
 {
     MDB_val found_key = {sizeof key, &key};
     MDB_val value;
@@ -151,14 +151,15 @@ static enum kz_status get(struct kz_transaction *transaction, enum kz_table_id t
     return KZ_OK;
 }
 
-enum kz_status kz_table_find(struct kz_transaction *transaction, enum kz_table_id table,
-                             uint64_t key, struct kz_row *out_row)
+enum kz_status kz_store_table_find(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   uint64_t key, struct kz_row *out_row)
 {
     return get(transaction, table, key, MDB_SET_KEY, out_row);
 }
 
-enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_table_id table,
-                                   uint64_t key, struct kz_row *out_row)
+enum kz_status kz_store_table_find_up_to(struct kz_transaction *transaction,
+                                         enum kz_store_table_id table, uint64_t key,
+                                         struct kz_row *out_row)
 {
     enum kz_status status = get(transaction, table, key, MDB_SET_RANGE, out_row);
     if (status == KZ_NOT_FOUND) return get(transaction, table, 0, MDB_LAST, out_row);
@@ -166,26 +167,26 @@ enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_t
     return get(transaction, table, 0, MDB_PREV, out_row);
 }
 
-enum kz_status kz_table_next(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row)
+enum kz_status kz_store_table_next(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row)
 {
     return get(transaction, table, 0, MDB_NEXT, out_row);
 }
 
-enum kz_status kz_table_first(struct kz_transaction *transaction, enum kz_table_id table,
-                              struct kz_row *out_row)
+enum kz_status kz_store_table_first(struct kz_transaction *transaction,
+                                    enum kz_store_table_id table, struct kz_row *out_row)
 {
     return get(transaction, table, 0, MDB_FIRST, out_row);
 }
 
-enum kz_status kz_table_last(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row)
+enum kz_status kz_store_table_last(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row)
 {
     return get(transaction, table, 0, MDB_LAST, out_row);
 }
 
-static enum kz_status put(struct kz_transaction *transaction, enum kz_table_id table, uint64_t key,
-                          size_t size, unsigned flags, uint8_t **out_room)
+static enum kz_status put(struct kz_transaction *transaction, enum kz_store_table_id table,
+                          uint64_t key, size_t size, unsigned flags, uint8_t **out_room)
 {
     MDB_val row_key = {sizeof key, &key};
     MDB_val value = {size, NULL};
@@ -198,27 +199,29 @@ static enum kz_status put(struct kz_transaction *transaction, enum kz_table_id t
     return KZ_OK;
 }
 
-enum kz_status kz_table_append(struct kz_transaction *transaction, enum kz_table_id table,
-                               uint64_t key, size_t size, uint8_t **out_room)
+enum kz_status kz_store_table_append(struct kz_transaction *transaction,
+                                     enum kz_store_table_id table, uint64_t key, size_t size,
+                                     uint8_t **out_room)
 {
     return put(transaction, table, key, size, MDB_APPEND, out_room);
 }
 
-enum kz_status kz_table_replace(struct kz_transaction *transaction, enum kz_table_id table,
-                                uint64_t key, size_t size, uint8_t **out_room)
+enum kz_status kz_store_table_replace(struct kz_transaction *transaction,
+                                      enum kz_store_table_id table, uint64_t key, size_t size,
+                                      uint8_t **out_room)
 {
     return put(transaction, table, key, size, 0, out_room);
 }
 
-enum kz_status kz_table_drop_from(struct kz_transaction *transaction, enum kz_table_id table,
-                                  uint64_t key)
+enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
+                                        enum kz_store_table_id table, uint64_t key)
 {
     struct kz_row row = {0};
-    enum kz_status status = kz_table_last(transaction, table, &row);
+    enum kz_status status = kz_store_table_last(transaction, table, &row);
     while (status == KZ_OK && row.key >= key) {
         int code = mdb_cursor_del(transaction->cursors[table], 0);
         if (code != MDB_SUCCESS) return kz_lmdb_fail(transaction->store, code, transaction->error);
-        status = kz_table_last(transaction, table, &row);
+        status = kz_store_table_last(transaction, table, &row);
     }
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
@@ -253,7 +256,7 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
     if (code != 0) return code;
     code = mdb_env_create(&store->environment);
     if (code == 0) kz_guard_watch(store->environment);
-    if (code == 0) code = mdb_env_set_maxdbs(store->environment, KZ_TABLE_END);
+    if (code == 0) code = mdb_env_set_maxdbs(store->environment, KZ_STORE_TABLE_END);
     if (code == 0) code = mdb_env_set_mapsize(store->environment, map_size);
     if (code == 0)
         code = mdb_env_open(store->environment, store->path, flags | MDB_NOTLS, FILE_MODE);
@@ -308,9 +311,9 @@ static int open_tables(struct kz_store *store, unsigned transaction_flags, unsig
     int code = mdb_txn_begin(store->environment, NULL, transaction_flags, &txn);
     if (code != MDB_SUCCESS) return code;
 
-    for (int table = 0; table < KZ_TABLE_END && code == MDB_SUCCESS; table++) {
+    for (int table = 0; table < KZ_STORE_TABLE_END && code == MDB_SUCCESS; table++) {
         unsigned flags = 0;
-        unsigned kind = table == KZ_TABLE_HEAD ? 0 : MDB_INTEGERKEY;
+        unsigned kind = table == KZ_STORE_TABLE_HEAD ? 0 : MDB_INTEGERKEY;
         code = kz_guarded_open(txn, table_names[table], kind | table_flags, &store->tables[table]);
         if (code == MDB_SUCCESS) code = mdb_dbi_flags(txn, store->tables[table], &flags);
         if (code == MDB_NOTFOUND || (code == MDB_SUCCESS && flags != kind)) {
@@ -411,7 +414,7 @@ enum kz_status kz_store_create(const char *path, uint64_t map_size, struct kz_st
 {
     struct kz_store *store = allocate(path);
     enum kz_status status = open_environment(store, 0, map_size, error);
-    if (status == KZ_OK) status = kz_room_reserve(store, 0, error);
+    if (status == KZ_OK) status = kz_free_space_reserve(store, 0, error);
     if (status == KZ_OK) {
         int code = open_tables(store, 0, MDB_CREATE);
         if (code != MDB_SUCCESS) status = kz_lmdb_fail(store, code, error);

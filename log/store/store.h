@@ -3,8 +3,8 @@
  * over them. Knows nothing of entries. Outside of log/store nobody knows LMDB.
  *
  * Invariant: a transaction is all or nothing, and durable when its commit gives KZ_OK. */
-#ifndef KZ_STORE_H
-#define KZ_STORE_H
+#ifndef KZ_STORE_STORE_H
+#define KZ_STORE_STORE_H
 
 #include "statemachine/base/status.h"
 
@@ -14,13 +14,13 @@
 
 /* Their names stand in the file, in LMDB's unnamed table. That one is the table of the head: every
  * commit writes it anyway. */
-enum kz_table_id {
-    KZ_TABLE_HEAD,
-    KZ_TABLE_ENTRIES,
-    KZ_TABLE_RESULTS,
-    KZ_TABLE_RUNS,
-    KZ_TABLE_MEMBERSHIPS,
-    KZ_TABLE_END,
+enum kz_store_table_id {
+    KZ_STORE_TABLE_HEAD,
+    KZ_STORE_TABLE_ENTRIES,
+    KZ_STORE_TABLE_RESULTS,
+    KZ_STORE_TABLE_RUNS,
+    KZ_STORE_TABLE_MEMBERSHIPS,
+    KZ_STORE_TABLE_END,
 };
 
 struct kz_store;
@@ -51,7 +51,7 @@ bool kz_store_has_room(const struct kz_store *store);
 struct kz_transaction {
     struct kz_store *store;
     struct MDB_txn *txn;
-    struct MDB_cursor *cursors[KZ_TABLE_END]; /* opened when first used */
+    struct MDB_cursor *cursors[KZ_STORE_TABLE_END]; /* opened when first used */
     struct kz_error *error;
 };
 
@@ -80,26 +80,28 @@ void kz_transaction_abort(struct kz_transaction *transaction); /* an ended one i
 
 /* Find a row: by its key, the last one up to a key, the one after the row found last in TABLE, the
  * first one, the last one. Errors: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO. */
-enum kz_status kz_table_find(struct kz_transaction *transaction, enum kz_table_id table,
-                             uint64_t key, struct kz_row *out_row);
-enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_table_id table,
+enum kz_status kz_store_table_find(struct kz_transaction *transaction, enum kz_store_table_id table,
                                    uint64_t key, struct kz_row *out_row);
-enum kz_status kz_table_next(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row);
-enum kz_status kz_table_first(struct kz_transaction *transaction, enum kz_table_id table,
-                              struct kz_row *out_row);
-enum kz_status kz_table_last(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row);
+enum kz_status kz_store_table_find_up_to(struct kz_transaction *transaction,
+                                         enum kz_store_table_id table, uint64_t key,
+                                         struct kz_row *out_row);
+enum kz_status kz_store_table_next(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row);
+enum kz_status kz_store_table_first(struct kz_transaction *transaction,
+                                    enum kz_store_table_id table, struct kz_row *out_row);
+enum kz_status kz_store_table_last(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row);
 
 /* Give room for a row of SIZE bytes: after the last row, or in the place of the row with that key.
  * The caller fills OUT_ROOM before its next call. Errors: KZ_NO_SPACE, KZ_CORRUPT, KZ_IO. */
-typedef enum kz_status kz_table_put(struct kz_transaction *transaction, enum kz_table_id table,
-                                    uint64_t key, size_t size, uint8_t **out_room);
-kz_table_put kz_table_append;
-kz_table_put kz_table_replace;
+typedef enum kz_status kz_store_table_put(struct kz_transaction *transaction,
+                                          enum kz_store_table_id table, uint64_t key, size_t size,
+                                          uint8_t **out_room);
+kz_store_table_put kz_store_table_append;
+kz_store_table_put kz_store_table_replace;
 
 /* Removes every row whose key is ≥ KEY. */
-enum kz_status kz_table_drop_from(struct kz_transaction *transaction, enum kz_table_id table,
-                                  uint64_t key);
+enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
+                                        enum kz_store_table_id table, uint64_t key);
 
 #endif

@@ -3,8 +3,8 @@ include(raft/checked_raft.cmake)
 kz_library(kz_driver
     raft/driver.c raft/driver_append_entries.c raft/driver_receive.c raft/driver_start.c raft/driver_step.c
     raft/driver_terms.c raft/member.c raft/membership.c raft/raft_messages.c raft/tail_cache.c
-    LINKS kz_record kz_wire kz_log ${KZ_RAFT_TARGET})
-kz_library(kz_lost peers/replacement_hint.c LINKS kz_record)
+    LINKS kz_record kz_protocol kz_log ${KZ_RAFT_TARGET})
+kz_library(kz_replacement_hint peers/replacement_hint.c LINKS kz_record)
 kz_library(kz_hashing ledger/checkpoint_hashing.c LINKS kz_log kz_waiting)
 kz_library(kz_core
     log_events.c
@@ -18,4 +18,4 @@ kz_library(kz_core
     peers/round_trip.c
     repair/repair.c repair/scrub.c
     step/committed_entries.c step/core.c step/events.c step/peer_admission.c
-    LINKS kz_driver kz_lost kz_replies kz_statemachine kz_waiting kz_tls)
+    LINKS kz_driver kz_replacement_hint kz_replies kz_statemachine kz_waiting kz_crypto)

@@ -9,8 +9,8 @@
  *    goes on; writes, given to the writer in order; sends; loads; closes. If `halted` is set, only
  *    the identity is carried out.
  * 3. No answer tells what is not durable on a majority and applied here. */
-#ifndef KZ_CORE_H
-#define KZ_CORE_H
+#ifndef KZ_CORE_CORE_H
+#define KZ_CORE_CORE_H
 
 #include "client/common/protocol/messages.h"
 #include "client/common/protocol/result_fields.h"
@@ -130,11 +130,11 @@ struct kz_hashes {
     uint8_t positions[KZ_HASH_SIZE];
 };
 
-enum kz_notice_level { KZ_NOTICE_INFO, KZ_NOTICE_WARNING, KZ_NOTICE_ERROR };
+enum kz_log_event_level { KZ_LOG_EVENT_INFO, KZ_LOG_EVENT_WARNING, KZ_LOG_EVENT_ERROR };
 
 /* A line for the log: an event's name and `key=value` pairs. */
-struct kz_notice {
-    enum kz_notice_level level;
+struct kz_log_event {
+    enum kz_log_event_level level;
     char text[512];
 };
 
@@ -154,7 +154,7 @@ struct kz_update {
     struct kz_hash_order hash;
     const kz_link *closes; /* to be closed after what is queued for them was sent */
     uint32_t close_count;
-    const struct kz_notice *notices;
+    const struct kz_log_event *notices;
     uint32_t notice_count;
     const struct kz_membership_fields
         *dial;        /* peers to keep a connection to (self among them); NULL: unchanged */

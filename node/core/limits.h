@@ -6,8 +6,8 @@
  *
  * Who has more to say than a bound allows is told so with a GOODBYE and closed; who asks for more
  * is told BUSY and when to come back; who does not answer is closed. */
-#ifndef KZ_BOUNDS_H
-#define KZ_BOUNDS_H
+#ifndef KZ_CORE_LIMITS_H
+#define KZ_CORE_LIMITS_H
 
 #include "client/common/protocol/frame.h"
 
@@ -121,7 +121,7 @@
 
 /* Lines of the journal in a second; those above it are counted instead. What strangers cause is
  * written while there are fewer than the second bound, so that they drown nothing else. */
-#define KZ_JOURNAL_LINES_MAX           200
-#define KZ_JOURNAL_LINES_STRANGERS_MAX 20
+#define KZ_LOG_LINES_MAX           200
+#define KZ_LOG_LINES_STRANGERS_MAX 20
 
 #endif

@@ -6,11 +6,11 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-void kz_core_notice(struct kz_core *core, enum kz_notice_level level, const char *format, ...)
+void kz_core_notice(struct kz_core *core, enum kz_log_event_level level, const char *format, ...)
 {
-    if (core->notice_count == KZ_NOTICES_MAX) return;
+    if (core->notice_count == KZ_LOG_EVENTS_MAX) return;
 
-    struct kz_notice *notice = &core->notices[core->notice_count++];
+    struct kz_log_event *notice = &core->notices[core->notice_count++];
     notice->level = level;
     va_list arguments;
     va_start(arguments, format);

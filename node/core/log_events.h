@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What every part of the core may do: add a line to the journal, and end the node. */
-#ifndef KZ_CORE_NOTICES_H
-#define KZ_CORE_NOTICES_H
+#ifndef KZ_CORE_LOG_EVENTS_H
+#define KZ_CORE_LOG_EVENTS_H
 
 #include "node/core/core.h"
 
-#define KZ_NOTICES_MAX 32 /* lines of one step; further ones are dropped */
+#define KZ_LOG_EVENTS_MAX 32 /* lines of one step; further ones are dropped */
 
 /* Adds a line to the journal: an event's name and `key=value` pairs. */
-void kz_core_notice(struct kz_core *core, enum kz_notice_level level, const char *format, ...)
+void kz_core_notice(struct kz_core *core, enum kz_log_event_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Ends the node. Nothing of this step is sent or written. Of several reasons the first is kept. */

@@ -30,9 +30,9 @@
 #include "node/core/repair/scrub.h"
 
 enum kz_phase {
-    KZ_REPLAYING, /* reading the ledger */
-    KZ_FOUNDING,  /* empty: meeting the other nodes */
-    KZ_STORING,   /* the first entry is being stored */
+    KZ_REPLAYING,     /* reading the ledger */
+    KZ_BOOTSTRAPPING, /* empty: meeting the other nodes */
+    KZ_STORING,       /* the first entry is being stored */
     KZ_RUNNING,
 };
 
@@ -43,7 +43,7 @@ struct kz_core {
     /* This step. */
     uint64_t now_ms;
     int64_t wall_ms;
-    struct kz_notice notices[KZ_NOTICES_MAX];
+    struct kz_log_event notices[KZ_LOG_EVENTS_MAX];
     uint32_t notice_count;
     bool identity_changed; /* has to be made durable */
     bool vote_changed;     /* likewise */
@@ -94,17 +94,17 @@ struct kz_core {
     uint64_t applied;
     uint64_t applied_term;
     uint64_t used_bytes;
-    struct kz_storing storing;
+    struct kz_storage storing;
     struct kz_results results;
-    struct kz_replay replay;
+    struct kz_startup_replay replay;
     uint64_t machine_seed; /* of the machine's hash tables */
     uint64_t image_size;   /* of the image that the machine lies in, 0: in none */
-    struct kz_agreement agreement;
+    struct kz_state_comparison agreement;
     struct kz_checkpoints checkpoints;
-    struct kz_clockwork clockwork;
+    struct kz_scheduled_entries clockwork;
     int64_t stamped;             /* time of the last entry in this leader's log */
     uint64_t untrusted_since_ms; /* 0: the clock is trusted, or we do not lead */
-    struct kz_succession succession;
+    struct kz_leader_preference succession;
     struct kz_lasting ledger_ahead; /* of the clocks */
     struct kz_lasting clock_off;    /* this node's */
     enum kz_reason clock_trouble;   /* why the leader's clock may not stamp; NONE: it may */
@@ -112,7 +112,7 @@ struct kz_core {
     bool join_noticed;
 
     /* Repair. */
-    struct kz_repairing repairing;
+    struct kz_repair repairing;
     struct kz_scrub scrub;
 
     /* Clients. */

@@ -11,8 +11,8 @@ kz_library(kz_shell
     options/demo_clock.c options/options.c options/validation.c
     sockets/accept.c sockets/address_limits.c sockets/dial.c sockets/link.c sockets/receive.c sockets/send.c
     sockets/sockets.c sockets/tls_handshakes.c
-    LINKS kz_log kz_tls kz_wire kz_lost kz_hashing kz_record PkgConfig::libuv PkgConfig::inih kz_llhttp
-          Threads::Threads)
+    LINKS kz_log kz_crypto kz_protocol kz_replacement_hint kz_hashing kz_record PkgConfig::libuv PkgConfig::inih
+          kz_llhttp Threads::Threads)
 
 if(TARGET kz_core)
     kz_program(kezekd main.c LINKS kz_shell kz_core)

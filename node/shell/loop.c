@@ -36,8 +36,8 @@ struct node {
     struct kz_admin admin;
     struct kz_ledger_writer writer;
     struct kz_loader loader;
-    struct kz_checker checker;
-    struct kz_node_figures figures; /* a page completes them */
+    struct kz_signature_pool checker;
+    struct kz_node_metrics figures; /* a page completes them */
     struct kz_arena *arena;         /* of the core's state machine */
     uv_prepare_t prepare;           /* before the loop waits, and … */
     uv_check_t check;               /* … after it: a turn when there are events */
@@ -81,7 +81,7 @@ static void on_signal(uv_signal_t *handle, int number)
 
     if (node->phase != PHASE_RUNNING) return;
     node->phase = PHASE_STOPPING;
-    kz_journal(KZ_NOTICE_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
+    kz_logger_write(KZ_LOG_EVENT_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
     kz_systemd_tell_stopping();
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
 }
@@ -101,7 +101,7 @@ static bool keep_promises(struct node *node, const struct kz_update *update)
                                               &directory->vote, &node->error);
     uint64_t took_ns = uv_hrtime() - begin_ns;
     kz_histogram_add(&node->figures.disk.votes, took_ns);
-    kz_figures_note_sync(&node->figures.disk, "vote", took_ns);
+    kz_disk_metrics_note_sync(&node->figures.disk, "vote", took_ns);
     if (status == KZ_OK) return true;
     kz_failure_marker_create(node->options->data);
     end(node, status);
@@ -111,15 +111,15 @@ static bool keep_promises(struct node *node, const struct kz_update *update)
 static void tell(struct node *node, const struct kz_update *update)
 {
     for (uint32_t i = 0; i < update->notice_count; i++)
-        kz_journal(update->notices[i].level, "%s", update->notices[i].text);
+        kz_logger_write(update->notices[i].level, "%s", update->notices[i].text);
     if (node->was_ready) return;
 
     struct kz_core_figures figures;
     kz_core_figures(node->core, &figures);
     if (!figures.serves) return;
     node->was_ready = true;
-    kz_journal(KZ_NOTICE_INFO, "ready applied=%llu leader=%llu",
-               (unsigned long long)figures.applied_index, (unsigned long long)figures.leader);
+    kz_logger_write(KZ_LOG_EVENT_INFO, "ready applied=%llu leader=%llu",
+                    (unsigned long long)figures.applied_index, (unsigned long long)figures.leader);
 }
 
 static void carry_out(struct node *node, const struct kz_update *update)
@@ -169,7 +169,7 @@ static void tell_regularly(struct node *node, uint64_t now_ms)
 static void step(struct node *node, struct kz_update *out_update)
 {
     struct kz_inbox *inbox = &node->inbox;
-    kz_checker_take(&node->checker, node->core);
+    kz_signature_pool_take(&node->checker, node->core);
     uint64_t begin_ns = uv_hrtime();
     tell_regularly(node, begin_ns / 1000000);
     int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_system_real_us());
@@ -241,7 +241,7 @@ static void on_check(uv_check_t *check)
 static unsigned write_page(void *context, const char *path, FILE *out)
 {
     struct node *node = context;
-    struct kz_node_figures *figures = &node->figures;
+    struct kz_node_metrics *figures = &node->figures;
 
     kz_core_figures(node->core, &figures->core);
     kz_core_health(node->core, &figures->health);
@@ -249,7 +249,7 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     figures->load_failures = node->loader.failures;
     figures->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     figures->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
-    figures->checker_cpu_seconds = kz_checker_cpu_seconds(&node->checker);
+    figures->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->checker);
     figures->hasher_cpu_seconds = kz_worker_cpu_seconds(&node->loader.hasher);
     figures->id = node->directory->identity.id;
     return kz_metrics_write_page(figures, path, out);
@@ -335,8 +335,8 @@ static void start_workers(struct node *node)
 
     kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->figures.disk);
     kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
-    kz_checker_start(&node->checker, &node->loop, &node->inbox, node->directory->identity.cluster,
-                     spare_cores);
+    kz_signature_pool_start(&node->checker, &node->loop, &node->inbox,
+                            node->directory->identity.cluster, spare_cores);
 }
 
 /* CONNECTIONS: of clients, that there are descriptors for. */
@@ -379,11 +379,11 @@ static enum kz_status start(struct node *node, uint32_t connections)
     uv_signal_init(&node->loop, &node->interrupt);
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
     uv_timer_start(&node->wake, on_wake, 0, 0);
-    kz_journal(KZ_NOTICE_INFO,
-               "started version=" KZ_VERSION " id=%llu last=%llu client=%s peer=%s admin=%s",
-               (unsigned long long)node->directory->identity.id,
-               (unsigned long long)kz_log_last_index(node->directory->log), options->client.text,
-               options->peer.text, options->admin.text);
+    kz_logger_write(KZ_LOG_EVENT_INFO,
+                    "started version=" KZ_VERSION " id=%llu last=%llu client=%s peer=%s admin=%s",
+                    (unsigned long long)node->directory->identity.id,
+                    (unsigned long long)kz_log_last_index(node->directory->log),
+                    options->client.text, options->peer.text, options->admin.text);
     return KZ_OK;
 }
 
@@ -401,7 +401,7 @@ static void finish(struct node *node)
     end(node, node->status);
     if (!kz_ledger_writer_finish(&node->writer)) kz_failure_marker_create(node->options->data);
     kz_worker_finish(&node->loader.worker);
-    kz_checker_finish(&node->checker);
+    kz_signature_pool_finish(&node->checker);
     kz_worker_finish(&node->loader.hasher);
     uv_walk(&node->loop, close_handle, NULL);
     uv_run(&node->loop, UV_RUN_DEFAULT);

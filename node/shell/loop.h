@@ -6,8 +6,8 @@
  * 2. An update is carried out in this order: identity and vote are made durable; then come writes,
  *    sends, loads and closes.
  * 3. The loop's thread waits for the disk only to make identity and vote durable. */
-#ifndef KZ_LOOP_H
-#define KZ_LOOP_H
+#ifndef KZ_SHELL_LOOP_H
+#define KZ_SHELL_LOOP_H
 
 #include "node/shell/disk/data_directory.h"
 #include "node/shell/options/options.h"

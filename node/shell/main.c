@@ -44,10 +44,10 @@ static int run(const struct kz_options *options)
     status = kz_loop_run(options, &directory, &error);
     kz_directory_close(&directory);
     if (status == KZ_OK) {
-        kz_journal(KZ_NOTICE_INFO, "stopped");
+        kz_logger_write(KZ_LOG_EVENT_INFO, "stopped");
         return EXIT_OK;
     }
-    kz_journal(KZ_NOTICE_ERROR, "halted reason=\"%s\"", error.text);
+    kz_logger_write(KZ_LOG_EVENT_ERROR, "halted reason=\"%s\"", error.text);
     kz_systemd_tell_end(error.text);
     return exit_code_of(status, true);
 }

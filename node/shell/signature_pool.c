@@ -26,15 +26,15 @@ static uint32_t size_of(const struct kz_frame *frame)
     return (uint32_t)(sizeof(struct check) + count_of(frame) + frame->body_size);
 }
 
-static uint32_t *place_of(struct kz_checker *checker, kz_link link)
+static uint32_t *place_of(struct kz_signature_pool *checker, kz_link link)
 {
     return &checker->sizes[link % KZ_CHECKERS_PLACES];
 }
 
 /* ---- On the threads ---- */
 
-enum kz_check kz_checker_judge(const uint8_t *record, size_t size,
-                               const uint8_t cluster[static KZ_ID_SIZE], int64_t now_ms)
+enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
+                                       const uint8_t cluster[static KZ_ID_SIZE], int64_t now_ms)
 {
     uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
     struct kz_entry entry;
@@ -56,7 +56,7 @@ enum kz_check kz_checker_judge(const uint8_t *record, size_t size,
 /* Signing times are real times. The stamping clock may be a demonstration's, so it is not asked. */
 static void work(void *context, struct kz_job *job)
 {
-    const struct kz_checker *checker = context;
+    const struct kz_signature_pool *checker = context;
     struct check *check = (struct check *)job;
     const _Atomic kz_link *closed = &checker->closed[check->link % KZ_CHECKERS_PLACES];
     struct kz_command_reader commands;
@@ -67,10 +67,10 @@ static void work(void *context, struct kz_job *job)
     KZ_ASSERT(status == KZ_OK);
     while (kz_command_next(&commands, &command)) {
         bool is_heard = atomic_load(closed) != check->link;
-        *verdict++ = is_heard
-                         ? (uint8_t)kz_checker_judge(command.record, command.size, checker->cluster,
-                                                     kz_system_real_us() / 1000)
-                         : KZ_CHECK_WRONG;
+        *verdict++ = is_heard ? (uint8_t)kz_signature_pool_verify(command.record, command.size,
+                                                                  checker->cluster,
+                                                                  kz_system_real_us() / 1000)
+                              : KZ_CHECK_WRONG;
     }
 }
 
@@ -78,7 +78,7 @@ static void work(void *context, struct kz_job *job)
 
 static void on_done(void *context, struct kz_job *job)
 {
-    struct kz_checker *checker = context;
+    struct kz_signature_pool *checker = context;
     struct check *check = (struct check *)job;
 
     check->is_done = true;
@@ -102,7 +102,7 @@ static bool has_signature(struct kz_command_reader commands)
     return false;
 }
 
-static void give(struct kz_checker *checker, const struct kz_event *event)
+static void give(struct kz_signature_pool *checker, const struct kz_event *event)
 {
     const struct kz_frame *frame = &event->frame;
     struct check *check = kz_memory_resize(NULL, size_of(frame));
@@ -118,7 +118,8 @@ static void give(struct kz_checker *checker, const struct kz_event *event)
 }
 
 /* Returns: whether EVENT is a SUBMIT that is checked first. A malformed one is the core's. */
-static bool is_taken(struct kz_checker *checker, const struct kz_core *core, struct kz_event *event)
+static bool is_taken(struct kz_signature_pool *checker, const struct kz_core *core,
+                     struct kz_event *event)
 {
     struct kz_command_reader commands;
     uint32_t *size = place_of(checker, event->link);
@@ -143,7 +144,7 @@ static bool is_taken(struct kz_checker *checker, const struct kz_core *core, str
     return true;
 }
 
-void kz_checker_take(struct kz_checker *checker, const struct kz_core *core)
+void kz_signature_pool_take(struct kz_signature_pool *checker, const struct kz_core *core)
 {
     struct kz_inbox *inbox = checker->inbox;
     uint32_t left = 0;
@@ -156,24 +157,25 @@ void kz_checker_take(struct kz_checker *checker, const struct kz_core *core)
     inbox->count = left;
 }
 
-void kz_checker_start(struct kz_checker *checker, uv_loop_t *loop, struct kz_inbox *inbox,
-                      const uint8_t cluster[static KZ_ID_SIZE], uint32_t threads)
+void kz_signature_pool_start(struct kz_signature_pool *checker, uv_loop_t *loop,
+                             struct kz_inbox *inbox, const uint8_t cluster[static KZ_ID_SIZE],
+                             uint32_t threads)
 {
-    *checker = (struct kz_checker){.inbox = inbox,
-                                   .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
+    *checker = (struct kz_signature_pool){
+        .inbox = inbox, .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
     STAILQ_INIT(&checker->given);
     memcpy(checker->cluster, cluster, KZ_ID_SIZE);
     for (uint32_t i = 0; i < checker->count; i++)
         kz_worker_start(&checker->workers[i], loop, "kezekd-check", checker);
 }
 
-void kz_checker_finish(struct kz_checker *checker)
+void kz_signature_pool_finish(struct kz_signature_pool *checker)
 {
     for (uint32_t i = 0; i < checker->count; i++)
         kz_worker_finish(&checker->workers[i]);
 }
 
-double kz_checker_cpu_seconds(const struct kz_checker *checker)
+double kz_signature_pool_cpu_seconds(const struct kz_signature_pool *checker)
 {
     double seconds = 0;
     for (uint32_t i = 0; i < checker->count; i++)

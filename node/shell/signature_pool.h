@@ -5,8 +5,8 @@
  * Invariant: the core gets the SUBMITs of a link in the order of their coming. So those behind one
  * that is checked go through the threads too. SUBMITs are given to the threads in turn, and the
  * oldest one is told first. */
-#ifndef KZ_CHECKER_H
-#define KZ_CHECKER_H
+#ifndef KZ_SHELL_SIGNATURE_POOL_H
+#define KZ_SHELL_SIGNATURE_POOL_H
 
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
@@ -14,7 +14,7 @@
 #define KZ_CHECKERS_MAX    16
 #define KZ_CHECKERS_PLACES 4093
 
-struct kz_checker {
+struct kz_signature_pool {
     struct kz_worker workers[KZ_CHECKERS_MAX];
     uint32_t count;
     uint32_t next;                    /* whose turn it is to get a SUBMIT */
@@ -31,20 +31,21 @@ struct kz_checker {
 };
 
 /* CLUSTER: what signatures name. THREADS: how many, from 1; KZ_CHECKERS_MAX at most. */
-void kz_checker_start(struct kz_checker *checker, uv_loop_t *loop, struct kz_inbox *inbox,
-                      const uint8_t cluster[static KZ_ID_SIZE], uint32_t threads);
-void kz_checker_finish(struct kz_checker *checker);
+void kz_signature_pool_start(struct kz_signature_pool *checker, uv_loop_t *loop,
+                             struct kz_inbox *inbox, const uint8_t cluster[static KZ_ID_SIZE],
+                             uint32_t threads);
+void kz_signature_pool_finish(struct kz_signature_pool *checker);
 
 /* Before a step of CORE: takes the SUBMITs that have to be checked out of the inbox. They come back
  * with their verdicts. */
-void kz_checker_take(struct kz_checker *checker, const struct kz_core *core);
+void kz_signature_pool_take(struct kz_signature_pool *checker, const struct kz_core *core);
 
 /* CPU seconds that the threads used. */
-double kz_checker_cpu_seconds(const struct kz_checker *checker);
+double kz_signature_pool_cpu_seconds(const struct kz_signature_pool *checker);
 
 /* Returns: what the signature of the SIZE bytes at RECORD is worth in CLUSTER at the real time
  * NOW_MS. Pure. */
-enum kz_check kz_checker_judge(const uint8_t *record, size_t size,
-                               const uint8_t cluster[static KZ_ID_SIZE], int64_t now_ms);
+enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
+                                       const uint8_t cluster[static KZ_ID_SIZE], int64_t now_ms);
 
 #endif

@@ -19,10 +19,11 @@ static unsigned list_images(const char *directory, uint64_t out_indexes[static K
     unsigned count = kz_state_files_list(directory, out_indexes, &error);
 
     if (error.status != KZ_OK) {
-        kz_journal(KZ_NOTICE_WARNING,
-                   "image_failed reason=\"%s\" hint=\"no entry is lost, but the node may replay "
-                   "more of the ledger: check the disk\"",
-                   error.text);
+        kz_logger_write(
+            KZ_LOG_EVENT_WARNING,
+            "image_failed reason=\"%s\" hint=\"no entry is lost, but the node may replay "
+            "more of the ledger: check the disk\"",
+            error.text);
         kz_failure_marker_create(directory);
     }
     return count;
@@ -69,17 +70,18 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
         if (status == KZ_OK) continue;
         if (status == KZ_IO) kz_failure_marker_create(directory);
-        kz_journal(KZ_NOTICE_WARNING,
-                   "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
-                   "ledger is replayed\"",
-                   indexes[i], error.text);
+        kz_logger_write(KZ_LOG_EVENT_WARNING,
+                        "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
+                        "ledger is replayed\"",
+                        indexes[i], error.text);
     }
     uint64_t took_ns = uv_hrtime() - begin_ns;
     out_opened->seconds = (double)took_ns / 1e9;
     if (options->image == NULL) return;
     out_opened->index = kz_core_image_index(options->image);
-    kz_journal(KZ_NOTICE_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
-               out_opened->index, out_opened->bytes, took_ns / 1000000);
+    kz_logger_write(KZ_LOG_EVENT_INFO,
+                    "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
+                    out_opened->index, out_opened->bytes, took_ns / 1000000);
 }
 
 /* ---- Saving ---- */
@@ -174,16 +176,18 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
         return;
     if (save(directory, log, core, &figures, &bytes, &error) != KZ_OK) {
         kz_state_files_remove_new(directory);
-        kz_journal(KZ_NOTICE_WARNING,
-                   "image_failed index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the next "
-                   "start replays more of the ledger\"",
-                   index, error.text);
+        kz_logger_write(KZ_LOG_EVENT_WARNING,
+                        "image_failed index=%" PRIu64
+                        " reason=\"%s\" hint=\"nothing is lost: the next "
+                        "start replays more of the ledger\"",
+                        index, error.text);
         if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
         return;
     }
     unsigned count = list_images(directory, indexes);
     for (unsigned i = 0; i < count; i++)
         if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
-    kz_journal(KZ_NOTICE_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index,
-               bytes, (uv_hrtime() - begin_ns) / 1000000);
+    kz_logger_write(KZ_LOG_EVENT_INFO,
+                    "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index, bytes,
+                    (uv_hrtime() - begin_ns) / 1000000);
 }

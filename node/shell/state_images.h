@@ -3,8 +3,8 @@
  *
  *   DIR/state/image-N   the state after entry N, durable; the newest is kept
  *   DIR/state/new       one that is being written; what an earlier process left is removed */
-#ifndef KZ_IMAGES_H
-#define KZ_IMAGES_H
+#ifndef KZ_SHELL_STATE_IMAGES_H
+#define KZ_SHELL_STATE_IMAGES_H
 
 #include "log/log.h"
 #include "node/core/ledger/state_image.h"

@@ -6,6 +6,6 @@ kz_library(kz_bench_draw
 kz_program(kezek-bench
     append.c cluster.c figures.c load.c machine.c main.c mix.c morning.c position.c probe.c replay.c report.c rush.c
     year.c
-    LINKS kz_bench_draw kezek_client_uv kz_log kz_lines PkgConfig::jansson Threads::Threads m)
+    LINKS kz_bench_draw kezek_client_uv kz_log kz_json PkgConfig::jansson Threads::Threads m)
 target_compile_definitions(kezek-bench PRIVATE
     KZ_RAFT_VERSION="${raft_VERSION}" KZ_LMDB_VERSION="${lmdb_VERSION}")

@@ -2,4 +2,4 @@
 kz_program(kezek-families
     families/agenda.c families/main.c families/town.c
     LINKS kezek_client_uv)
-kz_program(kezek-village village/village.c LINKS kz_statemachine kz_lines)
+kz_program(kezek-village village/village.c LINKS kz_statemachine kz_json)

@@ -4,8 +4,8 @@
  * An allocation never fails: a state machine that can not apply a committed entry can not go on,
  * so an allocator without memory ends the process with a sentence (nothing is lost: the ledger is
  * durable, and a restart replays it). Rules therefore have no failure paths of their own. */
-#ifndef KZ_ALLOCATOR_H
-#define KZ_ALLOCATOR_H
+#ifndef KZ_BASE_ALLOCATOR_H
+#define KZ_BASE_ALLOCATOR_H
 
 #include <stddef.h>
 

@@ -11,8 +11,8 @@
  * 2. All pieces are unmapped together.
  *
  * Only one thread may use an arena. kz_arena_touch() may run beside it. */
-#ifndef KZ_ARENA_H
-#define KZ_ARENA_H
+#ifndef KZ_BASE_ARENA_H
+#define KZ_BASE_ARENA_H
 
 #include "statemachine/base/allocator.h"
 

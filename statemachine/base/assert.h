@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* KZ_ASSERT: a bug stops the process, in every build. Bytes from disk, peer or client are never a
  * bug: they get a status or a result. */
-#ifndef KZ_ASSERT_H
-#define KZ_ASSERT_H
+#ifndef KZ_BASE_ASSERT_H
+#define KZ_BASE_ASSERT_H
 
 #define KZ_ASSERT(condition)                                                             \
     do {                                                                                 \

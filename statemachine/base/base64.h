@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bytes as base64 (RFC 4648, section 4): with padding, without line breaks. */
-#ifndef KZ_BASE64_H
-#define KZ_BASE64_H
+#ifndef KZ_BASE_BASE64_H
+#define KZ_BASE_BASE64_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -5,8 +5,8 @@
  * 1. A reader never reads, and a writer never writes, outside its bounds.
  * 2. Failure is sticky: after it every read returns 0 or NULL, and every write does nothing. So a
  *    decoder checks only once, at its end. */
-#ifndef KZ_BYTES_H
-#define KZ_BYTES_H
+#ifndef KZ_BASE_BYTES_H
+#define KZ_BASE_BYTES_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* XXH3 finds damaged bytes, makes fingerprints and spreads keys over tables. It proves nothing to
  * an attacker; for that there is SHA-256. */
-#ifndef KZ_CHECKSUM_H
-#define KZ_CHECKSUM_H
+#ifndef KZ_BASE_CHECKSUM_H
+#define KZ_BASE_CHECKSUM_H
 
 #include <stddef.h>
 #include <stdint.h>

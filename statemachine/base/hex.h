@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Ids and hashes as hexadecimal digits. */
-#ifndef KZ_HEX_H
-#define KZ_HEX_H
+#ifndef KZ_BASE_HEX_H
+#define KZ_BASE_HEX_H
 
 #include <stdbool.h>
 #include <stddef.h>

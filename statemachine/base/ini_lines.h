@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Gives a configuration file to inih, line by line. inih would cut a long line in two, and read its
  * rest as a setting. */
-#ifndef KZ_INI_LINES_H
-#define KZ_INI_LINES_H
+#ifndef KZ_BASE_INI_LINES_H
+#define KZ_BASE_INI_LINES_H
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Memory that never fails. Without any the process ends with a sentence, and a restart loses
  * nothing. It is for programs: libkezek tells its caller instead. */
-#ifndef KZ_MEMORY_H
-#define KZ_MEMORY_H
+#ifndef KZ_BASE_MEMORY_H
+#define KZ_BASE_MEMORY_H
 
 #include "statemachine/base/assert.h"
 

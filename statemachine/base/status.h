@@ -2,8 +2,8 @@
 /* A status tells how something outside the rules failed: disk, network, memory, bytes from outside.
  * It is local to a process and never replicated. If the rules refuse something, that is an enum
  * kz_result. */
-#ifndef KZ_STATUS_H
-#define KZ_STATUS_H
+#ifndef KZ_BASE_STATUS_H
+#define KZ_BASE_STATUS_H
 
 enum kz_status {
     KZ_OK = 0,

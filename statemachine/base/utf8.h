@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* UTF-8 as RFC 3629 has it: no overlong forms, no surrogates, nothing past U+10FFFF. */
-#ifndef KZ_UTF8_H
-#define KZ_UTF8_H
+#ifndef KZ_BASE_UTF8_H
+#define KZ_BASE_UTF8_H
 
 #include <stdbool.h>
 #include <stddef.h>

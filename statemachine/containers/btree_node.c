@@ -8,7 +8,7 @@
 
 #define SEGMENT_SIZE (64 * 1024)
 
-uint32_t kz_node_sum(const uint32_t *weights, uint32_t count)
+uint32_t kz_btree_node_sum(const uint32_t *weights, uint32_t count)
 {
     uint32_t sum = 0;
     for (uint32_t i = 0; i < count; i++)
@@ -23,7 +23,7 @@ static uint32_t room_of(uint32_t leaf_class)
     return UINT32_C(4) << leaf_class;
 }
 
-uint32_t kz_node_class_for(uint32_t count)
+uint32_t kz_btree_node_class_for(uint32_t count)
 {
     uint32_t leaf_class = 0;
     while (room_of(leaf_class) < count)
@@ -31,23 +31,23 @@ uint32_t kz_node_class_for(uint32_t count)
     return leaf_class;
 }
 
-uint32_t kz_node_create_leaf(struct kz_ranked_pool *pool, uint32_t leaf_class)
+uint32_t kz_btree_node_create_leaf(struct kz_ranked_pool *pool, uint32_t leaf_class)
 {
     uint32_t slot = kz_table_add(&pool->leaves[leaf_class]);
     KZ_ASSERT(slot < UINT32_C(1) << (32 - KZ_CLASS_BITS));
     return slot << KZ_CLASS_BITS | leaf_class;
 }
 
-void kz_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf)
+void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf)
 {
-    kz_table_remove(&pool->leaves[kz_node_leaf_class(leaf)], leaf >> KZ_CLASS_BITS);
+    kz_table_remove(&pool->leaves[kz_btree_node_leaf_class(leaf)], leaf >> KZ_CLASS_BITS);
 }
 
 /* ---- Entries move between neighbours ---- */
 
 static void open_entry(struct kz_inner *node, uint32_t at)
 {
-    KZ_ASSERT(node->count < KZ_NODE_MAX);
+    KZ_ASSERT(node->count < KZ_BTREE_NODE_MAX);
     uint32_t behind = node->count++ - at;
     memmove(&node->entries[at + 1], &node->entries[at], behind * sizeof *node->entries);
     memmove(&node->weights[at + 1], &node->weights[at], behind * sizeof *node->weights);
@@ -64,7 +64,7 @@ static void close_entry(struct kz_inner *node, uint32_t at)
 static void deal(void *left, uint32_t left_count, void *right, uint32_t right_count, uint32_t kept,
                  size_t size)
 {
-    uint8_t all[2 * KZ_NODE_MAX * sizeof(struct kz_rank_key)];
+    uint8_t all[2 * KZ_BTREE_NODE_MAX * sizeof(struct kz_rank_key)];
 
     memcpy(all, left, left_count * size);
     memcpy(all + left_count * size, right, right_count * size);
@@ -82,19 +82,19 @@ static void share(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *
     const struct kz_rank_key *last;
 
     if (level == 0) {
-        struct kz_rank_key *left = kz_node_leaf(pool, bound[0].slot);
-        struct kz_rank_key *right = kz_node_leaf(pool, bound[1].slot);
+        struct kz_rank_key *left = kz_btree_node_leaf(pool, bound[0].slot);
+        struct kz_rank_key *right = kz_btree_node_leaf(pool, bound[1].slot);
         deal(left, weights[0], right, weights[1], kept, sizeof *left);
         weights[0] = kept;
         last = &left[kept - 1];
     } else {
-        struct kz_inner *left = kz_node_inner(pool, bound[0].slot);
-        struct kz_inner *right = kz_node_inner(pool, bound[1].slot);
+        struct kz_inner *left = kz_btree_node_inner(pool, bound[0].slot);
+        struct kz_inner *right = kz_btree_node_inner(pool, bound[1].slot);
         deal(left->entries, left->count, right->entries, right->count, kept, sizeof *left->entries);
         deal(left->weights, left->count, right->weights, right->count, kept, sizeof *left->weights);
         right->count += left->count - kept;
         left->count = kept;
-        weights[0] = kz_node_sum(left->weights, kept);
+        weights[0] = kz_btree_node_sum(left->weights, kept);
         last = &left->entries[kept - 1];
     }
     weights[1] = both - weights[0];
@@ -102,31 +102,31 @@ static void share(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *
     bound->number = last->number;
 }
 
-uint32_t kz_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
-                       uint32_t at, const struct kz_rank_key *key)
+uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+                             uint32_t at, const struct kz_rank_key *key)
 {
-    bool comes_last = kz_node_is_before(&parent->entries[at], key);
+    bool comes_last = kz_btree_node_is_before(&parent->entries[at], key);
     uint32_t right =
-        level == 0 ? kz_node_create_leaf(pool, KZ_LEAF_LARGEST) : kz_table_add(&pool->inners);
+        level == 0 ? kz_btree_node_create_leaf(pool, KZ_LEAF_LARGEST) : kz_table_add(&pool->inners);
 
     open_entry(parent, at + 1);
     parent->entries[at + 1] = parent->entries[at];
     parent->entries[at + 1].slot = right;
     parent->weights[at + 1] = 0;
-    share(pool, level, parent, at, comes_last ? KZ_NODE_MAX - 1 : KZ_NODE_MAX / 2);
-    return at + kz_node_is_before(&parent->entries[at], key);
+    share(pool, level, parent, at, comes_last ? KZ_BTREE_NODE_MAX - 1 : KZ_BTREE_NODE_MAX / 2);
+    return at + kz_btree_node_is_before(&parent->entries[at], key);
 }
 
-uint32_t kz_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
-                        uint32_t at, const struct kz_rank_key *key)
+uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+                              uint32_t at, const struct kz_rank_key *key)
 {
     KZ_ASSERT(parent->count > 1);
     if (at > 0) at--; /* the left one of the two */
-    uint32_t total = kz_node_child_count(pool, level, parent, at) +
-                     kz_node_child_count(pool, level, parent, at + 1);
-    if (total > KZ_NODE_MAX) {
+    uint32_t total = kz_btree_node_child_count(pool, level, parent, at) +
+                     kz_btree_node_child_count(pool, level, parent, at + 1);
+    if (total > KZ_BTREE_NODE_MAX) {
         share(pool, level, parent, at, total / 2);
-        return at + kz_node_is_before(&parent->entries[at], key);
+        return at + kz_btree_node_is_before(&parent->entries[at], key);
     }
 
     uint32_t left = parent->entries[at].slot;
@@ -136,7 +136,7 @@ uint32_t kz_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_i
     parent->entries[at + 1].slot = left; /* under the right one's bound, which holds for both */
     close_entry(parent, at);
     if (level == 0)
-        kz_node_release_leaf(pool, right);
+        kz_btree_node_release_leaf(pool, right);
     else
         kz_table_remove(&pool->inners, right);
     return at;

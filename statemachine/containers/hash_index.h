@@ -10,8 +10,8 @@
  *
  * So most searches read one line of the processor's cache. A page is copied into a longer one, or
  * into two. No operation costs more than that. */
-#ifndef KZ_INDEX_H
-#define KZ_INDEX_H
+#ifndef KZ_CONTAINERS_HASH_INDEX_H
+#define KZ_CONTAINERS_HASH_INDEX_H
 
 #include "statemachine/containers/record_table.h"
 

@@ -9,8 +9,8 @@
  *   leaves                [k k k]   [k k k]   [k k]      the keys
  *
  * Many sets share one pool of nodes. An empty set takes no node, a set of five keys 128 bytes. */
-#ifndef KZ_RANKED_H
-#define KZ_RANKED_H
+#ifndef KZ_CONTAINERS_RANKED_SET_H
+#define KZ_CONTAINERS_RANKED_SET_H
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/image/image.h"

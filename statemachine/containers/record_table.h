@@ -10,8 +10,8 @@
  *    used. So nodes with the same history use the same slots.
  * 2. Slots that were never used are zero.
  * 3. Records refer to each other by slot, never by pointer. KZ_NO_SLOT means none. */
-#ifndef KZ_TABLE_H
-#define KZ_TABLE_H
+#ifndef KZ_CONTAINERS_RECORD_TABLE_H
+#define KZ_CONTAINERS_RECORD_TABLE_H
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/image/image.h"

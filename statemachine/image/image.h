@@ -20,8 +20,8 @@
  *
  * Checksums find damaged, cut and mixed files. They do not stop someone who forges an image: an
  * image is as trustworthy as the directory that it is in. */
-#ifndef KZ_IMAGE_H
-#define KZ_IMAGE_H
+#ifndef KZ_IMAGE_IMAGE_H
+#define KZ_IMAGE_IMAGE_H
 
 #include "statemachine/base/status.h"
 

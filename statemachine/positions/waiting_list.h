@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The waiting applications of all queues, copied out of a state machine. */
-#ifndef KZ_WAITING_H
-#define KZ_WAITING_H
+#ifndef KZ_POSITIONS_WAITING_LIST_H
+#define KZ_POSITIONS_WAITING_LIST_H
 
 #include "log/merkle/positions.h"
 #include "statemachine/rules/machine.h"

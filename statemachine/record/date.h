@@ -2,8 +2,8 @@
 /* A date is a number of days since 1970-01-01 in the Gregorian calendar. An hour is a number of
  * minutes since midnight. There is no time zone data: each territory has its offset in the ledger
  * (R2). */
-#ifndef KZ_DATE_H
-#define KZ_DATE_H
+#ifndef KZ_RECORD_DATE_H
+#define KZ_RECORD_DATE_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -89,23 +89,24 @@ static const char *const member_roles[KZ_MEMBER_ROLE_END] = {
     [KZ_SPARE] = "spare",
 };
 
-const struct kz_words kz_entry_type_words = {entry_types, KZ_ENTRY_TYPE_END};
-const struct kz_words kz_result_words = {results, KZ_RESULT_END};
-const struct kz_words kz_kind_words = {kinds, KZ_KIND_END};
-const struct kz_words kz_category_words = {categories, KZ_CATEGORY_END};
-const struct kz_words kz_application_state_words = {application_states, KZ_APPLICATION_STATE_END};
-const struct kz_words kz_access_unit_words = {access_units, KZ_ACCESS_UNIT_END};
-const struct kz_words kz_role_words = {roles, KZ_ROLE_END};
-const struct kz_words kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_END};
+const struct kz_enum_names kz_entry_type_words = {entry_types, KZ_ENTRY_TYPE_END};
+const struct kz_enum_names kz_result_words = {results, KZ_RESULT_END};
+const struct kz_enum_names kz_kind_words = {kinds, KZ_KIND_END};
+const struct kz_enum_names kz_category_words = {categories, KZ_CATEGORY_END};
+const struct kz_enum_names kz_application_state_words = {application_states,
+                                                         KZ_APPLICATION_STATE_END};
+const struct kz_enum_names kz_access_unit_words = {access_units, KZ_ACCESS_UNIT_END};
+const struct kz_enum_names kz_role_words = {roles, KZ_ROLE_END};
+const struct kz_enum_names kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_END};
 
-bool kz_word_exists(const struct kz_words *words, unsigned number)
+bool kz_enum_name_exists(const struct kz_enum_names *words, unsigned number)
 {
     return number < words->count && words->words[number] != NULL;
 }
 
-const char *kz_word(const struct kz_words *words, unsigned number)
+const char *kz_enum_name(const struct kz_enum_names *words, unsigned number)
 {
-    return kz_word_exists(words, number) ? words->words[number] : "?";
+    return kz_enum_name_exists(words, number) ? words->words[number] : "?";
 }
 
 static bool is_spelled(const char *word, const char *text, size_t size)
@@ -116,7 +117,8 @@ static bool is_spelled(const char *word, const char *text, size_t size)
     return word[size] == '\0';
 }
 
-bool kz_word_find(const struct kz_words *words, const char *text, size_t size, uint8_t *out_number)
+bool kz_enum_name_find(const struct kz_enum_names *words, const char *text, size_t size,
+                       uint8_t *out_number)
 {
     for (uint8_t number = 0; number < words->count; number++) {
         if (words->words[number] != NULL && is_spelled(words->words[number], text, size)) {

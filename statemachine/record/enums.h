@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The words of the rules (RULES.md) and their numbers. Ledgers and messages contain the numbers, so
  * a number never changes and is never used again. */
-#ifndef KZ_WORDS_H
-#define KZ_WORDS_H
+#ifndef KZ_RECORD_ENUMS_H
+#define KZ_RECORD_ENUMS_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -97,28 +97,29 @@ enum kz_role {
 enum kz_member_role { KZ_STANDBY = 0, KZ_VOTER = 1, KZ_SPARE = 2, KZ_MEMBER_ROLE_END };
 
 /* words[number] is the spelling of a number, or NULL. */
-struct kz_words {
+struct kz_enum_names {
     const char *const *words;
     uint8_t count;
 };
 
-extern const struct kz_words kz_entry_type_words;
-extern const struct kz_words kz_result_words;
-extern const struct kz_words kz_kind_words;
-extern const struct kz_words kz_category_words;
-extern const struct kz_words kz_application_state_words;
-extern const struct kz_words kz_access_unit_words;
-extern const struct kz_words kz_role_words;
-extern const struct kz_words kz_member_role_words;
+extern const struct kz_enum_names kz_entry_type_words;
+extern const struct kz_enum_names kz_result_words;
+extern const struct kz_enum_names kz_kind_words;
+extern const struct kz_enum_names kz_category_words;
+extern const struct kz_enum_names kz_application_state_words;
+extern const struct kz_enum_names kz_access_unit_words;
+extern const struct kz_enum_names kz_role_words;
+extern const struct kz_enum_names kz_member_role_words;
 
 /* Returns: whether NUMBER has a spelling. */
-bool kz_word_exists(const struct kz_words *words, unsigned number);
+bool kz_enum_name_exists(const struct kz_enum_names *words, unsigned number);
 
 /* Returns: the spelling of NUMBER, "?" for a number without one. */
-const char *kz_word(const struct kz_words *words, unsigned number);
+const char *kz_enum_name(const struct kz_enum_names *words, unsigned number);
 
 /* Finds the number of the SIZE bytes at TEXT. Returns: false if there is none; OUT_NUMBER is
  * then unchanged. */
-bool kz_word_find(const struct kz_words *words, const char *text, size_t size, uint8_t *out_number);
+bool kz_enum_name_find(const struct kz_enum_names *words, const char *text, size_t size,
+                       uint8_t *out_number);
 
 #endif

@@ -5,28 +5,28 @@
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
-const struct kz_form kz_forms[KZ_FORM_END] = {
-    [KZ_FORM_U8] = {"u8", 1, .is_number = true, .max = UINT8_MAX},
-    [KZ_FORM_U16] = {"u16", 2, .is_number = true, .max = UINT16_MAX},
-    [KZ_FORM_U32] = {"u32", 4, .is_number = true, .max = UINT32_MAX},
+const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END] = {
+    [KZ_FIELD_TYPE_U8] = {"u8", 1, .is_number = true, .max = UINT8_MAX},
+    [KZ_FIELD_TYPE_U16] = {"u16", 2, .is_number = true, .max = UINT16_MAX},
+    [KZ_FIELD_TYPE_U32] = {"u32", 4, .is_number = true, .max = UINT32_MAX},
     /* At most 2^63 − 1, so that every JSON reader can hold it. */
-    [KZ_FORM_U64] = {"u64", 8, .is_number = true, .max = INT64_MAX},
-    [KZ_FORM_I32] = {"i32", 4, .is_number = true, .min = INT32_MIN, .max = INT32_MAX},
-    [KZ_FORM_TIME] = {"time", 8, .is_number = true, .min = INT64_MIN, .max = INT64_MAX},
-    [KZ_FORM_BOOL] = {"bool", 1, .max = 1},
-    [KZ_FORM_WORD] = {"word", 1, .max = UINT8_MAX},
-    [KZ_FORM_SETTING] = {"setting", 1, .max = KZ_SETTING_END - 1},
-    [KZ_FORM_DATE] = {"date", 4, .min = KZ_DATE_FIRST, .max = KZ_DATE_LAST},
-    [KZ_FORM_HOUR] = {"hour", 4, .max = KZ_HOUR_LAST},
-    [KZ_FORM_ID] = {"id", .size = KZ_ID_SIZE},
-    [KZ_FORM_HASH] = {"hash", .size = KZ_HASH_SIZE},
-    [KZ_FORM_TEXT] = {.name = "text"},
-    [KZ_FORM_ADDRESS] = {.name = "address"},
-    [KZ_FORM_MEMBERS] = {.name = "members"},
-    [KZ_FORM_SIGNATURES] = {.name = "signatures"},
+    [KZ_FIELD_TYPE_U64] = {"u64", 8, .is_number = true, .max = INT64_MAX},
+    [KZ_FIELD_TYPE_I32] = {"i32", 4, .is_number = true, .min = INT32_MIN, .max = INT32_MAX},
+    [KZ_FIELD_TYPE_TIME] = {"time", 8, .is_number = true, .min = INT64_MIN, .max = INT64_MAX},
+    [KZ_FIELD_TYPE_BOOL] = {"bool", 1, .max = 1},
+    [KZ_FIELD_TYPE_ENUM] = {"word", 1, .max = UINT8_MAX},
+    [KZ_FIELD_TYPE_SETTING] = {"setting", 1, .max = KZ_SETTING_END - 1},
+    [KZ_FIELD_TYPE_DATE] = {"date", 4, .min = KZ_DATE_FIRST, .max = KZ_DATE_LAST},
+    [KZ_FIELD_TYPE_HOUR] = {"hour", 4, .max = KZ_HOUR_LAST},
+    [KZ_FIELD_TYPE_ID] = {"id", .size = KZ_ID_SIZE},
+    [KZ_FIELD_TYPE_HASH] = {"hash", .size = KZ_HASH_SIZE},
+    [KZ_FIELD_TYPE_TEXT] = {.name = "text"},
+    [KZ_FIELD_TYPE_ADDRESS] = {.name = "address"},
+    [KZ_FIELD_TYPE_MEMBERS] = {.name = "members"},
+    [KZ_FIELD_TYPE_SIGNATURES] = {.name = "signatures"},
 };
 
-int64_t kz_form_get(enum kz_field_form form, const void *member)
+int64_t kz_field_type_get(enum kz_field_form form, const void *member)
 {
     switch (kz_forms[form].size) {
     case 1: return *(const uint8_t *)member;
@@ -38,7 +38,7 @@ int64_t kz_form_get(enum kz_field_form form, const void *member)
     }
 }
 
-void kz_form_set(enum kz_field_form form, void *member, int64_t value)
+void kz_field_type_set(enum kz_field_form form, void *member, int64_t value)
 {
     switch (kz_forms[form].size) {
     case 1: *(uint8_t *)member = (uint8_t)value; break;
@@ -48,21 +48,22 @@ void kz_form_set(enum kz_field_form form, void *member, int64_t value)
     }
 }
 
-bool kz_form_is_valid(enum kz_field_form form, const struct kz_words *words, const void *member)
+bool kz_field_type_is_valid(enum kz_field_form form, const struct kz_enum_names *words,
+                            const void *member)
 {
     const struct kz_text *text = member;
 
-    if (form == KZ_FORM_WORD) return kz_word_exists(words, *(const uint8_t *)member);
-    if (form == KZ_FORM_TEXT)
+    if (form == KZ_FIELD_TYPE_ENUM) return kz_enum_name_exists(words, *(const uint8_t *)member);
+    if (form == KZ_FIELD_TYPE_TEXT)
         return text->size <= KZ_TEXT_SIZE_MAX && kz_utf8_is_text(text->bytes, text->size);
-    if (form == KZ_FORM_ADDRESS)
+    if (form == KZ_FIELD_TYPE_ADDRESS)
         return text->size <= KZ_ADDRESS_SIZE_MAX && kz_utf8_is_printable(text->bytes, text->size);
     if (kz_forms[form].max == 0) return true;
-    int64_t value = kz_form_get(form, member);
+    int64_t value = kz_field_type_get(form, member);
     return value >= kz_forms[form].min && value <= kz_forms[form].max;
 }
 
-void kz_form_write(enum kz_field_form form, const void *member, struct kz_writer *writer)
+void kz_field_type_write(enum kz_field_form form, const void *member, struct kz_writer *writer)
 {
     const struct kz_text *text = member;
 
@@ -72,7 +73,7 @@ void kz_form_write(enum kz_field_form form, const void *member, struct kz_writer
     case 4: kz_write_u32(writer, *(const uint32_t *)member); break;
     case 8: kz_write_u64(writer, *(const uint64_t *)member); break;
     case 0:
-        if (form == KZ_FORM_TEXT)
+        if (form == KZ_FIELD_TYPE_TEXT)
             kz_write_u16(writer, text->size);
         else
             kz_write_u8(writer, (uint8_t)text->size);
@@ -82,7 +83,7 @@ void kz_form_write(enum kz_field_form form, const void *member, struct kz_writer
     }
 }
 
-void kz_form_read(enum kz_field_form form, struct kz_reader *reader, void *member)
+void kz_field_type_read(enum kz_field_form form, struct kz_reader *reader, void *member)
 {
     struct kz_text text = {NULL, 0};
 
@@ -92,7 +93,7 @@ void kz_form_read(enum kz_field_form form, struct kz_reader *reader, void *membe
     case 4: *(uint32_t *)member = kz_read_u32(reader); break;
     case 8: *(uint64_t *)member = kz_read_u64(reader); break;
     case 0:
-        text.size = form == KZ_FORM_TEXT ? kz_read_u16(reader) : kz_read_u8(reader);
+        text.size = form == KZ_FIELD_TYPE_TEXT ? kz_read_u16(reader) : kz_read_u8(reader);
         text.bytes = (const char *)kz_read_bytes(reader, text.size);
         *(struct kz_text *)member = text.bytes == NULL ? (struct kz_text){NULL, 0} : text;
         break;

@@ -1,36 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The forms that values have, in records and in answers: all that depends on a form, but how it is
  * spelled (client/common/json/field_text.h). */
-#ifndef KZ_FORM_H
-#define KZ_FORM_H
+#ifndef KZ_RECORD_FIELD_TYPE_H
+#define KZ_RECORD_FIELD_TYPE_H
 
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/enums.h"
 
 enum kz_field_form {
-    KZ_FORM_U8,
-    KZ_FORM_U16,
-    KZ_FORM_U32,
-    KZ_FORM_U64,
-    KZ_FORM_I32,
-    KZ_FORM_BOOL,    /* u8: 0 or 1; true or false */
-    KZ_FORM_WORD,    /* u8: a number of `words`; its spelling */
-    KZ_FORM_DATE,    /* i32: days since 1970; "2026-11-23" */
-    KZ_FORM_HOUR,    /* i32: minutes since midnight; "18:00" */
-    KZ_FORM_TIME,    /* i64: milliseconds since 1970 UTC; a number. Optional: flag bit 0 */
-    KZ_FORM_ID,      /* 16 bytes; 32 hex digits */
-    KZ_FORM_HASH,    /* 32 bytes; 64 hex digits */
-    KZ_FORM_TEXT,    /* u16 size and that many bytes of UTF-8; a string */
-    KZ_FORM_SETTING, /* u8: enum kz_setting; true, false or left out */
-    KZ_FORM_ADDRESS, /* u8 size and that many bytes without control characters; a string */
-    KZ_FORM_MEMBERS, /* u8 count, then each: u64 id, u8 role, peer and client as addresses, and in
-                        version 2 its key (32); [{id, peer, client, role, key}] */
-    KZ_FORM_SIGNATURES, /* u8 count, then each: u64 node, its key (32), its signature (64);
+    KZ_FIELD_TYPE_U8,
+    KZ_FIELD_TYPE_U16,
+    KZ_FIELD_TYPE_U32,
+    KZ_FIELD_TYPE_U64,
+    KZ_FIELD_TYPE_I32,
+    KZ_FIELD_TYPE_BOOL,       /* u8: 0 or 1; true or false */
+    KZ_FIELD_TYPE_ENUM,       /* u8: a number of `words`; its spelling */
+    KZ_FIELD_TYPE_DATE,       /* i32: days since 1970; "2026-11-23" */
+    KZ_FIELD_TYPE_HOUR,       /* i32: minutes since midnight; "18:00" */
+    KZ_FIELD_TYPE_TIME,       /* i64: milliseconds since 1970 UTC; a number. Optional: flag bit 0 */
+    KZ_FIELD_TYPE_ID,         /* 16 bytes; 32 hex digits */
+    KZ_FIELD_TYPE_HASH,       /* 32 bytes; 64 hex digits */
+    KZ_FIELD_TYPE_TEXT,       /* u16 size and that many bytes of UTF-8; a string */
+    KZ_FIELD_TYPE_SETTING,    /* u8: enum kz_setting; true, false or left out */
+    KZ_FIELD_TYPE_ADDRESS,    /* u8 size and that many bytes without control characters; a string */
+    KZ_FIELD_TYPE_MEMBERS,    /* u8 count, then each: u64 id, u8 role, peer and client as addresses,
+                           and in    version 2 its key (32); [{id, peer, client, role, key}] */
+    KZ_FIELD_TYPE_SIGNATURES, /* u8 count, then each: u64 node, its key (32), its signature (64);
                            [{node, key, signature}], the signature in base64 */
-    KZ_FORM_END,
+    KZ_FIELD_TYPE_END,
 };
 
-struct kz_form {
+struct kz_field_type {
     const char *name; /* in FORMAT.md and PROTOCOL.md */
     uint8_t size;     /* of a value, as bytes and in memory; 0: not always the same */
     bool is_number;   /* and is spelled as one */
@@ -38,18 +38,19 @@ struct kz_form {
     int64_t max;
 };
 
-extern const struct kz_form kz_forms[KZ_FORM_END];
+extern const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END];
 
 /* Read and write the value at MEMBER, of a form with a size of at most 8. */
-int64_t kz_form_get(enum kz_field_form form, const void *member);
-void kz_form_set(enum kz_field_form form, void *member, int64_t value);
+int64_t kz_field_type_get(enum kz_field_form form, const void *member);
+void kz_field_type_set(enum kz_field_form form, void *member, int64_t value);
 
 /* Returns: whether the value at MEMBER is one of FORM. WORDS: of a word. */
-bool kz_form_is_valid(enum kz_field_form form, const struct kz_words *words, const void *member);
+bool kz_field_type_is_valid(enum kz_field_form form, const struct kz_enum_names *words,
+                            const void *member);
 
 /* Writes and reads the value at MEMBER as little-endian bytes. A text then points into what was
  * read. Lists (MEMBERS, SIGNATURES) have a codec of their own. */
-void kz_form_write(enum kz_field_form form, const void *member, struct kz_writer *writer);
-void kz_form_read(enum kz_field_form form, struct kz_reader *reader, void *member);
+void kz_field_type_write(enum kz_field_form form, const void *member, struct kz_writer *writer);
+void kz_field_type_read(enum kz_field_form form, struct kz_reader *reader, void *member);
 
 #endif

@@ -37,22 +37,24 @@ static_assert(KZ_APPLICATION_SIZE + 2 + KZ_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <
 
 static bool is_member(const struct kz_member *member)
 {
-    return kz_form_is_valid(KZ_FORM_U64, NULL, &member->id) &&
-           kz_form_is_valid(KZ_FORM_WORD, &kz_member_role_words, &member->role) &&
-           kz_form_is_valid(KZ_FORM_ADDRESS, NULL, &member->peer) &&
-           kz_form_is_valid(KZ_FORM_ADDRESS, NULL, &member->client);
+    return kz_field_type_is_valid(KZ_FIELD_TYPE_U64, NULL, &member->id) &&
+           kz_field_type_is_valid(KZ_FIELD_TYPE_ENUM, &kz_member_role_words, &member->role) &&
+           kz_field_type_is_valid(KZ_FIELD_TYPE_ADDRESS, NULL, &member->peer) &&
+           kz_field_type_is_valid(KZ_FIELD_TYPE_ADDRESS, NULL, &member->client);
 }
 
 /* Returns: whether a record can carry the field's value; what is left out is zero. Most forms have
  * no value that is not valid, which saves the calls. */
 static inline bool is_valid(const struct kz_field *field, const struct kz_entry *entry)
 {
-    const unsigned always_valid = 1U << KZ_FORM_U16 | 1U << KZ_FORM_U32 | 1U << KZ_FORM_I32 |
-                                  1U << KZ_FORM_ID | 1U << KZ_FORM_HASH;
+    const unsigned always_valid = 1U << KZ_FIELD_TYPE_U16 | 1U << KZ_FIELD_TYPE_U32 |
+                                  1U << KZ_FIELD_TYPE_I32 | 1U << KZ_FIELD_TYPE_ID |
+                                  1U << KZ_FIELD_TYPE_HASH;
     const void *member = (const uint8_t *)entry + field->offset;
 
     if ((always_valid >> field->form & 1) != 0) return true;
-    if (kz_field_is_given(field, entry)) return kz_form_is_valid(field->form, field->words, member);
+    if (kz_field_is_given(field, entry))
+        return kz_field_type_is_valid(field->form, field->words, member);
     return field->since > 0 || *(const int64_t *)member == 0;
 }
 
@@ -94,8 +96,8 @@ static bool encode_members(const struct kz_membership_fields *membership, uint8_
         if (!is_member(member)) return false;
         kz_write_u64(tail, member->id);
         kz_write_u8(tail, member->role);
-        kz_form_write(KZ_FORM_ADDRESS, &member->peer, tail);
-        kz_form_write(KZ_FORM_ADDRESS, &member->client, tail);
+        kz_field_type_write(KZ_FIELD_TYPE_ADDRESS, &member->peer, tail);
+        kz_field_type_write(KZ_FIELD_TYPE_ADDRESS, &member->client, tail);
         if (version > 1) kz_write_bytes(tail, member->key, KZ_PUBLIC_KEY_SIZE);
     }
     return true;
@@ -106,7 +108,7 @@ static bool encode_signatures(const struct kz_checkpoint_fields *checkpoint, str
     kz_write_u8(tail, checkpoint->count);
     for (unsigned i = 0; i < checkpoint->count; i++) {
         const struct kz_node_signature *signature = &checkpoint->signatures[i];
-        if (!kz_form_is_valid(KZ_FORM_U64, NULL, &signature->node)) return false;
+        if (!kz_field_type_is_valid(KZ_FIELD_TYPE_U64, NULL, &signature->node)) return false;
         kz_write_u64(tail, signature->node);
         kz_write_bytes(tail, signature->key, KZ_PUBLIC_KEY_SIZE);
         kz_write_bytes(tail, signature->signature, KZ_SIGNATURE_SIZE);
@@ -118,11 +120,12 @@ static bool encode_signatures(const struct kz_checkpoint_fields *checkpoint, str
 static bool encode_field(const struct kz_field *field, const struct kz_entry *entry,
                          uint8_t version, struct kz_writer *fixed, struct kz_writer *tail)
 {
-    if (field->form == KZ_FORM_MEMBERS) return encode_members(&entry->membership, version, tail);
-    if (field->form == KZ_FORM_SIGNATURES) return encode_signatures(&entry->checkpoint, tail);
+    if (field->form == KZ_FIELD_TYPE_MEMBERS)
+        return encode_members(&entry->membership, version, tail);
+    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return encode_signatures(&entry->checkpoint, tail);
     if (version < field->since) return true;
-    kz_form_write(field->form, (const uint8_t *)entry + field->offset,
-                  kz_field_size(field) > 0 ? fixed : tail);
+    kz_field_type_write(field->form, (const uint8_t *)entry + field->offset,
+                        kz_field_size(field) > 0 ? fixed : tail);
     return is_valid(field, entry);
 }
 
@@ -153,7 +156,7 @@ static void write_signature(struct kz_writer *tail, const struct kz_signature *s
 
 size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capacity)
 {
-    if (!kz_word_exists(&kz_entry_type_words, entry->type) || entry->time < 0) return 0;
+    if (!kz_enum_name_exists(&kz_entry_type_words, entry->type) || entry->time < 0) return 0;
     if (entry->type == KZ_MEMBERSHIP && entry->membership.count > KZ_MEMBERS_MAX) return 0;
     if (entry->type == KZ_CHECKPOINT && entry->checkpoint.count > KZ_MEMBERS_MAX) return 0;
     if (entry->signature.key_size > 0 && entry->signature.signed_at < 0) return 0;
@@ -185,8 +188,8 @@ static bool decode_members(struct kz_reader *tail, uint8_t version,
         struct kz_member *member = &membership->members[i];
         member->id = kz_read_u64(tail);
         member->role = kz_read_u8(tail);
-        kz_form_read(KZ_FORM_ADDRESS, tail, &member->peer);
-        kz_form_read(KZ_FORM_ADDRESS, tail, &member->client);
+        kz_field_type_read(KZ_FIELD_TYPE_ADDRESS, tail, &member->peer);
+        kz_field_type_read(KZ_FIELD_TYPE_ADDRESS, tail, &member->client);
         if (version > 1) kz_read_array(tail, member->key, KZ_PUBLIC_KEY_SIZE);
         if (tail->failed || !is_member(member)) return false;
     }
@@ -203,7 +206,8 @@ static bool decode_signatures(struct kz_reader *tail, struct kz_checkpoint_field
         signature->node = kz_read_u64(tail);
         kz_read_array(tail, signature->key, KZ_PUBLIC_KEY_SIZE);
         kz_read_array(tail, signature->signature, KZ_SIGNATURE_SIZE);
-        if (tail->failed || !kz_form_is_valid(KZ_FORM_U64, NULL, &signature->node)) return false;
+        if (tail->failed || !kz_field_type_is_valid(KZ_FIELD_TYPE_U64, NULL, &signature->node))
+            return false;
     }
     return !tail->failed;
 }
@@ -214,11 +218,12 @@ static bool decode_field(const struct kz_field *field, struct kz_reader *fixed,
 {
     uint8_t version = entry->record[VERSION_OFFSET];
 
-    if (field->form == KZ_FORM_MEMBERS) return decode_members(tail, version, &entry->membership);
-    if (field->form == KZ_FORM_SIGNATURES) return decode_signatures(tail, &entry->checkpoint);
+    if (field->form == KZ_FIELD_TYPE_MEMBERS)
+        return decode_members(tail, version, &entry->membership);
+    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return decode_signatures(tail, &entry->checkpoint);
     if (version < field->since) return true;
-    kz_form_read(field->form, kz_field_size(field) > 0 ? fixed : tail,
-                 (uint8_t *)entry + field->offset);
+    kz_field_type_read(field->form, kz_field_size(field) > 0 ? fixed : tail,
+                       (uint8_t *)entry + field->offset);
     return !tail->failed && is_valid(field, entry);
 }
 
@@ -235,7 +240,7 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
 {
     if (size <= TYPE_OFFSET || record[VERSION_OFFSET] == 0) return KZ_MALFORMED;
     if (record[VERSION_OFFSET] > KZ_RECORD_VERSION) return KZ_NEWER;
-    if (!kz_word_exists(&kz_entry_type_words, record[TYPE_OFFSET])) return KZ_NEWER;
+    if (!kz_enum_name_exists(&kz_entry_type_words, record[TYPE_OFFSET])) return KZ_NEWER;
 
     enum kz_entry_type type = kz_record_type(record);
     const struct kz_schema *schema = kz_schema_of(type);

@@ -28,8 +28,8 @@
  *    (client/common/json): a u64 is at most 2^63 − 1, dates are in the years 1 to 9999, hours are
  * from 00:00 to 99:59, and `time` is not negative.
  * 3. Index, term and result are not part of a record. */
-#ifndef KZ_RECORD_H
-#define KZ_RECORD_H
+#ifndef KZ_RECORD_RECORD_H
+#define KZ_RECORD_RECORD_H
 
 #include "statemachine/base/status.h"
 #include "statemachine/record/enums.h"

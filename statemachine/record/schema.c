@@ -7,13 +7,13 @@
 #include <string.h>
 
 /* A field: its name, form and member of struct kz_entry, and what else struct kz_field says. */
-#define WITH(name, form, member, ...)                                        \
-    {                                                                        \
-        name, KZ_FORM_##form, offsetof(struct kz_entry, member), __VA_ARGS__ \
+#define WITH(name, form, member, ...)                                              \
+    {                                                                              \
+        name, KZ_FIELD_TYPE_##form, offsetof(struct kz_entry, member), __VA_ARGS__ \
     }
 #define RANGE(name, form, member, from, to) WITH(name, form, member, .min = (from), .max = (to))
 #define FIELD(name, form, member)           RANGE(name, form, member, 0, 0)
-#define WORD(name, member, list)            WITH(name, WORD, member, .words = (list))
+#define WORD(name, member, list)            WITH(name, ENUM, member, .words = (list))
 #define OPTIONAL(name, form, member, from, to) \
     WITH(name, form, member, .min = (from), .max = (to), .optional = true)
 /* A field that VERSION of records brought. */
@@ -223,7 +223,7 @@ static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
 
 const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 {
-    KZ_ASSERT(kz_word_exists(&kz_entry_type_words, type));
+    KZ_ASSERT(kz_enum_name_exists(&kz_entry_type_words, type));
     return &schemas[type];
 }
 
@@ -246,7 +246,8 @@ bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entr
     const uint8_t *member = (const uint8_t *)entry + field->offset;
 
     if (field->since > 0) return memcmp(member, none, kz_forms[field->form].size) != 0;
-    return field->form != KZ_FORM_TIME || !field->optional || entry->application.has_applied_at;
+    return field->form != KZ_FIELD_TYPE_TIME || !field->optional ||
+           entry->application.has_applied_at;
 }
 
 bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entry)
@@ -254,10 +255,11 @@ bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entr
     const void *member = (const uint8_t *)entry + field->offset;
 
     if (!kz_field_is_given(field, entry)) return true;
-    if (field->form == KZ_FORM_WORD) return kz_word_exists(field->words, *(const uint8_t *)member);
+    if (field->form == KZ_FIELD_TYPE_ENUM)
+        return kz_enum_name_exists(field->words, *(const uint8_t *)member);
     if (field->max == 0) return true;
-    int64_t value = field->form == KZ_FORM_TEXT ? ((const struct kz_text *)member)->size
-                                                : kz_form_get(field->form, member);
+    int64_t value = field->form == KZ_FIELD_TYPE_TEXT ? ((const struct kz_text *)member)->size
+                                                      : kz_field_type_get(field->form, member);
     return value >= field->min && value <= field->max;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of the fields of every entry type. The record codec, the JSON lines, the options of the
  * command line and the tables of FORMAT.md all use it, so each field is described once. */
-#ifndef KZ_SCHEMA_H
-#define KZ_SCHEMA_H
+#ifndef KZ_RECORD_SCHEMA_H
+#define KZ_RECORD_SCHEMA_H
 
 #include "statemachine/record/field_type.h"
 #include "statemachine/record/record.h"
@@ -14,7 +14,7 @@ struct kz_field {
     const char *name; /* as in RULES.md's braces */
     enum kz_field_form form;
     uint16_t offset; /* of the member in struct kz_entry */
-    const struct kz_words *words;
+    const struct kz_enum_names *words;
     int64_t min;   /* its range in RULES.md; for a text, of its size in bytes */
     int64_t max;   /* 0: any value */
     bool optional; /* a command may leave it out; it is zero then */

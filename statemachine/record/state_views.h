@@ -2,8 +2,8 @@
 /* What the rules tell about things in their state (statemachine/rules/machine.h), and nodes to
  * their clients (client/common/protocol/result_fields.h). Territories, kindergartens and actors are
  * told as the fields of their entries. */
-#ifndef KZ_VIEWS_H
-#define KZ_VIEWS_H
+#ifndef KZ_RECORD_STATE_VIEWS_H
+#define KZ_RECORD_STATE_VIEWS_H
 
 #include "statemachine/record/record.h"
 

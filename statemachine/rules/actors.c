@@ -22,7 +22,7 @@ static bool has_administrator(const struct kz_machine *machine, uint32_t except)
     return false;
 }
 
-enum kz_result kz_judge_actor(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_actor_fields *fields = &it->entry->actor_entry;
     bool needs_kindergarten = fields->role == KZ_ROLE_KINDERGARTEN;
@@ -36,7 +36,7 @@ enum kz_result kz_judge_actor(const struct kz_machine *machine, struct kz_case *
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_actor(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_actor(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_actor_fields *fields = &it->entry->actor_entry;
     uint32_t slot = kz_actor_find(machine, fields->number);

@@ -62,7 +62,7 @@ void kz_application_put(struct kz_machine *machine, uint32_t slot)
     stand(machine, slot, true);
 }
 
-void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_move to)
+void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to)
 {
     struct kz_application *application = kz_application_lift(machine, slot);
     KZ_ASSERT(kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
@@ -78,19 +78,19 @@ void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_mo
 void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state)
 {
     KZ_ASSERT(state == KZ_WAITING || state == KZ_RESTING);
-    kz_application_move(machine, slot, (struct kz_move){.state = state});
+    kz_application_move(machine, slot, (struct kz_transition){.state = state});
 }
 
 void kz_application_owe(struct kz_machine *machine, uint32_t slot)
 {
-    kz_application_move(machine, slot, (struct kz_move){KZ_WAITING, .flags = KZ_FLAG_OWED});
+    kz_application_move(machine, slot, (struct kz_transition){KZ_WAITING, .flags = KZ_FLAG_OWED});
 }
 
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state)
 {
     KZ_ASSERT(state == KZ_ENROLLED || state == KZ_WITHDRAWN);
     const struct kz_application *application = kz_application_at(machine, slot);
-    kz_application_move(machine, slot, (struct kz_move){.state = state});
+    kz_application_move(machine, slot, (struct kz_transition){.state = state});
     struct kz_plan plan = *kz_plan_of(machine, slot);
     plan.count = 0;
     kz_plan_set(machine, slot, plan);
@@ -139,7 +139,7 @@ static bool is_before_birth(const struct kz_machine *machine, uint32_t territory
 }
 
 /* R14. */
-enum kz_result kz_judge_application(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application_fields *fields = &it->entry->application;
 
@@ -152,7 +152,7 @@ enum kz_result kz_judge_application(const struct kz_machine *machine, struct kz_
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_application(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_application(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application_fields *fields = &it->entry->application;
     uint32_t slot = kz_table_add(&machine->applications);
@@ -172,14 +172,14 @@ void kz_carry_out_application(struct kz_machine *machine, const struct kz_case *
 }
 
 /* R15. */
-void kz_carry_out_reclassify(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_reclassify(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_application_lift(machine, it->application)->category = it->entry->reclassify.category;
     kz_application_put(machine, it->application);
 }
 
 /* R15a. */
-enum kz_result kz_judge_correct(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_correct_fields *fields = &it->entry->correct;
     const struct kz_application *application = kz_application_at(machine, it->application);
@@ -195,7 +195,7 @@ enum kz_result kz_judge_correct(const struct kz_machine *machine, struct kz_case
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_correct(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_correct(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_correct_fields *fields = &it->entry->correct;
     struct kz_application *application = kz_application_lift(machine, it->application);
@@ -208,7 +208,7 @@ void kz_carry_out_correct(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R16. */
-void kz_carry_out_withdraw(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_withdraw(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
 
@@ -217,7 +217,7 @@ void kz_carry_out_withdraw(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R16a. */
-enum kz_result kz_judge_reinstate(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
@@ -227,21 +227,21 @@ enum kz_result kz_judge_reinstate(const struct kz_machine *machine, struct kz_ca
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_reinstate(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_reinstate(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_index_add_at(&machine->child_index, &it->children, it->application);
     kz_application_enter(machine, it->application, KZ_WAITING);
 }
 
 /* R18a. */
-void kz_carry_out_ready(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_ready(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_application_enter(machine, it->application, KZ_WAITING);
     kz_application_at(machine, it->application)->unused = 0;
 }
 
 /* R15b. */
-void kz_carry_out_secret(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_secret(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_application *application = kz_application_at(machine, it->application);
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, it->application, &application->marks);
@@ -249,7 +249,7 @@ void kz_carry_out_secret(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R38. */
-enum kz_result kz_judge_redate(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_redate_fields *fields = &it->entry->redate;
     const struct kz_application *application = kz_application_at(machine, it->application);
@@ -263,14 +263,14 @@ enum kz_result kz_judge_redate(const struct kz_machine *machine, struct kz_case 
     return kz_is_in(application, CORRECTABLE) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_carry_out_redate(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_redate(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_application_lift(machine, it->application)->applied_at = it->entry->redate.applied_at;
     kz_application_put(machine, it->application);
 }
 
 /* R18b. */
-void kz_carry_out_rest(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_rest(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_application_enter(machine, it->application, KZ_RESTING);
 }

@@ -20,7 +20,7 @@ static uint32_t granted_share(const struct kz_machine *machine,
 }
 
 /* R17. */
-enum kz_result kz_judge_claim(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
@@ -54,18 +54,18 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_
         kz_bulletin_take(machine, share, 1);
     else
         kz_place_add_open(machine, place, -1);
-    struct kz_move referral = {KZ_REFERRED, .flags = by_grant ? KZ_FLAG_BY_GRANT : 0, .held = place,
-                               .since = it->index, .last_day = last_day};
+    struct kz_transition referral = {KZ_REFERRED, .flags = by_grant ? KZ_FLAG_BY_GRANT : 0,
+                                     .held = place, .since = it->index, .last_day = last_day};
     kz_application_move(machine, it->application, referral);
 }
 
-void kz_carry_out_claim(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_claim(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_claim_take(machine, it, it->place, it->share);
 }
 
 /* R18. */
-void kz_carry_out_decline(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_decline(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
 
@@ -80,7 +80,7 @@ void kz_carry_out_decline(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R36. */
-enum kz_result kz_judge_extend(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
@@ -93,7 +93,7 @@ enum kz_result kz_judge_extend(const struct kz_machine *machine, struct kz_case 
     return application->state == KZ_REFERRED ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_carry_out_extend(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_extend(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_application *application = kz_application_lift(machine, it->application);
     application->last_day = it->entry->extend.last_day;
@@ -102,7 +102,7 @@ void kz_carry_out_extend(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R37. The place is nowhere any more. */
-void kz_carry_out_revoke(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_revoke(struct kz_machine *machine, const struct kz_case *it)
 {
     uint8_t flags = kz_application_at(machine, it->application)->flags;
     if ((flags & KZ_FLAG_BY_GRANT) != 0)
@@ -112,7 +112,7 @@ void kz_carry_out_revoke(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R21. */
-void kz_carry_out_enrol(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_enrol(struct kz_machine *machine, const struct kz_case *it)
 {
     kz_application_end(machine, it->application, KZ_ENROLLED);
 }

@@ -100,7 +100,7 @@ static void write_later(struct kz_writer *canon, enum kz_entry_type type, const 
             (const uint8_t *)fields + field->offset - offsetof(struct kz_entry, kindergarten);
         if (field->since == 0 || memcmp(member, none, kz_forms[field->form].size) == 0) continue;
         kz_write_u8(canon, i);
-        kz_form_write(field->form, member, canon);
+        kz_field_type_write(field->form, member, canon);
     }
 }
 

@@ -2,8 +2,8 @@
 /* What the files of this folder offer each other, from the lowest floor up: a file calls only those
  * before it. Private to statemachine/rules (and its tests). Slots name records; one that is given
  * is that of a living record unless said otherwise. */
-#ifndef KZ_RULES_H
-#define KZ_RULES_H
+#ifndef KZ_RULES_INTERNAL_H
+#define KZ_RULES_INTERNAL_H
 
 #include "statemachine/rules/state.h"
 
@@ -243,7 +243,7 @@ struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t 
 void kz_application_put(struct kz_machine *machine, uint32_t slot);
 
 /* A state, and what belongs to it in struct kz_application. */
-struct kz_move {
+struct kz_transition {
     uint8_t state;
     uint8_t flags;
     uint32_t held;
@@ -253,7 +253,7 @@ struct kz_move {
 
 /* Every change of state. A grant that it held ends; a place that it held is the caller's to move.
  */
-void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_move to);
+void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to);
 
 /* The moves to `waiting` or `resting`; to `waiting` and owed; to `enrolled` or `withdrawn`. */
 void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state);
@@ -325,9 +325,9 @@ struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot)
 /* ---- The rules, two functions for each entry type. What the case names is there, and who asks may
  * ask it. ---- */
 
-#define KZ_RULE_OF(type)                                                                  \
-    enum kz_result kz_judge_##type(const struct kz_machine *machine, struct kz_case *it); \
-    void kz_carry_out_##type(struct kz_machine *machine, const struct kz_case *it);
+#define KZ_RULE_OF(type)                                                                     \
+    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_case *it); \
+    void kz_execute_##type(struct kz_machine *machine, const struct kz_case *it);
 KZ_RULE_OF(territory)
 KZ_RULE_OF(policy)
 KZ_RULE_OF(calendar)

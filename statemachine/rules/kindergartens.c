@@ -62,7 +62,7 @@ static void take_back_all(struct kz_machine *machine, uint32_t slot)
 }
 
 /* R13. */
-enum kz_result kz_judge_kindergarten(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_kindergarten_fields *fields = &it->entry->kindergarten;
 
@@ -73,7 +73,7 @@ enum kz_result kz_judge_kindergarten(const struct kz_machine *machine, struct kz
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_kindergarten(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_kindergarten_fields *fields = &it->entry->kindergarten;
     uint32_t slot = it->kindergarten;
@@ -95,13 +95,13 @@ void kz_carry_out_kindergarten(struct kz_machine *machine, const struct kz_case 
 }
 
 /* R19. */
-enum kz_result kz_judge_vacancy(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_case *it)
 {
     if (!kz_kindergarten_at(machine, it->kindergarten)->fields.open) return KZ_RESULT_CLOSED;
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_vacancy(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_vacancy(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_places_fields *fields = &it->entry->places;
     uint32_t slot = kz_place_of(machine, it->kindergarten, fields->birth_year, fields->kind);
@@ -109,7 +109,7 @@ void kz_carry_out_vacancy(struct kz_machine *machine, const struct kz_case *it)
 }
 
 /* R20. */
-enum kz_result kz_judge_retract(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_places_fields *fields = &it->entry->places;
     uint32_t territory = kz_kindergarten_at(machine, it->kindergarten)->fields.territory;
@@ -122,7 +122,7 @@ enum kz_result kz_judge_retract(const struct kz_machine *machine, struct kz_case
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_retract(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_retract(struct kz_machine *machine, const struct kz_case *it)
 {
     take_back(machine, it->place, (uint64_t)it->entry->places.places);
 }

@@ -17,8 +17,8 @@
 #define FAMILY        (STAFF | 1U << KZ_PORTAL)
 #define KINDERGARTEN  (ADMINISTRATOR | 1U << KZ_ROLE_KINDERGARTEN)
 
-#define CHANGE(type) .carry_out = kz_carry_out_##type
-#define RULE(type)   .judge = kz_judge_##type, CHANGE(type)
+#define CHANGE(type) .carry_out = kz_execute_##type
+#define RULE(type)   .judge = kz_validate_##type, CHANGE(type)
 #define AT(member)   offsetof(struct kz_entry, member)
 
 static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
@@ -43,8 +43,8 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
     [KZ_VACANCY] = {RULE(vacancy), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_RETRACT] = {RULE(retract), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_ENROL] = {CHANGE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
-    [KZ_PUBLISH] = {.judge = kz_judge_clock, CHANGE(publish), .territory = AT(clock.territory)},
-    [KZ_MORNING] = {.judge = kz_judge_clock, CHANGE(morning), .territory = AT(clock.territory)},
+    [KZ_PUBLISH] = {.judge = kz_validate_clock, CHANGE(publish), .territory = AT(clock.territory)},
+    [KZ_MORNING] = {.judge = kz_validate_clock, CHANGE(morning), .territory = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
     [KZ_SECRET] = {CHANGE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
     [KZ_REST] = {CHANGE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,

@@ -8,8 +8,8 @@
  * 3. A refused entry changes nothing but what R29 remembers.
  * 4. The digest is the sum (modulo 2^128) of the hashes of all that the rules can see, kept up to
  *    date by each change; it is a function of that content, not of slots or of the way there. */
-#ifndef KZ_MACHINE_H
-#define KZ_MACHINE_H
+#ifndef KZ_RULES_MACHINE_H
+#define KZ_RULES_MACHINE_H
 
 #include "statemachine/base/allocator.h"
 #include "statemachine/record/record.h"

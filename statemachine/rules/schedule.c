@@ -16,7 +16,7 @@ static bool is_due(const struct kz_territory *territory, enum kz_entry_type type
 }
 
 /* R22, R23. */
-enum kz_result kz_judge_clock(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_territory *territory = kz_territory_at(machine, it->territory);
     const struct kz_entry *entry = it->entry;
@@ -27,7 +27,7 @@ enum kz_result kz_judge_clock(const struct kz_machine *machine, struct kz_case *
 /* ---- The evening ---- */
 
 /* R22. */
-void kz_carry_out_publish(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_publish(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_territory *territory = kz_territory_at(machine, it->territory);
 
@@ -45,7 +45,7 @@ static void lapse(struct kz_machine *machine, const struct kz_territory *territo
 {
     const struct kz_application *application = kz_application_at(machine, slot);
     int32_t stop_list_days = territory->policy.stop_list_days;
-    struct kz_move pause = {KZ_PAUSED, .last_day = date + stop_list_days};
+    struct kz_transition pause = {KZ_PAUSED, .last_day = date + stop_list_days};
     bool by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0;
 
     kz_place_give_back(machine, application->held);
@@ -121,7 +121,7 @@ static int32_t access_last_day(const struct kz_machine *machine,
 }
 
 /* R23. */
-void kz_carry_out_morning(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_morning(struct kz_machine *machine, const struct kz_case *it)
 {
     int32_t date = it->entry->clock.date;
     struct kz_territory *territory = kz_territory_at(machine, it->territory);
@@ -145,7 +145,7 @@ void kz_carry_out_morning(struct kz_machine *machine, const struct kz_case *it)
 /* ---- The calls ---- */
 
 /* R25. */
-enum kz_result kz_judge_grant(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     struct kz_turns turns;
@@ -158,7 +158,7 @@ enum kz_result kz_judge_grant(const struct kz_machine *machine, struct kz_case *
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_grant(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_grant(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     struct kz_queue *queue = kz_queue_at(machine, application->queue);
@@ -178,7 +178,7 @@ void kz_carry_out_grant(struct kz_machine *machine, const struct kz_case *it)
     else
         kz_application_move(
             machine, it->application,
-            (struct kz_move){KZ_CALLED, .held = turn->bulletin, .since = it->index});
+            (struct kz_transition){KZ_CALLED, .held = turn->bulletin, .since = it->index});
     for (unsigned i = 0; i < count; i++) {
         if (kz_application_at(machine, twins[i])->state == KZ_WAITING)
             kz_application_owe(machine, twins[i]);

@@ -19,8 +19,8 @@
  * 3. An application stands in exactly the set that its state names; only `waiting` is ever owed.
  * 4. In every bulletin in priority, grants + calls due ≤ free places.
  * 5. An application with KZ_FLAG_PLANNED, and no other, has a plan. */
-#ifndef KZ_STATE_H
-#define KZ_STATE_H
+#ifndef KZ_RULES_STATE_H
+#define KZ_RULES_STATE_H
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/checksum.h"

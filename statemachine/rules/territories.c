@@ -20,7 +20,7 @@ static const struct kz_policy_fields policy_at_first = {
 };
 
 /* R10. */
-void kz_carry_out_territory(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_territory(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_territory_fields *fields = &it->entry->territory;
     uint32_t slot = kz_territory_find(machine, fields->territory);
@@ -62,7 +62,7 @@ static void fit_queues(struct kz_machine *machine, const struct kz_territory *te
 }
 
 /* R11. */
-enum kz_result kz_judge_policy(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_policy_fields *fields = &it->entry->policy;
     const struct kz_policy_fields *policy = &kz_territory_at(machine, it->territory)->policy;
@@ -72,7 +72,7 @@ enum kz_result kz_judge_policy(const struct kz_machine *machine, struct kz_case 
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_policy(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_policy(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_territory *territory = kz_territory_at(machine, it->territory);
     struct kz_policy_fields policy = it->entry->policy;
@@ -102,7 +102,7 @@ static void move_last_days(struct kz_machine *machine, const struct kz_territory
 }
 
 /* R12. */
-void kz_carry_out_calendar(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_calendar(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_calendar_fields *fields = &it->entry->calendar;
     bool is_lost = kz_calendar_is_working(machine, fields->date) && !fields->working;

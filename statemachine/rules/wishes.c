@@ -15,7 +15,7 @@ static bool is_no_list(const uint32_t kindergartens[static KZ_WISHES_MAX])
 }
 
 /* R31. */
-enum kz_result kz_judge_wish(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
@@ -29,7 +29,7 @@ enum kz_result kz_judge_wish(const struct kz_machine *machine, struct kz_case *i
     return KZ_RESULT_OK;
 }
 
-void kz_carry_out_wish(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_wish(struct kz_machine *machine, const struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
@@ -41,11 +41,11 @@ void kz_carry_out_wish(struct kz_machine *machine, const struct kz_case *it)
     kz_application_lift(machine, it->application);
     kz_plan_set(machine, it->application, plan);
     kz_application_put(machine, it->application);
-    if (application->state == KZ_RESTING && it->wish_count > 0) kz_carry_out_ready(machine, it);
+    if (application->state == KZ_RESTING && it->wish_count > 0) kz_execute_ready(machine, it);
 }
 
 /* R35. */
-enum kz_result kz_judge_twin(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_case *it)
 {
     const struct kz_application *application = kz_application_at(machine, it->application);
     bool is_live = kz_is_in(application, KZ_IN_LIVE);
@@ -58,7 +58,7 @@ enum kz_result kz_judge_twin(const struct kz_machine *machine, struct kz_case *i
     return is_live ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_carry_out_twin(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_twin(struct kz_machine *machine, const struct kz_case *it)
 {
     struct kz_plan plan = *kz_plan_of(machine, it->application);
     plan.twin = (uint32_t)it->entry->twin.twin;

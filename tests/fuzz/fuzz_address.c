@@ -10,11 +10,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static uint8_t bytes[KZ_ADDRESS_BYTES_MAX];
-    struct kz_address address;
+    static uint8_t bytes[KZ_SUBSCRIPTION_BYTES_MAX];
+    struct kz_subscription address;
 
-    if (!kz_address_decode(data, size, &address)) return 0;
-    KZ_ASSERT(kz_address_encode(&address, bytes) == size && memcmp(bytes, data, size) == 0);
+    if (!kz_subscription_decode(data, size, &address)) return 0;
+    KZ_ASSERT(kz_subscription_encode(&address, bytes) == size && memcmp(bytes, data, size) == 0);
     free(address.text);
     return 0;
 }

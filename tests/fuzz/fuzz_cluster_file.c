@@ -10,8 +10,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static struct kz_known_cluster cluster;
-    static struct kz_known_cluster back;
+    static struct kz_trusted_cluster cluster;
+    static struct kz_trusted_cluster back;
     char text[KZ_CLUSTER_FILE_SIZE_MAX];
     char again[KZ_CLUSTER_FILE_SIZE_MAX];
     struct kz_error error;

@@ -11,14 +11,14 @@
 #include <string.h>
 
 #define HEAD      7 /* any checksum of a head */
-#define FILE_SIZE (2 * KZ_JOURNAL_RECORD_MAX)
+#define FILE_SIZE (2 * KZ_WAL_RECORD_MAX)
 
 static uint8_t content[FILE_SIZE];
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
-                                    bool to_write, struct kz_error *error)
+enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
+                                struct kz_error *error)
 {
     (void)directory;
     (void)to_write;
@@ -27,13 +27,13 @@ enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *d
     return KZ_OK;
 }
 
-void kz_progress_close(struct kz_progress_file *file)
+void kz_append_close(struct kz_append_file *file)
 {
     (void)file;
 }
 
-enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
-                                     const void *bytes, size_t size, struct kz_error *error)
+enum kz_status kz_wal_file_write(const struct kz_append_file *file, size_t offset,
+                                 const void *bytes, size_t size, struct kz_error *error)
 {
     (void)file;
     (void)error;
@@ -41,15 +41,15 @@ enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t
     return KZ_OK;
 }
 
-enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
+enum kz_status kz_wal_file_sync(const struct kz_append_file *file, struct kz_error *error)
 {
     (void)file;
     (void)error;
     return KZ_OK;
 }
 
-enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
-                                    void *out, struct kz_error *error)
+enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset, size_t size,
+                                void *out, struct kz_error *error)
 {
     (void)error;
     KZ_ASSERT(offset + size <= file->size);
@@ -58,17 +58,17 @@ enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t 
 }
 
 /* Appends what RECORD says once more. */
-static void append(struct kz_journal *journal, const struct kz_journal_record *record)
+static void append(struct kz_logger_write *journal, const struct kz_wal_record *record)
 {
     const struct kz_batch *batch = record->entries;
-    uint8_t results[KZ_JOURNAL_RECORD_MAX];
+    uint8_t results[KZ_WAL_RECORD_MAX];
     memcpy(results, record->results, record->result_count);
     const struct kz_log_write write = {.batches = &batch,
                                        .batch_count = batch != NULL,
                                        .results = results,
                                        .result_count = record->result_count};
-    kz_journal_begin(journal);
-    enum kz_status status = kz_journal_append(journal, HEAD, &write, NULL);
+    kz_wal_begin(journal);
+    enum kz_status status = kz_wal_append(journal, HEAD, &write, NULL);
     KZ_ASSERT(status == KZ_OK);
 }
 
@@ -76,26 +76,26 @@ static void append(struct kz_journal *journal, const struct kz_journal_record *r
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static uint8_t before[FILE_SIZE];
-    struct kz_journal journal;
-    struct kz_journal_record record;
+    struct kz_logger_write journal;
+    struct kz_wal_record record;
     struct kz_error error;
-    if (size < 20 || size + 12 > KZ_JOURNAL_RECORD_MAX) return 0;
+    if (size < 20 || size + 12 > KZ_WAL_RECORD_MAX) return 0;
 
     memset(content, 0, sizeof content);
     kz_put_u32(content + 8, (uint32_t)size + 12);
     memcpy(content + 12, data, size);
     kz_put_u64(content, kz_hash64(content + 8, size + 4, HEAD));
-    memcpy(content + KZ_JOURNAL_RECORD_MAX, content, size + 12);
-    enum kz_status status = kz_journal_open("", false, &journal, &error);
+    memcpy(content + KZ_WAL_RECORD_MAX, content, size + 12);
+    enum kz_status status = kz_wal_open("", false, &journal, &error);
     KZ_ASSERT(status == KZ_OK);
-    if (kz_journal_next(&journal, HEAD, &record, &error) == KZ_OK) {
+    if (kz_wal_next(&journal, HEAD, &record, &error) == KZ_OK) {
         memcpy(before, content, sizeof content);
         append(&journal, &record);
         KZ_ASSERT(memcmp(before, content, sizeof content) == 0);
         kz_batch_release(record.entries);
-        status = kz_journal_next(&journal, HEAD, &record, &error);
+        status = kz_wal_next(&journal, HEAD, &record, &error);
         KZ_ASSERT(status == KZ_CORRUPT);
     }
-    kz_journal_close(&journal);
+    kz_wal_close(&journal);
     return 0;
 }

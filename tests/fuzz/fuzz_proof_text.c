@@ -19,7 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check(const struct kz_proof_text *proof)
 {
-    struct kz_known_cluster known = {.count = 3};
+    struct kz_trusted_cluster known = {.count = 3};
     struct kz_signers signers;
     struct kz_error error;
     char root[2 * KZ_HASH_SIZE + 1];

@@ -3,6 +3,6 @@
 if(TARGET kz_statemachine AND NOT KZ_SANITIZE AND NOT KZ_COVERAGE)
     add_test(NAME layers COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/check_layers.py ${PROJECT_SOURCE_DIR}
         ${PROJECT_BINARY_DIR}
-        $<TARGET_FILE:kz_statemachine> $<TARGET_FILE:kz_queue> $<TARGET_FILE:kz_image>
+        $<TARGET_FILE:kz_statemachine> $<TARGET_FILE:kz_containers> $<TARGET_FILE:kz_image>
         $<TARGET_FILE:kz_record>)
 endif()

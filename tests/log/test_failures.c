@@ -363,7 +363,8 @@ static void a_newer_format_is_told_apart(void **state)
     (void)snprintf(path, sizeof path, "%s/ledger", directory);
     assert_int_equal(kz_store_open(path, false, 0, &store, &error), KZ_OK);
     assert_int_equal(kz_transaction_begin_write(store, 0, &error, &transaction), KZ_OK);
-    assert_int_equal(kz_table_replace(&transaction, KZ_TABLE_HEAD, 0, sizeof bytes, &room), KZ_OK);
+    assert_int_equal(
+        kz_store_table_replace(&transaction, KZ_STORE_TABLE_HEAD, 0, sizeof bytes, &room), KZ_OK);
     memcpy(room, bytes, sizeof bytes);
     assert_int_equal(kz_transaction_commit(&transaction), KZ_OK);
     kz_store_close(store);

@@ -239,13 +239,13 @@ static void the_published_ledger_is_the_stored_one(void **state)
     struct kz_log *log = open_log(directory);
     append(log, 300, 1);
 
-    assert_int_equal(kz_published_tiles(log, 301, &tiles, &error), KZ_NOT_FOUND);
-    assert_int_equal(kz_published_tiles(log, 300, &tiles, &error), KZ_OK);
+    assert_int_equal(kz_tlog_tiles(log, 301, &tiles, &error), KZ_NOT_FOUND);
+    assert_int_equal(kz_tlog_tiles(log, 300, &tiles, &error), KZ_OK);
     assert_int_equal(kz_tiles_size(tiles), 300);
     kz_tiles_destroy(tiles);
 
-    assert_int_equal(kz_published_bundle(log, &full, bundle, &size, &error), KZ_OK);
-    assert_int_equal(kz_published_bundle(log, &rest, bundle, &size, &error), KZ_OK);
+    assert_int_equal(kz_tlog_bundle(log, &full, bundle, &size, &error), KZ_OK);
+    assert_int_equal(kz_tlog_bundle(log, &rest, bundle, &size, &error), KZ_OK);
     const uint8_t *next = bundle;
     for (uint64_t index = 257; index <= 300; index++) {
         uint8_t record[KZ_RECORD_SIZE_MAX];
@@ -256,7 +256,7 @@ static void the_published_ledger_is_the_stored_one(void **state)
     }
     assert_ptr_equal(next, bundle + size);
     rest.width++;
-    assert_int_equal(kz_published_bundle(log, &rest, bundle, &size, &error), KZ_NOT_FOUND);
+    assert_int_equal(kz_tlog_bundle(log, &rest, bundle, &size, &error), KZ_NOT_FOUND);
     kz_log_close(log);
 }
 

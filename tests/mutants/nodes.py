@@ -3,12 +3,12 @@
 
 MUTANTS = [
     ("ack-before-sync: what is only ordered to be written counts as durable",
-     "    kz_storing_begin_step(core);\n",
+     "    kz_storage_begin_step(core);\n",
      """    if (core->phase == KZ_RUNNING) {
         const struct kz_event early = {.type = KZ_EVENT_STORED, .ticket = core->storing.last_ticket};
         kz_events_take(core, &early);
     }
-    kz_storing_begin_step(core);
+    kz_storage_begin_step(core);
 """),
     ("vote-lost: the term is made durable, and not whom it voted for",
      "core->vote = *vote;", "core->vote = *vote;\n    core->vote.voted_for = 0;"),
@@ -29,7 +29,7 @@ MUTANTS = [
      "if (status == KZ_NOT_FOUND || status == KZ_IO) return status;",
      "if (status == KZ_NOT_FOUND || status == KZ_IO) return KZ_NOT_FOUND;"),
     ("record-not-synced: a record of the write-ahead log is acknowledged without a sync",
-     "    if (status == KZ_OK) status = kz_journal_file_sync(&journal->file, error);\n", ""),
+     "    if (status == KZ_OK) status = kz_wal_file_sync(&journal->file, error);\n", ""),
     ("two-transactions: entries and head are committed one after the other",
      "    return kz_blocks_append(transaction, head, write->results, write->result_count);\n",
      """    status = kz_blocks_append(transaction, head, write->results, write->result_count);

@@ -55,7 +55,7 @@ MUTANTS = [
     ("R23 who lets a referral lapse is called again", "else if (territory->policy.by_wishes == KZ_SETTING_ON)\n        kz_application_enter", "else if (false)\n        kz_application_enter"),
     ("R26 a day that became free is lost", "if (!is_lost || machine->rules < 4) return;", "return;"),
     ("R26 the last day before it moves too", "(struct kz_rank_key){date, 0, 0}", "(struct kz_rank_key){date - 1, 0, 0}"),
-    ("R31 a wish leaves a family resting", "&& it->wish_count > 0) kz_carry_out_ready", "&& false) kz_carry_out_ready"),
+    ("R31 a wish leaves a family resting", "&& it->wish_count > 0) kz_execute_ready", "&& false) kz_execute_ready"),
     ("R31 the same kindergarten counts twice", "kindergartens[j] == 0 || kindergartens[j] == kindergartens[i]", "kindergartens[j] == 0"),
     ("R18 a declined kindergarten stays on the list", "    kz_plan_decline(machine, it->application, application->held);\n", ""),
     ("R32 a twin's kindergarten does not count", "plan->places[wish] == twin->held", "false"),

@@ -28,7 +28,7 @@ struct attack {
     const struct kz_plan *plan;
     uint32_t next; /* fault */
     struct kz_sim sim;
-    struct kz_families families;
+    struct kz_family_model families;
     struct kz_checks checks;
     struct kz_harm harm;
     struct kz_sim_steward steward;
@@ -43,8 +43,8 @@ static void after_step(void *context, struct kz_sim_node *node)
 /* One millisecond. */
 static void tick(struct attack *attack)
 {
-    kz_verdict->at_ms = attack->sim.now_ms;
-    kz_verdict->trace = attack->sim.trace;
+    kz_membership_check_result->at_ms = attack->sim.now_ms;
+    kz_membership_check_result->trace = attack->sim.trace;
     kz_harm_run(&attack->harm);
     kz_families_run(&attack->families);
     kz_steward_run(&attack->steward);
@@ -161,7 +161,7 @@ static void recover(struct attack *attack)
             kz_broken("no majority is whole within %d ms of healing", SETTLE_MS);
         tick(attack);
     }
-    kz_verdict->recover_ms = attack->sim.now_ms - begun_ms;
+    kz_membership_check_result->recover_ms = attack->sim.now_ms - begun_ms;
 }
 
 static bool is_converged(const struct attack *attack)
@@ -197,7 +197,8 @@ static void settle(struct attack *attack)
         if (attack->sim.now_ms > end) {
             const struct kz_errand *errand = &attack->families.errands[waiting];
             kz_broken("command %u, %s, is not settled %d ms after healing (state %d)", waiting + 1,
-                      kz_word(&kz_entry_type_words, errand->entry.type), SETTLE_MS, errand->state);
+                      kz_enum_name(&kz_entry_type_words, errand->entry.type), SETTLE_MS,
+                      errand->state);
         }
         tick(attack);
     }
@@ -226,10 +227,10 @@ static FILE *open_journal(const struct kz_plan *plan)
     return file;
 }
 
-void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
+void kz_attack(const struct kz_plan *plan, struct kz_membership_check_result *verdict)
 {
     static struct attack attack;
-    kz_verdict = verdict;
+    kz_membership_check_result = verdict;
     attack.plan = plan;
     struct kz_sim_options options = plan->options;
     options.names_keys = true; /* all whom a node knows may be gone when it comes back */
@@ -255,7 +256,7 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     if (plan->mode == KZ_MODE_BEYOND) kz_go_beyond(&attack.sim, &attack.checks);
 
     verdict->answers = attack.families.answers;
-    kz_families_finish(&attack.families);
+    kz_family_model_finish(&attack.families);
     kz_steward_finish(&attack.steward);
     kz_harm_finish(&attack.harm);
     kz_sim_finish(&attack.sim);
@@ -263,9 +264,9 @@ void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
     verdict->passed = true;
 }
 
-void kz_attack_apart(const struct kz_plan *plan, struct kz_verdict *out_verdict)
+void kz_attack_apart(const struct kz_plan *plan, struct kz_membership_check_result *out_verdict)
 {
-    struct kz_verdict *shared =
+    struct kz_membership_check_result *shared =
         mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     KZ_ASSERT(shared != MAP_FAILED);
     (void)fflush(NULL);

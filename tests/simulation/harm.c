@@ -161,7 +161,7 @@ static bool may_lose(const struct kz_harm *harm, uint64_t id, uint64_t index)
         if (other == id) continue;
         bad += harm->is_out[other] || harm->is_worn[other] ||
                (disk->medium != NULL &&
-                kz_sim_medium_is_rotten(disk->medium, KZ_TABLE_ENTRIES, first, last));
+                kz_sim_medium_is_rotten(disk->medium, KZ_STORE_TABLE_ENTRIES, first, last));
     }
     return bad <= (harm->sim->options.nodes - 1) / 2;
 }
@@ -212,7 +212,7 @@ static bool remembers(struct kz_harm *harm, struct kz_sim_node *witness, uint64_
     const struct kz_peer *peer = kz_peers_find(witness->core, id);
     if (peer == NULL) return false;
     const struct kz_durable now = durable_of(copy);
-    const struct kz_durable heard = kz_hellos_heard_of(witness->core, peer);
+    const struct kz_durable heard = kz_peer_admission_heard_of(witness->core, peer);
     return kz_durable_has_fallen(&now, &heard);
 }
 
@@ -521,7 +521,7 @@ void kz_harm_heal(struct kz_harm *harm)
         look_after(harm, id);
 }
 
-void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *families,
+void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_family_model *families,
                   const struct kz_checks *checks)
 {
     *harm = (struct kz_harm){.sim = sim, .families = families, .checks = checks};

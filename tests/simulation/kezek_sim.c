@@ -48,7 +48,7 @@ static double seconds(void)
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void tell(const struct kz_plan *plan, const struct kz_verdict *verdict)
+static void tell(const struct kz_plan *plan, const struct kz_membership_check_result *verdict)
 {
     printf("seed %" PRIu64 " %s trace %016" PRIx64 " ms %" PRIu64 " entries %" PRIu64
            " answers %" PRIu64 " faults %u recovered_ms %" PRIu64 "\n",
@@ -57,7 +57,7 @@ static void tell(const struct kz_plan *plan, const struct kz_verdict *verdict)
 }
 
 static void write_shrunk(const struct options *options, const struct kz_plan *plan,
-                         const struct kz_verdict *verdict)
+                         const struct kz_membership_check_result *verdict)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "sim-%" PRIu64 ".faults", plan->seed);
@@ -74,7 +74,7 @@ static void write_shrunk(const struct options *options, const struct kz_plan *pl
 }
 
 static int break_down(const struct options *options, struct kz_plan *plan,
-                      struct kz_verdict *verdict)
+                      struct kz_membership_check_result *verdict)
 {
     printf("seed %" PRIu64 " (%s) broken at %" PRIu64 " ms: %s\n", plan->seed,
            kz_mode_name(plan->mode), verdict->at_ms, verdict->broken);
@@ -96,7 +96,7 @@ static int run_seeds(const struct options *options)
     uint64_t slowest_ms = 0;
     for (uint64_t i = 0; i < options->seeds; i++) {
         struct kz_plan plan;
-        struct kz_verdict verdict;
+        struct kz_membership_check_result verdict;
         kz_plan_make(&plan, options->from + i, options->mode);
         kz_attack_apart(&plan, &verdict);
         virtual_ms += verdict.at_ms;
@@ -118,7 +118,7 @@ static int run_seeds(const struct options *options)
 
 static int run_plan(const struct options *options, struct kz_plan *plan)
 {
-    struct kz_verdict verdict;
+    struct kz_membership_check_result verdict;
     plan->trace = options->trace;
     kz_attack_apart(plan, &verdict);
     plan->trace = NULL;

@@ -18,10 +18,10 @@ static void leave_out(const struct kz_plan *plan, uint32_t from, uint32_t to, st
 
 /* Returns: whether PLAN still breaks without the part, which is then left out. */
 static bool try_without(struct kz_plan *plan, uint32_t from, uint32_t to,
-                        struct kz_verdict *verdict)
+                        struct kz_membership_check_result *verdict)
 {
     struct kz_plan smaller;
-    struct kz_verdict found;
+    struct kz_membership_check_result found;
     leave_out(plan, from, to, &smaller);
     kz_attack_apart(&smaller, &found);
     if (found.passed) {
@@ -34,7 +34,8 @@ static bool try_without(struct kz_plan *plan, uint32_t from, uint32_t to,
     return true;
 }
 
-unsigned kz_shrink(struct kz_plan *plan, unsigned runs_max, struct kz_verdict *verdict)
+unsigned kz_shrink(struct kz_plan *plan, unsigned runs_max,
+                   struct kz_membership_check_result *verdict)
 {
     unsigned runs = 0;
     uint32_t size = plan->count / 2;

@@ -212,8 +212,8 @@ tell(struct kz_sim *sim, const struct kz_sim_node *node, const char *format, ...
 static void note(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_update *update)
 {
     for (uint32_t i = 0; i < update->notice_count; i++) {
-        const struct kz_notice *notice = &update->notices[i];
-        if (notice->level == KZ_NOTICE_ERROR)
+        const struct kz_log_event *notice = &update->notices[i];
+        if (notice->level == KZ_LOG_EVENT_ERROR)
             snprintf(node->last_error, sizeof(node->last_error), "%s", notice->text);
         tell(sim, node, "%s", notice->text);
     }

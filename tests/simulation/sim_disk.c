@@ -277,8 +277,10 @@ void kz_sim_disk_rot(struct kz_sim_disk *disk, uint64_t index, enum kz_damage da
 {
     KZ_ASSERT(index > 0 && index <= disk->last);
     settle(disk);
-    if (damage == KZ_DAMAGE_ENTRY) kz_sim_medium_rot(disk->medium, KZ_TABLE_ENTRIES, index, 8 * 17);
-    if (damage == KZ_DAMAGE_RESULTS) kz_sim_medium_rot(disk->medium, KZ_TABLE_RESULTS, index, 0);
+    if (damage == KZ_DAMAGE_ENTRY)
+        kz_sim_medium_rot(disk->medium, KZ_STORE_TABLE_ENTRIES, index, 8 * 17);
+    if (damage == KZ_DAMAGE_RESULTS)
+        kz_sim_medium_rot(disk->medium, KZ_STORE_TABLE_RESULTS, index, 0);
 }
 
 bool kz_sim_disk_is_rotten(struct kz_sim_disk *disk)

@@ -18,19 +18,19 @@ struct table {
     struct row *rows; /* in order of key */
     uint32_t count;
     uint32_t capacity;
-    uint32_t found; /* the row found last, for kz_table_next() */
+    uint32_t found; /* the row found last, for kz_store_table_next() */
 };
 
 /* What takes one change of a transaction back: ROW was removed or replaced (put it back), or added
  * (its bytes are NULL: remove the row of that key). */
 struct undo {
-    enum kz_table_id table;
+    enum kz_store_table_id table;
     struct row row;
 };
 
 /* A flipped bit, and what its row is as long as nobody wrote it anew. */
 struct damage {
-    enum kz_table_id table;
+    enum kz_store_table_id table;
     uint64_t key;
     uint32_t bit;
     const uint8_t *bytes;
@@ -48,7 +48,7 @@ struct kz_sim_medium {
     struct kz_sim_medium *next;
     struct damage damages[KZ_SIM_DAMAGES_MAX];
     unsigned damage_count;
-    struct table tables[KZ_TABLE_END];
+    struct table tables[KZ_STORE_TABLE_END];
     struct undo *undo;
     uint32_t undo_count;
     uint32_t undo_capacity;

@@ -17,7 +17,7 @@ void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium)
 
 /* ---- The high-water mark ---- */
 
-enum kz_status kz_reached_open(struct kz_progress_file *file, const char *directory,
+enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error)
 {
     (void)error;
@@ -41,7 +41,7 @@ enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
     return KZ_OK;
 }
 
-enum kz_status kz_reached_note(const struct kz_progress_file *file, struct kz_reached reached,
+enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached reached,
                                struct kz_error *error)
 {
     (void)error;
@@ -59,8 +59,8 @@ static void sync_journal(struct kz_sim_medium *medium)
     memcpy(medium->synced.journal, medium->files.journal, JOURNAL_SIZE);
 }
 
-enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *directory,
-                                    bool to_write, struct kz_error *error)
+enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
+                                struct kz_error *error)
 {
     struct kz_sim_medium *medium = kz_sim_medium_by_directory(directory);
     if (to_write) {
@@ -75,14 +75,14 @@ enum kz_status kz_journal_file_open(struct kz_progress_file *file, const char *d
     return KZ_OK;
 }
 
-void kz_progress_close(struct kz_progress_file *file)
+void kz_append_close(struct kz_append_file *file)
 {
     file->descriptor = -1;
 }
 
 /* An interrupted write leaves its first half, which is not synced. */
-enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t offset,
-                                     const void *bytes, size_t size, struct kz_error *error)
+enum kz_status kz_wal_file_write(const struct kz_append_file *file, size_t offset,
+                                 const void *bytes, size_t size, struct kz_error *error)
 {
     struct kz_sim_medium *medium = kz_sim_medium_by_number(file->descriptor);
     bool is_cut = medium->power_goes && medium->commits_left == 0;
@@ -95,15 +95,15 @@ enum kz_status kz_journal_file_write(const struct kz_progress_file *file, size_t
     return KZ_OK;
 }
 
-enum kz_status kz_journal_file_sync(const struct kz_progress_file *file, struct kz_error *error)
+enum kz_status kz_wal_file_sync(const struct kz_append_file *file, struct kz_error *error)
 {
     (void)error;
     sync_journal(kz_sim_medium_by_number(file->descriptor));
     return KZ_OK;
 }
 
-enum kz_status kz_journal_file_read(const struct kz_progress_file *file, size_t offset, size_t size,
-                                    void *out, struct kz_error *error)
+enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset, size_t size,
+                                void *out, struct kz_error *error)
 {
     struct kz_sim_medium *medium = kz_sim_medium_by_number(file->descriptor);
     KZ_ASSERT(offset + size <= JOURNAL_SIZE);

@@ -30,7 +30,7 @@ struct kz_sim_medium *kz_sim_medium_create(void)
 struct kz_sim_medium *kz_sim_medium_copy(const struct kz_sim_medium *medium)
 {
     struct kz_sim_medium *copy = kz_sim_medium_create();
-    for (int i = 0; i < KZ_TABLE_END; i++) {
+    for (int i = 0; i < KZ_STORE_TABLE_END; i++) {
         const struct table *table = &medium->tables[i];
         struct row *rows = kz_memory_resize(NULL, (table->count + 1) * sizeof(struct row));
         for (uint32_t j = 0; j < table->count; j++) {
@@ -53,7 +53,7 @@ void kz_sim_medium_destroy(struct kz_sim_medium *medium)
     while (*at != medium)
         at = &(*at)->next;
     *at = medium->next;
-    for (int i = 0; i < KZ_TABLE_END; i++) {
+    for (int i = 0; i < KZ_STORE_TABLE_END; i++) {
         for (uint32_t j = 0; j < medium->tables[i].count; j++)
             free(medium->tables[i].rows[j].bytes);
         free(medium->tables[i].rows);
@@ -179,7 +179,7 @@ static bool is_rotten(const struct kz_sim_medium *medium, const struct damage *p
     return false;
 }
 
-bool kz_sim_medium_rot(struct kz_sim_medium *medium, enum kz_table_id table, uint64_t key,
+bool kz_sim_medium_rot(struct kz_sim_medium *medium, enum kz_store_table_id table, uint64_t key,
                        uint32_t bit)
 {
     struct table *rows = &medium->tables[table];
@@ -195,7 +195,7 @@ bool kz_sim_medium_rot(struct kz_sim_medium *medium, enum kz_table_id table, uin
     return true;
 }
 
-bool kz_sim_medium_is_rotten(const struct kz_sim_medium *medium, enum kz_table_id table,
+bool kz_sim_medium_is_rotten(const struct kz_sim_medium *medium, enum kz_store_table_id table,
                              uint64_t first, uint64_t last)
 {
     const struct table *rows = &medium->tables[table];
@@ -216,7 +216,7 @@ unsigned kz_sim_medium_damages(const struct kz_sim_medium *medium)
 
 /* ---- Transactions ---- */
 
-static void remember(struct kz_sim_medium *medium, enum kz_table_id table, struct row row)
+static void remember(struct kz_sim_medium *medium, enum kz_store_table_id table, struct row row)
 {
     medium->undo = kz_memory_room(medium->undo, medium->undo_count, &medium->undo_capacity,
                                   sizeof(struct undo));
@@ -309,7 +309,8 @@ void kz_transaction_abort(struct kz_transaction *transaction)
     take_back(transaction->store->medium);
 }
 
-static struct table *table_of(const struct kz_transaction *transaction, enum kz_table_id table)
+static struct table *table_of(const struct kz_transaction *transaction,
+                              enum kz_store_table_id table)
 {
     KZ_ASSERT(transaction->txn != NULL);
     return &transaction->store->medium->tables[table];
@@ -329,16 +330,17 @@ static enum kz_status give(const struct kz_transaction *transaction, struct tabl
     return KZ_OK;
 }
 
-enum kz_status kz_table_find(struct kz_transaction *transaction, enum kz_table_id table,
-                             uint64_t key, struct kz_row *out_row)
+enum kz_status kz_store_table_find(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   uint64_t key, struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
     uint32_t place = place_of(rows, key);
     return has_row(rows, place, key) ? give(transaction, rows, place, out_row) : KZ_NOT_FOUND;
 }
 
-enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_table_id table,
-                                   uint64_t key, struct kz_row *out_row)
+enum kz_status kz_store_table_find_up_to(struct kz_transaction *transaction,
+                                         enum kz_store_table_id table, uint64_t key,
+                                         struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
     uint32_t place = place_of(rows, key);
@@ -346,28 +348,29 @@ enum kz_status kz_table_find_up_to(struct kz_transaction *transaction, enum kz_t
     return place == 0 ? KZ_NOT_FOUND : give(transaction, rows, place - 1, out_row);
 }
 
-enum kz_status kz_table_next(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row)
+enum kz_status kz_store_table_next(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
     return give(transaction, rows, rows->found + 1, out_row);
 }
 
-enum kz_status kz_table_first(struct kz_transaction *transaction, enum kz_table_id table,
-                              struct kz_row *out_row)
+enum kz_status kz_store_table_first(struct kz_transaction *transaction,
+                                    enum kz_store_table_id table, struct kz_row *out_row)
 {
     return give(transaction, table_of(transaction, table), 0, out_row);
 }
 
-enum kz_status kz_table_last(struct kz_transaction *transaction, enum kz_table_id table,
-                             struct kz_row *out_row)
+enum kz_status kz_store_table_last(struct kz_transaction *transaction, enum kz_store_table_id table,
+                                   struct kz_row *out_row)
 {
     struct table *rows = table_of(transaction, table);
     return rows->count == 0 ? KZ_NOT_FOUND : give(transaction, rows, rows->count - 1, out_row);
 }
 
-enum kz_status kz_table_replace(struct kz_transaction *transaction, enum kz_table_id table,
-                                uint64_t key, size_t size, uint8_t **out_room)
+enum kz_status kz_store_table_replace(struct kz_transaction *transaction,
+                                      enum kz_store_table_id table, uint64_t key, size_t size,
+                                      uint8_t **out_room)
 {
     struct table *rows = table_of(transaction, table);
     uint32_t place = place_of(rows, key);
@@ -381,8 +384,9 @@ enum kz_status kz_table_replace(struct kz_transaction *transaction, enum kz_tabl
     return KZ_OK;
 }
 
-enum kz_status kz_table_append(struct kz_transaction *transaction, enum kz_table_id table,
-                               uint64_t key, size_t size, uint8_t **out_room)
+enum kz_status kz_store_table_append(struct kz_transaction *transaction,
+                                     enum kz_store_table_id table, uint64_t key, size_t size,
+                                     uint8_t **out_room)
 {
     const struct table *rows = table_of(transaction, table);
     if (rows->count > 0 && rows->rows[rows->count - 1].key >= key) {
@@ -390,11 +394,11 @@ enum kz_status kz_table_append(struct kz_transaction *transaction, enum kz_table
                             "row %llu of table %d is not behind the last", (unsigned long long)key,
                             (int)table);
     }
-    return kz_table_replace(transaction, table, key, size, out_room);
+    return kz_store_table_replace(transaction, table, key, size, out_room);
 }
 
-enum kz_status kz_table_drop_from(struct kz_transaction *transaction, enum kz_table_id table,
-                                  uint64_t key)
+enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
+                                        enum kz_store_table_id table, uint64_t key)
 {
     struct table *rows = table_of(transaction, table);
     while (rows->count > 0 && rows->rows[rows->count - 1].key >= key)
@@ -459,7 +463,7 @@ bool kz_store_has_room(const struct kz_store *store)
 uint64_t kz_store_used_bytes(const struct kz_store *store)
 {
     uint64_t used = 0;
-    for (int i = 0; i < KZ_TABLE_END; i++)
+    for (int i = 0; i < KZ_STORE_TABLE_END; i++)
         used += store->medium->tables[i].count * UINT64_C(128);
     return used;
 }

@@ -43,10 +43,10 @@ bool kz_sim_medium_end_read_fault(struct kz_sim_medium *medium);
 
 /* Flips BIT of the row KEY of TABLE, unless it is flipped already. Returns: false when there is no
  * such bit, or too many were flipped. */
-bool kz_sim_medium_rot(struct kz_sim_medium *medium, enum kz_table_id table, uint64_t key,
+bool kz_sim_medium_rot(struct kz_sim_medium *medium, enum kz_store_table_id table, uint64_t key,
                        uint32_t bit);
 /* Returns: whether a row of TABLE with a key from FIRST to LAST has rotted since it was written. */
-bool kz_sim_medium_is_rotten(const struct kz_sim_medium *medium, enum kz_table_id table,
+bool kz_sim_medium_is_rotten(const struct kz_sim_medium *medium, enum kz_store_table_id table,
                              uint64_t first, uint64_t last);
 unsigned kz_sim_medium_damages(const struct kz_sim_medium *medium);
 

@@ -15,14 +15,14 @@
 
 /* Who entered the applications, and whether a paper was shown for the category that each has. */
 struct origins {
-    struct kz_deeds deeds;
-    struct kz_deed *list; /* by application number */
+    struct kz_actions deeds;
+    struct kz_action *list; /* by application number */
     size_t count;
     size_t capacity;
 };
 
 /* Returns: how APPLICATION came in; NULL for another number. */
-static struct kz_deed *find(const struct origins *origins, uint64_t application)
+static struct kz_action *find(const struct origins *origins, uint64_t application)
 {
     size_t first = 0;
     size_t end = origins->count;
@@ -42,7 +42,7 @@ static bool grow(struct origins *origins)
 {
     if (origins->count < origins->capacity) return true;
     size_t capacity = origins->capacity == 0 ? 1024 : 2 * origins->capacity;
-    struct kz_deed *list = realloc(origins->list, capacity * sizeof *list);
+    struct kz_action *list = realloc(origins->list, capacity * sizeof *list);
     if (list == NULL) return false;
     origins->list = list;
     origins->capacity = capacity;
@@ -51,58 +51,58 @@ static bool grow(struct origins *origins)
 
 static enum kz_status note(void *context, const struct kz_replay_step *step, struct kz_error *error)
 {
-    struct kz_deed deed;
+    struct kz_action deed;
     struct origins *origins = context;
-    bool has_memory = grow(origins) && kz_deeds_read(&origins->deeds, step->machine, step->entry,
-                                                     step->result, step->writer, &deed);
+    bool has_memory = grow(origins) && kz_actions_read(&origins->deeds, step->machine, step->entry,
+                                                       step->result, step->writer, &deed);
     if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
     if (deed.type == KZ_APPLICATION) origins->list[origins->count++] = deed;
-    struct kz_deed *origin = find(origins, deed.application);
+    struct kz_action *origin = find(origins, deed.application);
     if (deed.type == KZ_RECLASSIFY && origin != NULL) origin->paper = deed.paper;
     return KZ_OK;
 }
 
-static void write_columns(struct kz_sheet *sheet)
+static void write_columns(struct kz_csv *sheet)
 {
     static const char *const columns[] = {"application",  "territory", "birth_year", "kind",
                                           "category",     "applied",   "state",      "position",
                                           "kindergarten", "last_day"};
     static const char *const more[] = {"entered", "entered_by", "paper", "child"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_sheet_word(sheet, "table", columns[i]);
+        kz_csv_word(sheet, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
-        kz_sheet_word(sheet, "journal", more[i]);
-    kz_sheet_end_row(sheet);
+        kz_csv_word(sheet, "journal", more[i]);
+    kz_csv_end_row(sheet);
 }
 
 /* Writes how the application came into the ledger, and the child's pseudonym, by which a department
  * joins the table with its own. */
-static void write_origin(struct kz_sheet *sheet, const struct kz_deed *origin,
+static void write_origin(struct kz_csv *sheet, const struct kz_action *origin,
                          const struct kz_application_view *view)
 {
     char author[AUTHOR_SIZE];
     char child[2 * KZ_ID_SIZE + 1];
-    kz_tell_author(sheet->catalogue, origin, author, sizeof author);
-    kz_sheet_time(sheet, origin->time, origin->utc_offset_minutes);
-    kz_sheet_text(sheet, author, strlen(author));
-    kz_tell_paper(sheet, origin);
+    kz_describe_author(sheet->catalogue, origin, author, sizeof author);
+    kz_csv_time(sheet, origin->time, origin->utc_offset_minutes);
+    kz_csv_text(sheet, author, strlen(author));
+    kz_describe_paper(sheet, origin);
     kz_hex_write(view->child, KZ_ID_SIZE, child);
-    kz_sheet_text(sheet, child, strlen(child));
+    kz_csv_text(sheet, child, strlen(child));
 }
 
 /* Writes the name of the kindergarten NUMBER; nothing for 0. */
-static void write_kindergarten(struct kz_sheet *sheet, const struct kz_machine *machine,
+static void write_kindergarten(struct kz_csv *sheet, const struct kz_machine *machine,
                                uint32_t number)
 {
     struct kz_kindergarten_fields fields;
-    if (number != 0 && kz_deeds_kindergarten(machine, number, &fields))
-        kz_sheet_text(sheet, fields.name.bytes, fields.name.size);
+    if (number != 0 && kz_actions_kindergarten(machine, number, &fields))
+        kz_csv_text(sheet, fields.name.bytes, fields.name.size);
     else
-        kz_sheet_nothing(sheet);
+        kz_csv_nothing(sheet);
 }
 
-static void write_row(struct kz_sheet *sheet, const struct kz_machine *machine,
+static void write_row(struct kz_csv *sheet, const struct kz_machine *machine,
                       const struct origins *origins, const struct kz_application_view *view)
 {
     int32_t minutes = 0;
@@ -110,28 +110,28 @@ static void write_row(struct kz_sheet *sheet, const struct kz_machine *machine,
     struct kz_policy_fields policy;
     if (!kz_machine_territory(machine, view->queue.territory, &territory, &policy)) return;
 
-    kz_sheet_number(sheet, view->number);
-    kz_sheet_text(sheet, territory.name.bytes, territory.name.size);
-    kz_sheet_number(sheet, view->queue.birth_year);
-    kz_sheet_word(sheet, "kind", kz_word(&kz_kind_words, view->queue.kind));
-    kz_sheet_word(sheet, "category", kz_word(&kz_category_words, view->category));
-    kz_sheet_date(sheet, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
-    kz_sheet_word(sheet, "listed", kz_word(&kz_application_state_words, view->state));
+    kz_csv_number(sheet, view->number);
+    kz_csv_text(sheet, territory.name.bytes, territory.name.size);
+    kz_csv_number(sheet, view->queue.birth_year);
+    kz_csv_word(sheet, "kind", kz_enum_name(&kz_kind_words, view->queue.kind));
+    kz_csv_word(sheet, "category", kz_enum_name(&kz_category_words, view->category));
+    kz_csv_date(sheet, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
+    kz_csv_word(sheet, "listed", kz_enum_name(&kz_application_state_words, view->state));
     if (view->position != 0)
-        kz_sheet_number(sheet, view->position);
+        kz_csv_number(sheet, view->position);
     else
-        kz_sheet_nothing(sheet);
+        kz_csv_nothing(sheet);
     write_kindergarten(sheet, machine, view->kindergarten);
     if (view->last_day != 0)
-        kz_sheet_date(sheet, view->last_day);
+        kz_csv_date(sheet, view->last_day);
     else
-        kz_sheet_nothing(sheet);
+        kz_csv_nothing(sheet);
     write_origin(sheet, find(origins, view->number), view);
-    kz_sheet_end_row(sheet);
+    kz_csv_end_row(sheet);
 }
 
 /* Writes the applications of TERRITORY, 0 for all. */
-static void write_table(struct kz_sheet *sheet, const struct kz_machine *machine,
+static void write_table(struct kz_csv *sheet, const struct kz_machine *machine,
                         const struct origins *origins, uint64_t territory)
 {
     uint64_t number = 0;
@@ -167,12 +167,12 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     struct origins origins = {0};
     exit_code = kz_replay_to(data, &at, (uint32_t)territory, note, &origins, &machine);
     if (exit_code == KZ_EXIT_OK) {
-        struct kz_sheet sheet;
-        kz_sheet_begin(&sheet, stdout, catalogue);
+        struct kz_csv sheet;
+        kz_csv_begin(&sheet, stdout, catalogue);
         write_table(&sheet, machine, &origins, territory);
         kz_machine_destroy(machine);
     }
-    kz_deeds_finish(&origins.deeds);
+    kz_actions_finish(&origins.deeds);
     free(origins.list);
     kz_catalogue_close(catalogue);
     return exit_code;

@@ -19,7 +19,7 @@ int kz_audit_found(const struct kz_audit_command *self, int count, char **argume
         {"--cluster-id", KZ_OPTION_TEXT, true, &cluster, 0, 0},
         {"--cluster", KZ_OPTION_TEXT, true, &members, 0, 0},
     };
-    struct kz_founding founding = {.index = 0};
+    struct kz_cluster_bootstrap founding = {.index = 0};
     if (!kz_options_read(self, options, 3, count, arguments, &exit_code)) return exit_code;
     struct kz_error error = {.text = ""};
     if (kz_cluster_id_read(cluster, founding.cluster, &error) != KZ_OK ||
@@ -29,7 +29,7 @@ int kz_audit_found(const struct kz_audit_command *self, int count, char **argume
     struct kz_source directory;
     exit_code = kz_audit_open(data, KZ_LOG_EXISTING, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (kz_founding_run(&founding, data, directory.log, &error) == KZ_OK) {
+    if (kz_cluster_bootstrap_run(&founding, data, directory.log, &error) == KZ_OK) {
         (void)printf("founded at entry %" PRIu64 ", term %" PRIu64 ", with %u member%s\n",
                      founding.index, founding.term, founding.members.count,
                      founding.members.count == 1 ? "" : "s");

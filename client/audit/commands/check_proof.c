@@ -34,7 +34,7 @@ static enum kz_status print_position(const struct kz_position_proof *proof, uint
     (void)printf("right: after entry %" PRIu64 ", application %" PRIu64 " was number %" PRIu64
                  " of %" PRIu64 " waiting in territory %" PRIu32 ", birth year %u, %s\n",
                  at, proof->application, proof->position, queue.count, queue.territory,
-                 queue.birth_year, kz_word(&kz_kind_words, queue.kind));
+                 queue.birth_year, kz_enum_name(&kz_kind_words, queue.kind));
     return KZ_OK;
 }
 
@@ -65,7 +65,7 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     const char *path = NULL;
     const char *cluster_file = NULL;
-    struct kz_known_cluster known;
+    struct kz_trusted_cluster known;
     struct kz_proof_text proof;
     struct kz_signers signers;
     struct kz_error error = {.text = ""};
@@ -75,8 +75,8 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     };
     if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
-    enum kz_status status = kz_kept_read_cluster(cluster_file, &known, &error);
-    if (status == KZ_OK) status = kz_kept_read(path, &proof, &error);
+    enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
+    if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
     if (status == KZ_OK) status = kz_proof_text_check(&proof, &known, &signers, &error);
     if (status == KZ_MISMATCH) error.status = KZ_CORRUPT; /* another cluster's proves nothing */
     if (status == KZ_OK) status = print(&proof, &signers, &error);

@@ -13,16 +13,17 @@
 struct side {
     const char *path;
     struct kz_source source;
-    struct kz_feed *feed;
-    struct kz_feed_piece piece; /* the last one read */
-    uint32_t used;              /* entries of it */
+    struct kz_read_ahead *feed;
+    struct kz_read_ahead_chunk piece; /* the last one read */
+    uint32_t used;                    /* entries of it */
 };
 
 /* Begins to read the entries up to LAST. */
 static int start(struct side *side, uint64_t last)
 {
     struct kz_error error = {.text = ""};
-    if (kz_feed_start(side->source.log, 1, last, KZ_FEED_RESULTS, &side->feed, &error) == KZ_OK)
+    if (kz_read_ahead_start(side->source.log, 1, last, KZ_FEED_RESULTS, &side->feed, &error) ==
+        KZ_OK)
         return KZ_EXIT_OK;
     return kz_report_error(&error);
 }
@@ -34,13 +35,13 @@ struct version {
     uint8_t result;
 };
 
-/* Errors: KZ_NOT_FOUND (the end), and those of kz_feed_next(). */
+/* Errors: KZ_NOT_FOUND (the end), and those of kz_read_ahead_next(). */
 static enum kz_status next(struct side *side, struct version *out_version, struct kz_error *error)
 {
     if (side->piece.batch == NULL || side->used == side->piece.batch->count) {
-        kz_feed_piece_finish(&side->piece);
+        kz_read_ahead_chunk_finish(&side->piece);
         side->used = 0;
-        enum kz_status status = kz_feed_next(side->feed, &side->piece, error);
+        enum kz_status status = kz_read_ahead_next(side->feed, &side->piece, error);
         if (status != KZ_OK) return status;
     }
     out_version->result = side->piece.results[side->used];
@@ -71,7 +72,7 @@ static void print_version(const struct side *side, uint64_t index, const struct 
 static int compare_entries(struct side *a, struct side *b, uint64_t last)
 {
     struct kz_error error = {.text = ""};
-    struct kz_progress progress = kz_progress_start("compared", last);
+    struct kz_progress_line progress = kz_progress_line_start("compared", last);
     int exit_code = KZ_EXIT_OK;
     for (uint64_t index = 1; index <= last && exit_code == KZ_EXIT_OK; index++) {
         struct version one;
@@ -82,15 +83,15 @@ static int compare_entries(struct side *a, struct side *b, uint64_t last)
             kz_report("%s: %s", bad->path, error.text);
             exit_code = error.status == KZ_CORRUPT ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_FAILED;
         } else if (!is_same(&one, &other)) {
-            kz_progress_end(&progress);
+            kz_progress_line_end(&progress);
             (void)printf("entry %" PRIu64 " differs\n", index);
             print_version(a, index, &one);
             print_version(b, index, &other);
             return KZ_EXIT_NOT_VERIFIED;
         }
-        if (index % 4096 == 0) kz_progress_show(&progress, index);
+        if (index % 4096 == 0) kz_progress_line_show(&progress, index);
     }
-    kz_progress_end(&progress);
+    kz_progress_line_end(&progress);
     return exit_code;
 }
 
@@ -116,8 +117,8 @@ static int compare(struct side *a, struct side *b)
 
 static void close_side(struct side *side)
 {
-    kz_feed_piece_finish(&side->piece);
-    if (side->feed != NULL) kz_feed_stop(side->feed);
+    kz_read_ahead_chunk_finish(&side->piece);
+    if (side->feed != NULL) kz_read_ahead_stop(side->feed);
     kz_source_close(&side->source);
 }
 

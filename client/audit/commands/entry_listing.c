@@ -20,8 +20,8 @@ struct request {
 };
 
 struct journal {
-    struct kz_sheet sheet;
-    struct kz_notices notices;
+    struct kz_csv sheet;
+    struct kz_findings notices;
     uint64_t from;
     uint64_t territory;
     uint64_t rows;
@@ -31,14 +31,14 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
                                  struct kz_error *error)
 {
     struct journal *journal = context;
-    struct kz_deed deed;
+    struct kz_action deed;
     uint32_t kinds = 0;
-    if (!kz_notices_take(&journal->notices, step->machine, step->entry, step->result, step->writer,
-                         &deed, &kinds))
+    if (!kz_findings_take(&journal->notices, step->machine, step->entry, step->result, step->writer,
+                          &deed, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "no memory for the journal");
     if (step->index < journal->from) return KZ_OK;
     if (journal->territory != 0 && journal->territory != deed.territory) return KZ_OK;
-    kz_tell_row(&journal->sheet, step->machine, &deed, kinds);
+    kz_describe_row(&journal->sheet, step->machine, &deed, kinds);
     journal->rows++;
     return KZ_OK;
 }
@@ -55,7 +55,7 @@ static int write(const struct kz_source *source, const struct request *request,
         exit_code = kz_point_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    kz_tell_columns(&journal->sheet);
+    kz_describe_columns(&journal->sheet);
     const struct kz_replay replay = {
         .log = source->log, .to = to, .verb = "read", .on_step = write_step, .context = journal};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
@@ -89,9 +89,9 @@ int kz_audit_journal(const struct kz_audit_command *self, int count, char **argu
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
         struct journal journal = {.territory = request.territory};
-        kz_sheet_begin(&journal.sheet, stdout, catalogue);
+        kz_csv_begin(&journal.sheet, stdout, catalogue);
         exit_code = write(&source, &request, &journal);
-        kz_notices_finish(&journal.notices);
+        kz_findings_finish(&journal.notices);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

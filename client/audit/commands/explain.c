@@ -37,7 +37,7 @@ struct explanation {
     bool is_json;
     uint64_t lines; /* printed */
     bool by_day;
-    struct kz_days days;
+    struct kz_daily_summary days;
 };
 
 /* ---- Words ---- */
@@ -57,8 +57,8 @@ static void say(const struct kz_catalogue *catalogue, const struct kz_move *move
     (void)snprintf(count, sizeof count, "%" PRIu32, move->count);
     write_ratio(old, move->old_first_priority, move->old_general);
     write_ratio(ratio, move->first_priority, move->general);
-    kz_catalogue_say(catalogue, "category", kz_word(&kz_category_words, move->category), NULL, 0,
-                     category, sizeof category);
+    kz_catalogue_say(catalogue, "category", kz_enum_name(&kz_category_words, move->category), NULL,
+                     0, category, sizeof category);
     const struct kz_filling fillings[] = {
         {"n", count}, {"old", old}, {"new", ratio}, {"ratio", ratio}, {"category", category}};
     kz_catalogue_say(catalogue, "cause", kz_cause_name(move->cause), fillings,
@@ -150,7 +150,7 @@ static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_
 
 static void print_days(struct explanation *explanation)
 {
-    const struct kz_days *days = &explanation->days;
+    const struct kz_daily_summary *days = &explanation->days;
     size_t end = 0;
     if (days->count > 0) print_explained(explanation->catalogue, "days");
     for (size_t begin = 0; begin < days->count; begin = end) {
@@ -168,7 +168,7 @@ static void on_move(void *context, const struct kz_step *step, const struct kz_m
     struct explanation *explanation = context;
     if (step->index < explanation->from) return;
     if (explanation->by_day)
-        kz_days_take(&explanation->days, step, move);
+        kz_daily_summary_take(&explanation->days, step, move);
     else
         print_move(explanation, step, move);
 }
@@ -189,7 +189,7 @@ static int explain(const struct kz_source *source, const struct request *request
 {
     uint64_t to = 0;
     uint32_t territory = 0;
-    struct kz_trail trail;
+    struct kz_change_index trail;
     struct kz_error error = {.text = ""};
     enum kz_status status =
         kz_point_territory_of(source->log, request->application, &territory, &error);
@@ -210,13 +210,14 @@ static int explain(const struct kz_source *source, const struct request *request
     if (kz_audit_open_trail(request->data, source->log, to, &trail, &error) != KZ_OK)
         return kz_report_error(&error);
     if (request->passed_by != 0) {
-        exit_code = kz_passing_explain(source->log, &trail, request->application,
-                                       request->passed_by, to, explanation->catalogue);
-        kz_trail_close(&trail);
+        exit_code = kz_passed_by_explain(source->log, &trail, request->application,
+                                         request->passed_by, to, explanation->catalogue);
+        kz_change_index_close(&trail);
         return exit_code;
     }
-    bool is_told = kz_story_tell(&trail, request->application, to, on_move, explanation);
-    kz_trail_close(&trail);
+    bool is_told =
+        kz_application_history_read(&trail, request->application, to, on_move, explanation);
+    kz_change_index_close(&trail);
     if (!is_told && to >= request->application) {
         kz_report("application %" PRIu64 " was refused", request->application);
         return KZ_EXIT_NOT_FOUND;
@@ -235,7 +236,7 @@ static int run(const struct request *request, const struct kz_catalogue *catalog
                                       .is_json = strcmp(request->format, "json") == 0,
                                       .by_day = request->by != NULL};
     exit_code = explain(&directory, request, &explanation);
-    kz_days_finish(&explanation.days);
+    kz_daily_summary_finish(&explanation.days);
     kz_source_close(&directory);
     return exit_code;
 }

@@ -77,8 +77,9 @@ static bool has_results(struct kz_log *log, struct kz_error *error)
     return true;
 }
 
-static enum kz_result result_of(const struct writer *writer, const struct kz_feed_piece *piece,
-                                uint32_t i, const struct kz_entry *entry)
+static enum kz_result result_of(const struct writer *writer,
+                                const struct kz_read_ahead_chunk *piece, uint32_t i,
+                                const struct kz_entry *entry)
 {
     uint64_t index = piece->batch->first_index + i;
     if (kz_type_is_cluster(entry->type)) return KZ_RESULT_NONE;
@@ -100,7 +101,7 @@ static bool flush_lines(struct writer *writer)
     return true;
 }
 
-static enum kz_status write_entry(struct writer *writer, const struct kz_feed_piece *piece,
+static enum kz_status write_entry(struct writer *writer, const struct kz_read_ahead_chunk *piece,
                                   uint32_t i, struct kz_error *error)
 {
     struct kz_entry entry;
@@ -116,23 +117,23 @@ static enum kz_status write_entry(struct writer *writer, const struct kz_feed_pi
     return KZ_OK;
 }
 
-static enum kz_status write_all(struct writer *writer, struct kz_feed *feed, uint64_t total,
+static enum kz_status write_all(struct writer *writer, struct kz_read_ahead *feed, uint64_t total,
                                 struct kz_error *error)
 {
-    struct kz_feed_piece piece;
-    struct kz_progress progress = kz_progress_start("exported", total);
+    struct kz_read_ahead_chunk piece;
+    struct kz_progress_line progress = kz_progress_line_start("exported", total);
     uint64_t done = 0;
     enum kz_status status = KZ_OK;
-    while ((status = kz_feed_next(feed, &piece, error)) == KZ_OK) {
+    while ((status = kz_read_ahead_next(feed, &piece, error)) == KZ_OK) {
         for (uint32_t i = 0; i < piece.batch->count && status == KZ_OK; i++) {
             status = write_entry(writer, &piece, i, error);
         }
         done += piece.batch->count;
-        kz_feed_piece_finish(&piece);
-        kz_progress_show(&progress, done);
+        kz_read_ahead_chunk_finish(&piece);
+        kz_progress_line_show(&progress, done);
         if (status != KZ_OK) break;
     }
-    kz_progress_end(&progress);
+    kz_progress_line_end(&progress);
     if (!flush_lines(writer) && status == KZ_NOT_FOUND) {
         return kz_error_set(error, KZ_IO, "cannot write the lines: %s", strerror(errno));
     }
@@ -142,7 +143,7 @@ static enum kz_status write_all(struct writer *writer, struct kz_feed *feed, uin
 static int export_to(int file, const struct kz_source *directory, uint64_t from, uint64_t to)
 {
     struct kz_error error = {.text = ""};
-    struct kz_feed *feed = NULL;
+    struct kz_read_ahead *feed = NULL;
     struct writer *writer = malloc(sizeof *writer);
     if (writer == NULL) {
         kz_report("no memory for the lines");
@@ -152,7 +153,7 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
     writer->size = 0;
     writer->tail = (struct tail){0};
     enum kz_status status = KZ_OK;
-    enum kz_feed_kind kind = KZ_FEED_RESULTS;
+    enum kz_read_ahead_kind kind = KZ_FEED_RESULTS;
     if (has_results(directory->log, &error)) {
         status = work_out_tail(directory->log, to, &writer->tail, &error);
     } else {
@@ -160,10 +161,11 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
                   error.text);
         kind = KZ_FEED_RECORDS;
     }
-    if (status == KZ_OK) status = kz_feed_start(directory->log, from, to, kind, &feed, &error);
+    if (status == KZ_OK)
+        status = kz_read_ahead_start(directory->log, from, to, kind, &feed, &error);
     if (status == KZ_OK) {
         status = write_all(writer, feed, to < from ? 0 : to - from + 1, &error);
-        kz_feed_stop(feed);
+        kz_read_ahead_stop(feed);
     }
     free(writer->tail.results);
     free(writer);

@@ -12,7 +12,7 @@
 #define HEAD_SIZE 200
 
 struct finding {
-    struct kz_notices notices;
+    struct kz_findings notices;
     uint64_t from;
 };
 
@@ -20,25 +20,25 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     struct finding *finding = context;
-    struct kz_deed deed;
+    struct kz_action deed;
     uint32_t kinds = 0;
-    if (step->index == finding->from) kz_notices_begin(&finding->notices);
-    if (kz_notices_take(&finding->notices, step->machine, step->entry, step->result, step->writer,
-                        &deed, &kinds))
+    if (step->index == finding->from) kz_findings_begin(&finding->notices);
+    if (kz_findings_take(&finding->notices, step->machine, step->entry, step->result, step->writer,
+                         &deed, &kinds))
         return KZ_OK;
     return kz_error_set(error, KZ_NO_MEMORY, "no memory for the findings");
 }
 
 static void print_notice(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                         const struct kz_notice *notice)
+                         const struct kz_finding *notice)
 {
     char text[HEAD_SIZE];
-    for (uint64_t i = 0; i < notice->count && i < KZ_NOTICE_DEEDS; i++)
-        kz_tell_line(catalogue, machine, &notice->deeds[i], stdout);
-    if (notice->count <= KZ_NOTICE_DEEDS) return;
+    for (uint64_t i = 0; i < notice->count && i < KZ_FINDING_DEEDS; i++)
+        kz_describe_line(catalogue, machine, &notice->deeds[i], stdout);
+    if (notice->count <= KZ_FINDING_DEEDS) return;
 
     char number[24];
-    (void)snprintf(number, sizeof number, "%" PRIu64, notice->count - KZ_NOTICE_DEEDS);
+    (void)snprintf(number, sizeof number, "%" PRIu64, notice->count - KZ_FINDING_DEEDS);
     const struct kz_filling filling = {"n", number};
     kz_catalogue_say(catalogue, "notice", "more", &filling, 1, text, sizeof text);
     (void)printf("            %s\n", text);
@@ -46,7 +46,7 @@ static void print_notice(const struct kz_catalogue *catalogue, const struct kz_m
 
 /* Prints all notices of KIND below one head. */
 static void print_kind(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                       const struct kz_notices *notices, enum kz_notice_kind kind)
+                       const struct kz_findings *notices, enum kz_finding_kind kind)
 {
     uint64_t count = 0;
     char text[HEAD_SIZE];
@@ -54,7 +54,7 @@ static void print_kind(const struct kz_catalogue *catalogue, const struct kz_mac
         if (notices->list[i].kind == kind) count += notices->list[i].count;
     if (count == 0) return;
 
-    kz_catalogue_say(catalogue, "notice", kz_notice_name(kind), NULL, 0, text, sizeof text);
+    kz_catalogue_say(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);
     (void)printf("%s: %" PRIu64 "\n", text, count);
     for (size_t i = 0; i < notices->count; i++)
         if (notices->list[i].kind == kind) print_notice(catalogue, machine, &notices->list[i]);
@@ -77,7 +77,7 @@ static int find(const struct kz_source *source, const struct kz_catalogue *catal
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
 
     const char *end = finding->notices.count == 0 ? "nothing" : "note";
-    for (enum kz_notice_kind kind = 0; kind < KZ_NOTICE_END; kind++)
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
         print_kind(catalogue, machine, &finding->notices, kind);
     kz_catalogue_say(catalogue, "notice", end, NULL, 0, text, sizeof text);
     (void)puts(text);
@@ -111,7 +111,7 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
     if (exit_code == KZ_EXIT_OK) {
         struct finding finding = {.notices.territory = (uint32_t)territory};
         exit_code = find(&source, catalogue, &from, &to, &finding);
-        kz_notices_finish(&finding.notices);
+        kz_findings_finish(&finding.notices);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

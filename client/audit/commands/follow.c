@@ -16,7 +16,7 @@
 #define LINE_MS 30000 /* from one line to the next in a log, while it catches up */
 
 struct following {
-    struct kz_follower *follower;
+    struct kz_mirror *follower;
     uv_signal_t signals[2];
     uv_timer_t timer;
     uint64_t entries_before; /* at the last line */
@@ -32,7 +32,7 @@ static void clear_line(const struct following *following)
     if (following->on_terminal) (void)fputs("\r\033[K", stderr);
 }
 
-static void on_event(void *context, enum kz_follower_level level, const char *text)
+static void on_event(void *context, enum kz_mirror_level level, const char *text)
 {
     (void)level;
     clear_line(context);
@@ -44,7 +44,7 @@ static void end(struct following *following)
     for (size_t i = 0; i < 2; i++)
         uv_close((uv_handle_t *)&following->signals[i], NULL);
     uv_close((uv_handle_t *)&following->timer, NULL);
-    kz_follower_close(following->follower, NULL, NULL);
+    kz_mirror_close(following->follower, NULL, NULL);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
@@ -65,9 +65,9 @@ static void write_time(int64_t time_ms, char out[static 32])
 static void show(struct following *following)
 {
     char time[32];
-    const struct kz_machine *machine = kz_follower_machine(following->follower);
+    const struct kz_machine *machine = kz_mirror_machine(following->follower);
     uint64_t applied = kz_machine_applied(machine);
-    bool is_current = kz_follower_is_current(following->follower);
+    bool is_current = kz_mirror_is_current(following->follower);
     write_time(kz_machine_time(machine), time);
     if (is_current && !following->was_current) {
         following->was_current = true;
@@ -87,8 +87,8 @@ static void show(struct following *following)
 static void on_look(uv_timer_t *timer)
 {
     struct following *following = timer->data;
-    enum kz_status status = kz_follower_stopped(following->follower, NULL);
-    enum kz_status apart = kz_follower_apart(following->follower, NULL);
+    enum kz_status status = kz_mirror_stopped(following->follower, NULL);
+    enum kz_status apart = kz_mirror_apart(following->follower, NULL);
     if (status == KZ_OK && apart == KZ_MISMATCH) status = apart;
     if (status == KZ_OK && !following->is_reached) {
         if (apart == KZ_OK) show(following);
@@ -106,22 +106,22 @@ static void on_reached(void *data)
     following->is_reached = true;
 }
 
-static int follow(const struct kz_follower_options *given, uint64_t to)
+static int follow(const struct kz_mirror_options *given, uint64_t to)
 {
     uv_loop_t loop;
     struct kz_error error;
     struct following following = {.on_terminal = isatty(STDERR_FILENO) == 1};
-    struct kz_follower_options options = *given;
+    struct kz_mirror_options options = *given;
     options.on_event = on_event;
     options.context = &following;
 
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
-    if (kz_follower_open(&loop, &options, &following.follower, &error) != KZ_OK) {
+    if (kz_mirror_open(&loop, &options, &following.follower, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
         return kz_report_error(&error);
     }
-    if (to > 0) kz_follower_wait(following.follower, to, on_reached, &following);
+    if (to > 0) kz_mirror_wait(following.follower, to, on_reached, &following);
     static const int numbers[] = {SIGINT, SIGTERM};
     for (size_t i = 0; i < 2; i++) {
         (void)uv_signal_init(&loop, &following.signals[i]);
@@ -141,7 +141,7 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
 {
     int exit_code = KZ_EXIT_OK;
     uint64_t to = 0;
-    struct kz_follower_options request = {.data = NULL};
+    struct kz_mirror_options request = {.data = NULL};
     const struct kz_option options[] = {
         {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
         {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},

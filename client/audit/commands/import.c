@@ -135,8 +135,8 @@ static enum kz_status take_line(struct import *import, struct kz_error *error)
     if (line->result != KZ_RESULT_NONE && line->result != outcome.result) {
         import->difference_count++;
         kz_report("%s:%" PRIu64 ": the result is %s, and the rules give %s", import->file_name,
-                  import->line_count, kz_word(&kz_result_words, line->result),
-                  kz_word(&kz_result_words, outcome.result));
+                  import->line_count, kz_enum_name(&kz_result_words, line->result),
+                  kz_enum_name(&kz_result_words, outcome.result));
     }
     return KZ_OK;
 }
@@ -147,7 +147,7 @@ static enum kz_status read_lines(struct import *import, struct kz_line_reader *r
     const char *text = NULL;
     size_t size = 0;
     struct kz_error why = {.text = ""};
-    struct kz_progress progress = kz_progress_start("imported", 0);
+    struct kz_progress_line progress = kz_progress_line_start("imported", 0);
     enum kz_status status = store(import, error);
     while (status == KZ_OK) {
         status = kz_line_reader_next(reader, &text, &size, &why);
@@ -158,12 +158,12 @@ static enum kz_status read_lines(struct import *import, struct kz_line_reader *r
             status = kz_line_parse(text, size, KZ_LINE_LEDGER, &import->line, &why);
         }
         if (status == KZ_OK && import->line.result == KZ_RESULT_NONE)
-            status = kz_applied_check_entry(&import->line.entry, &why);
+            status = kz_date_check_entry(&import->line.entry, &why);
         status =
             status == KZ_OK ? take_line(import, error) : line_error(import, error, "%s", why.text);
-        kz_progress_show(&progress, import->index);
+        kz_progress_line_show(&progress, import->index);
     }
-    kz_progress_end(&progress);
+    kz_progress_line_end(&progress);
     if (status != KZ_NOT_FOUND) return status;
     if (import->index == 0) {
         return kz_error_set(error, KZ_MALFORMED, "%s has no line", import->file_name);
@@ -190,14 +190,14 @@ static int import_file(struct import *import, const char *data)
 {
     struct kz_error error = {.text = ""};
     struct kz_line_reader *reader = NULL;
-    struct kz_draft draft;
+    struct kz_staging draft;
     enum kz_status status = kz_line_reader_open(import->file_name, &reader, &error);
     if (status != KZ_OK) return kz_report_error(&error);
-    status = kz_draft_open(data, false, &draft, &error);
+    status = kz_staging_open(data, false, &draft, &error);
     if (status == KZ_OK) {
         status = build(import, reader, draft.place, &error);
-        if (status == KZ_OK) status = kz_draft_keep(&draft, &error);
-        kz_draft_close(&draft);
+        if (status == KZ_OK) status = kz_staging_keep(&draft, &error);
+        kz_staging_close(&draft);
     }
     kz_line_reader_close(reader);
     if (status != KZ_OK) return kz_report_error(&error);

@@ -23,20 +23,20 @@ static void add_piece(struct kz_tree *tree, const struct kz_batch *batch)
 static enum kz_status work_out(struct kz_log *log, uint64_t at,
                                uint8_t out_root[static KZ_LEAF_HASH_SIZE], struct kz_error *error)
 {
-    struct kz_feed *feed = NULL;
-    enum kz_status status = kz_feed_start(log, 1, at, KZ_FEED_RECORDS, &feed, error);
+    struct kz_read_ahead *feed = NULL;
+    enum kz_status status = kz_read_ahead_start(log, 1, at, KZ_FEED_RECORDS, &feed, error);
     if (status != KZ_OK) return status;
 
     struct kz_tree tree = {0};
-    struct kz_feed_piece piece;
-    struct kz_progress progress = kz_progress_start("hashed", at);
-    while ((status = kz_feed_next(feed, &piece, error)) == KZ_OK) {
+    struct kz_read_ahead_chunk piece;
+    struct kz_progress_line progress = kz_progress_line_start("hashed", at);
+    while ((status = kz_read_ahead_next(feed, &piece, error)) == KZ_OK) {
         add_piece(&tree, piece.batch);
-        kz_feed_piece_finish(&piece);
-        kz_progress_show(&progress, tree.size);
+        kz_read_ahead_chunk_finish(&piece);
+        kz_progress_line_show(&progress, tree.size);
     }
-    kz_progress_end(&progress);
-    kz_feed_stop(feed);
+    kz_progress_line_end(&progress);
+    kz_read_ahead_stop(feed);
     if (status != KZ_NOT_FOUND) return status;
     kz_tree_root(&tree, out_root);
     return KZ_OK;

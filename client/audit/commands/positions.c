@@ -41,7 +41,7 @@ static bool passes(const struct filter *filter, const struct kz_application_view
     if (filter->territory != 0 && filter->territory != view->queue.territory) return false;
     if (filter->birth_year != 0 && filter->birth_year != view->queue.birth_year) return false;
     return filter->kind == NULL ||
-           strcmp(filter->kind, kz_word(&kz_kind_words, view->queue.kind)) == 0;
+           strcmp(filter->kind, kz_enum_name(&kz_kind_words, view->queue.kind)) == 0;
 }
 
 /* Collects the rows that pass FILTER, sorted. Returns: how many; OUT_ROWS is NULL without memory.
@@ -72,9 +72,9 @@ static void print_row(const struct kz_machine *machine, uint64_t number)
     struct kz_application_view view;
     if (!kz_machine_application(machine, number, &view)) return;
     (void)printf("%" PRIu32 ",%u,%s,%" PRIu32 ",%" PRIu64 ",%s,%s\n", view.queue.territory,
-                 view.queue.birth_year, kz_word(&kz_kind_words, view.queue.kind), view.position,
-                 number, kz_word(&kz_category_words, view.category),
-                 kz_word(&kz_application_state_words, view.state));
+                 view.queue.birth_year, kz_enum_name(&kz_kind_words, view.queue.kind),
+                 view.position, number, kz_enum_name(&kz_category_words, view.category),
+                 kz_enum_name(&kz_application_state_words, view.state));
 }
 
 static int print(const struct kz_machine *machine, const struct filter *filter)

@@ -115,7 +115,7 @@ static enum kz_status prove_entry(struct kz_log *log, const struct request *requ
     struct found found = {.entry = 0};
     struct kz_tiles *tiles = NULL;
     enum kz_status status = find_checkpoint(log, kz_log_last_index(log), false, &found, error);
-    if (status == KZ_OK) status = kz_published_tiles(log, found.checkpoint.at, &tiles, error);
+    if (status == KZ_OK) status = kz_tlog_tiles(log, found.checkpoint.at, &tiles, error);
     if (status != KZ_OK) return status;
 
     status = kz_prove_entry(log, tiles, found.cluster, &found.checkpoint, request->index, out_text,

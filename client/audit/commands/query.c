@@ -73,7 +73,7 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_source *sour
 
 static struct kezek_connection *connect_past(void *data)
 {
-    return kz_answering_connect(kz_asking_answer, data);
+    return kz_local_connect(kz_state_query_answer, data);
 }
 
 static int ask(const struct cli *given, const struct subcommand *question,
@@ -82,8 +82,8 @@ static int ask(const struct cli *given, const struct subcommand *question,
     uint64_t at = 0;
     struct cli cli = *given;
     struct kz_point point = {0};
-    struct kz_past_state state;
-    struct kz_asking asking;
+    struct kz_history_state state;
+    struct kz_state_query asking;
     struct kz_error error = {.text = ""};
     const char *text = kz_cli_value(given, "at");
     if (text != NULL && !kz_point_parse(text, &point)) {
@@ -92,15 +92,15 @@ static int ask(const struct cli *given, const struct subcommand *question,
     }
     int exit_code = kz_point_find_last(source, &point, territory_of(given, source), &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (kz_past_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
+    if (kz_history_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
 
-    kz_asking_init(&asking, state.machine);
+    kz_state_query_init(&asking, state.machine);
     cli.connect = connect_past;
     cli.data_of_connect = &asking;
     exit_code = question->run(&cli, question);
-    kz_asking_finish(&asking);
-    kz_past_state_close(&state);
+    kz_state_query_finish(&asking);
+    kz_history_state_close(&state);
     return exit_code;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The questions of `kezek`, asked of an earlier state: `kezek-audit show 17 --data DIR --at …`. */
-#ifndef KZ_QUESTION_H
-#define KZ_QUESTION_H
+#ifndef KZ_COMMANDS_QUERY_H
+#define KZ_COMMANDS_QUERY_H
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -29,9 +29,9 @@ struct request {
 struct reading {
     uint64_t from;
     uint64_t signed_up_to; /* by the nodes of the cluster file */
-    struct kz_figures figures;
-    struct kz_notices notices;
-    struct kz_examination *examination;
+    struct kz_statistics figures;
+    struct kz_findings notices;
+    struct kz_checkpoint_checks *examination;
     uint64_t agreed;
     uint8_t root[KZ_HASH_SIZE]; /* after the last entry */
 };
@@ -40,34 +40,34 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     struct reading *reading = context;
-    enum kz_status status = kz_examination_take(reading->examination, step, error);
+    enum kz_status status = kz_checkpoint_checks_take(reading->examination, step, error);
     if (status != KZ_OK) return status;
     if (step->entry->type == KZ_DIGEST || step->entry->type == KZ_CHECKPOINT) reading->agreed++;
     if (step->root != NULL) memcpy(reading->root, step->root, sizeof reading->root);
     if (step->index == reading->from) {
-        kz_figures_begin(&reading->figures);
-        kz_notices_begin(&reading->notices);
+        kz_statistics_begin(&reading->figures);
+        kz_findings_begin(&reading->notices);
     }
-    struct kz_deed deed;
+    struct kz_action deed;
     uint32_t kinds = 0;
-    if (!kz_figures_take(&reading->figures, step->machine, step->entry, step->result) ||
-        !kz_notices_take(&reading->notices, step->machine, step->entry, step->result, step->writer,
-                         &deed, &kinds))
+    if (!kz_statistics_take(&reading->figures, step->machine, step->entry, step->result) ||
+        !kz_findings_take(&reading->notices, step->machine, step->entry, step->result, step->writer,
+                          &deed, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "no memory for the figures");
     return KZ_OK;
 }
 
 /* Writes the page, or the numbers as CSV, to the file PATH, which is made or replaced. */
-static int write_file(const char *path, bool is_csv, const struct kz_findings *findings,
+static int write_file(const char *path, bool is_csv, const struct kz_report_data *findings,
                       const struct kz_catalogue *catalogue, const struct request *request)
 {
     FILE *file = fopen(path, "we");
     if (file != NULL) {
-        const struct kz_paper paper = {file, catalogue};
-        struct kz_sheet sheet;
+        const struct kz_html paper = {file, catalogue};
+        struct kz_csv sheet;
         if (is_csv) {
-            kz_sheet_begin(&sheet, file, catalogue);
-            kz_numbers_write(&sheet, findings);
+            kz_csv_begin(&sheet, file, catalogue);
+            kz_statistics_csv_write(&sheet, findings);
         } else {
             kz_page_write(&paper, request->language, findings);
         }
@@ -100,19 +100,19 @@ static int read_and_write(struct kz_log *log, uint64_t to, struct reading *readi
                                      .on_step = read_step,
                                      .context = reading};
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_OK) status = kz_examination_finish(reading->examination, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_finish(reading->examination, &error);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return fail_report(&error);
     }
     char root[2 * KZ_HASH_SIZE + 1];
     kz_hex_write(reading->root, sizeof reading->root, root);
-    const struct kz_findings findings = {.figures = &reading->figures,
-                                         .machine = machine,
-                                         .agreed = reading->agreed,
-                                         .signed_up_to = reading->signed_up_to,
-                                         .notices = &reading->notices,
-                                         .root = root};
+    const struct kz_report_data findings = {.figures = &reading->figures,
+                                            .machine = machine,
+                                            .agreed = reading->agreed,
+                                            .signed_up_to = reading->signed_up_to,
+                                            .notices = &reading->notices,
+                                            .root = root};
     int exit_code = write_file(request->out, false, &findings, catalogue, request);
     if (exit_code == KZ_EXIT_OK && request->csv != NULL)
         exit_code = write_file(request->csv, true, &findings, catalogue, request);
@@ -123,7 +123,7 @@ static int read_and_write(struct kz_log *log, uint64_t to, struct reading *readi
 static enum kz_status examine_step(void *context, const struct kz_replay_step *step,
                                    struct kz_error *error)
 {
-    return kz_examination_take(context, step, error);
+    return kz_checkpoint_checks_take(context, step, error);
 }
 
 /* Finds the last entry that the nodes of the cluster file signed for. What is damaged behind that
@@ -131,11 +131,12 @@ static enum kz_status examine_step(void *context, const struct kz_replay_step *s
 static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
                        uint64_t *out_index)
 {
-    struct kz_known_cluster known;
+    struct kz_trusted_cluster known;
     struct kz_error error = {.text = ""};
     struct kz_machine *machine = NULL;
-    if (kz_kept_read_cluster(cluster_file, &known, &error) != KZ_OK) return kz_report_error(&error);
-    struct kz_examination *examination = kz_examination_create(&known);
+    if (kz_saved_proof_read_cluster(cluster_file, &known, &error) != KZ_OK)
+        return kz_report_error(&error);
+    struct kz_checkpoint_checks *examination = kz_checkpoint_checks_create(&known);
     if (examination == NULL) {
         kz_report("no memory for the signatures");
         return KZ_EXIT_FAILED;
@@ -146,14 +147,15 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
                                      .verb = "verified",
                                      .on_step = examine_step,
                                      .context = examination};
-    const struct kz_vouched *vouched = kz_examiner_vouched(kz_examination_examiner(examination));
+    const struct kz_vouched *vouched =
+        kz_checkpoint_verifier_vouched(kz_checkpoint_checks_verifier(examination));
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     if (status == KZ_CORRUPT && vouched->entry != 0 && vouched->checkpoint.at >= to) status = KZ_OK;
-    if (status == KZ_OK) status = kz_examination_finish(examination, &error);
-    if (status == KZ_OK) status = kz_examination_judge(examination, cluster_file, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_finish(examination, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(examination, cluster_file, &error);
     *out_index = vouched->checkpoint.at;
     kz_machine_destroy(machine);
-    kz_examination_destroy(examination);
+    kz_checkpoint_checks_destroy(examination);
     return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);
 }
 
@@ -180,7 +182,7 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
     if (reading != NULL) {
         reading->from = from;
         reading->signed_up_to = signed_up_to;
-        reading->examination = kz_examination_create(NULL);
+        reading->examination = kz_checkpoint_checks_create(NULL);
     }
     if (reading == NULL || reading->examination == NULL) {
         kz_report("no memory for the figures");
@@ -189,9 +191,9 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
         exit_code = read_and_write(source->log, to, reading, catalogue, request);
     }
     if (reading != NULL) {
-        kz_examination_destroy(reading->examination);
-        kz_figures_finish(&reading->figures);
-        kz_notices_finish(&reading->notices);
+        kz_checkpoint_checks_destroy(reading->examination);
+        kz_statistics_finish(&reading->figures);
+        kz_findings_finish(&reading->notices);
     }
     free(reading);
     return exit_code;

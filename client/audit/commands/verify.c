@@ -29,9 +29,9 @@ struct request {
 };
 
 struct verification {
-    struct kz_examination *examination;
-    const struct kz_examiner *examiner; /* its own */
-    struct kz_kept kept;
+    struct kz_checkpoint_checks *examination;
+    const struct kz_checkpoint_verifier *examiner; /* its own */
+    struct kz_saved_proof kept;
     uint8_t root[KZ_HASH_SIZE]; /* of all entries */
     const uint64_t *memberships;
     uint32_t memberships_left;
@@ -55,15 +55,16 @@ static enum kz_status check_signature(struct verification *verification,
     if (step->writer != NULL && memcmp(hash, step->writer->key_hash, KZ_SHA256_SIZE) != 0)
         return bad(error, step->index, "it is not signed with the key that its actor had");
     return kz_signatures_add(verification->signatures, step->index, step->entry,
-                             kz_examiner_cluster(verification->examiner), error);
+                             kz_checkpoint_verifier_cluster(verification->examiner), error);
 }
 
 static enum kz_status examine(struct verification *verification, const struct kz_replay_step *step,
                               struct kz_error *error)
 {
-    kz_kept_take(&verification->kept, step, kz_examiner_vouched(verification->examiner));
+    kz_saved_proof_take(&verification->kept, step,
+                        kz_checkpoint_verifier_vouched(verification->examiner));
     if (step->root != NULL) memcpy(verification->root, step->root, KZ_HASH_SIZE);
-    return kz_examination_take(verification->examination, step, error);
+    return kz_checkpoint_checks_take(verification->examination, step, error);
 }
 
 static enum kz_status check_step(void *context, const struct kz_replay_step *step,
@@ -103,7 +104,7 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
                                .context = verification};
     enum kz_status status = kz_replay_run(&replay, &machine, error);
     kz_machine_destroy(machine);
-    enum kz_status of_positions = kz_examination_finish(verification->examination, error);
+    enum kz_status of_positions = kz_checkpoint_checks_finish(verification->examination, error);
     enum kz_status of_signatures = kz_signatures_finish(verification->signatures, error);
     if (of_signatures != KZ_OK) return of_signatures;
     return of_positions == KZ_OK ? status : of_positions;
@@ -111,13 +112,13 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
 
 /* Compares the entry that somebody kept. So an edit is named where the ledger alone shows only a
  * range. FOUND is what the replay gave. */
-static enum kz_status compare_kept(struct kz_log *log, const struct kz_kept *kept,
+static enum kz_status compare_kept(struct kz_log *log, const struct kz_saved_proof *kept,
                                    enum kz_status found, struct kz_error *error)
 {
     struct kz_error before = *error;
     struct kz_error named;
     if (found != KZ_OK && found != KZ_CORRUPT) return found;
-    enum kz_status status = kz_kept_compare(kept, log, &named);
+    enum kz_status status = kz_saved_proof_compare(kept, log, &named);
     if (status == KZ_OK) return found;
     if (found == KZ_OK) return kz_error_set(error, status, "%s", named.text);
     return kz_error_set(error, found, "%s; %s", before.text, named.text);
@@ -132,11 +133,11 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
     status = compare_kept(log, &verification->kept, status, error);
     if (status != KZ_OK) return status;
 
-    const struct kz_vouched *vouched = kz_examiner_vouched(verification->examiner);
-    status = kz_kept_judge(&verification->kept, kz_log_last_index(log), vouched, error);
-    return status == KZ_OK
-               ? kz_examination_judge(verification->examination, request->cluster_file, error)
-               : status;
+    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(verification->examiner);
+    status = kz_saved_proof_judge(&verification->kept, kz_log_last_index(log), vouched, error);
+    return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->examination,
+                                                           request->cluster_file, error)
+                           : status;
 }
 
 static enum kz_status check_files(const char *data, struct kz_error *error)
@@ -163,12 +164,13 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
                                      const struct request *request, const char *finding,
                                      struct kz_error *error)
 {
-    const struct kz_statement statement = {.log = log,
-                                           .finding = finding,
-                                           .cluster = kz_examiner_cluster(verification->examiner),
-                                           .root = verification->root,
-                                           .cluster_file = request->cluster_file,
-                                           .vouched = kz_examiner_vouched(verification->examiner)};
+    const struct kz_statement statement = {
+        .log = log,
+        .finding = finding,
+        .cluster = kz_checkpoint_verifier_cluster(verification->examiner),
+        .root = verification->root,
+        .cluster_file = request->cluster_file,
+        .vouched = kz_checkpoint_verifier_vouched(verification->examiner)};
     if (finding == NULL)
         print_counts(log, verification, request);
     else
@@ -196,32 +198,32 @@ static int verify(const struct request *request, struct verification *verificati
 }
 
 /* Verifies with the keys of KNOWN, NULL for those that the ledger names. */
-static int run(const struct request *request, const struct kz_known_cluster *known,
-               const struct kz_kept *kept)
+static int run(const struct request *request, const struct kz_trusted_cluster *known,
+               const struct kz_saved_proof *kept)
 {
     int exit_code = KZ_EXIT_FAILED;
-    struct verification verification = {.examination = kz_examination_create(known),
+    struct verification verification = {.examination = kz_checkpoint_checks_create(known),
                                         .signatures = kz_signatures_create(),
                                         .kept = *kept};
     if (verification.examination != NULL && verification.signatures != NULL) {
-        verification.examiner = kz_examination_examiner(verification.examination);
+        verification.examiner = kz_checkpoint_checks_verifier(verification.examination);
         exit_code = verify(request, &verification);
     } else {
         kz_report("no memory");
     }
     kz_authors_finish(&verification.authors);
     kz_signatures_destroy(verification.signatures);
-    kz_examination_destroy(verification.examination);
+    kz_checkpoint_checks_destroy(verification.examination);
     return exit_code;
 }
 
 /* Reads the proof that somebody kept, and checks who signed it. */
-static enum kz_status read_kept(const char *path, const struct kz_known_cluster *known,
+static enum kz_status read_kept(const char *path, const struct kz_trusted_cluster *known,
                                 struct kz_proof_text *out_proof, struct kz_error *error)
 {
     struct kz_signers signers;
     struct kz_error reason = {.text = ""};
-    enum kz_status status = kz_kept_read(path, out_proof, error);
+    enum kz_status status = kz_saved_proof_read(path, out_proof, error);
     if (status == KZ_OK && kz_proof_text_check(out_proof, known, &signers, &reason) != KZ_OK)
         status = kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
     return status;
@@ -232,9 +234,9 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     const char *by = "role";
     struct request request = {.data = NULL};
-    struct kz_known_cluster known;
+    struct kz_trusted_cluster known;
     struct kz_proof_text proof;
-    struct kz_kept kept = {.proof = &proof};
+    struct kz_saved_proof kept = {.proof = &proof};
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
         {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
@@ -256,7 +258,7 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
         return KZ_EXIT_USAGE;
     }
     enum kz_status status = KZ_OK;
-    if (is_known) status = kz_kept_read_cluster(request.cluster_file, &known, &error);
+    if (is_known) status = kz_saved_proof_read_cluster(request.cluster_file, &known, &error);
     if (status == KZ_OK && kept.path != NULL) status = read_kept(kept.path, &known, &proof, &error);
     if (status != KZ_OK) return kz_report_error(&error);
     return run(&request, is_known ? &known : NULL, &kept);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an option's WHEN names: a number, or a date, a minute or a second. These are by the local
  * time of whatever the command is about, unless an offset was given. */
-#ifndef KZ_POINT_H
-#define KZ_POINT_H
+#ifndef KZ_ARGUMENTS_WHEN_OPTION_H
+#define KZ_ARGUMENTS_WHEN_OPTION_H
 
 #include <stdbool.h>
 #include <stdint.h>

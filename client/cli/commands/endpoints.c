@@ -11,7 +11,7 @@
 #define TIMEOUT_MS   3000
 #define LOOK_MS      100 /* between two questions to a node that is not healthy */
 #define DIGITS_SHOWN 8   /* of a digest, in a table */
-#define LIST_SIZE    (KZ_KNOWN_NODES_MAX * (KZ_ADDRESS_SIZE_MAX + 1) + 1)
+#define LIST_SIZE    (KZ_TRUSTED_NODES_MAX * (KZ_ADDRESS_SIZE_MAX + 1) + 1)
 
 struct probe {
     bool answered;
@@ -128,7 +128,7 @@ static json_t *health_row(const struct cli *cli, const char *endpoint, const str
  * is wrong with the file. */
 static bool list_known(const struct cli *cli, char out[static LIST_SIZE])
 {
-    struct kz_known_cluster cluster;
+    struct kz_trusted_cluster cluster;
     struct kz_error error;
     size_t size = 0;
 

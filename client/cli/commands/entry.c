@@ -158,7 +158,7 @@ static int set_default(struct filling *filling, const struct kz_field *field)
 {
     const char *type = filling->self->entry_type;
 
-    if (field->form == KZ_FORM_SETTING) return EXIT_OK; /* it stays as it is */
+    if (field->form == KZ_FIELD_TYPE_SETTING) return EXIT_OK; /* it stays as it is */
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
         return set_present(filling, field);
@@ -222,7 +222,7 @@ static int set_time(struct filling *filling, const char *name, const char *value
             "a number counts the milliseconds since 1970",
             value);
     }
-    if (kz_applied_check(time, filling->command.birth_year, &error) != KZ_OK)
+    if (kz_date_check(time, filling->command.birth_year, &error) != KZ_OK)
         return kz_cli_fail(EXIT_USAGE, "--applied-at: %s", error.text);
     (void)snprintf(text, sizeof text, "%" PRId64, time);
     return set(filling, name, text);
@@ -261,9 +261,9 @@ static int fill(struct filling *filling)
         const struct kz_field *field = &schema->fields[i];
         const char *value = kz_cli_value(filling->cli, field->name);
         bool is_coded = filling->command.code != NULL && strcmp(field->name, "secret_hash") == 0;
-        if (value != NULL && field->form == KZ_FORM_TIME) {
+        if (value != NULL && field->form == KZ_FIELD_TYPE_TIME) {
             code = set_time(filling, field->name, value);
-        } else if (value != NULL && field->form == KZ_FORM_DATE) {
+        } else if (value != NULL && field->form == KZ_FIELD_TYPE_DATE) {
             code = set_date(filling, field->name, value);
         } else if (value != NULL) {
             code = set(filling, field->name, value);

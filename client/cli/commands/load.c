@@ -46,13 +46,13 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     char sentence[128];
 
     if (kz_line_parse(text, size, KZ_LINE_COMMAND, &line, &why) != KZ_OK ||
-        kz_applied_check_entry(&line.entry, &why) != KZ_OK) {
+        kz_date_check_entry(&line.entry, &why) != KZ_OK) {
         kz_load_report_malformed(load, why.text);
         return 0;
     }
     if (kz_type_is_clock(line.entry.type) || kz_type_is_cluster(line.entry.type)) {
         (void)snprintf(sentence, sizeof sentence, "a \"%s\" is written by the cluster alone",
-                       kz_word(&kz_entry_type_words, line.entry.type));
+                       kz_enum_name(&kz_entry_type_words, line.entry.type));
         kz_load_report_malformed(load, sentence);
         return 0;
     }

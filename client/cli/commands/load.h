@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A load under way: what load.c reads and sends, load_report.c tells. */
-#ifndef KZ_LOAD_H
-#define KZ_LOAD_H
+#ifndef KZ_COMMANDS_LOAD_H
+#define KZ_COMMANDS_LOAD_H
 
 #include "client/cli/cli.h"
 

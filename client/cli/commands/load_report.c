@@ -23,7 +23,7 @@ static void note_result(const struct loaded_line *line, const struct kezek_outco
     struct load *load = line->load;
     uint8_t result = KZ_RESULT_OK;
 
-    (void)kz_word_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
+    (void)kz_enum_name_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
     load->counts[result]++;
     load->repeated += outcome->repeated;
     if (!kz_cli_is_json(load->cli)) return;
@@ -36,7 +36,7 @@ static const char *type_of(const struct kezek_outcome *outcome)
 {
     struct kz_entry entry;
     bool is_known = kz_record_decode(outcome->record, outcome->record_size, &entry) == KZ_OK;
-    return is_known ? kz_word(&kz_entry_type_words, entry.type) : "";
+    return is_known ? kz_enum_name(&kz_entry_type_words, entry.type) : "";
 }
 
 void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome)
@@ -120,7 +120,7 @@ void kz_load_report_summary(const struct load *load)
     for (unsigned result = 0; result < KZ_RESULT_END; result++) {
         if (load->counts[result] == 0) continue;
         (void)fprintf(out, ", %" PRIu64 " %s", load->counts[result],
-                      kz_word(&kz_result_words, result));
+                      kz_enum_name(&kz_result_words, result));
     }
     if (load->repeated > 0) {
         (void)fprintf(out, " (%" PRIu64 " of them repeated: they were there already)",

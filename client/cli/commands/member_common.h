@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the commands about members and the leader share: the members as they are, one change. */
-#ifndef KZ_CLI_MEMBER_H
-#define KZ_CLI_MEMBER_H
+#ifndef KZ_COMMANDS_MEMBER_COMMON_H
+#define KZ_COMMANDS_MEMBER_COMMON_H
 
 #include "client/cli/cli.h"
 

@@ -29,7 +29,7 @@ static void list_nodes(const struct kz_membership_fields *members, char out[stat
 }
 
 /* Says on standard error what an operator has to know before the node starts. */
-static void tell(const struct kz_restoring *restoring)
+static void tell(const struct kz_restore *restoring)
 {
     char nodes[NODES_SIZE];
     if (restoring->was_done) {
@@ -55,9 +55,9 @@ static void tell(const struct kz_restoring *restoring)
         restoring->end.index, restoring->end.term, nodes);
 }
 
-static int print(const struct cli *cli, const struct kz_restoring *restoring)
+static int print(const struct cli *cli, const struct kz_restore *restoring)
 {
-    const struct kz_founding *founding = &restoring->founding;
+    const struct kz_cluster_bootstrap *founding = &restoring->founding;
     json_t *row = json_object();
     kz_cli_add(row, "directory", json_string(restoring->data));
     kz_cli_add(row, "founded_at", json_integer((json_int_t)founding->index));
@@ -70,27 +70,27 @@ static int print(const struct cli *cli, const struct kz_restoring *restoring)
 }
 
 /* Restores, and writes the new number into CONFIGURATION unless that is NULL. */
-static enum kz_status restore(struct kz_restoring *restoring,
-                              struct kz_configuration *configuration, struct kz_error *error)
+static enum kz_status restore(struct kz_restore *restoring, struct kz_node_config *configuration,
+                              struct kz_error *error)
 {
     struct kz_source source;
-    enum kz_status status = kz_restoring_begin(restoring, &source, error);
+    enum kz_status status = kz_restore_begin(restoring, &source, error);
     if (status != KZ_OK) return status;
     if (configuration != NULL) {
-        status = kz_configuration_check(configuration, &restoring->founding.members, error);
+        status = kz_node_config_check(configuration, &restoring->founding.members, error);
         if (status != KZ_OK) {
             kz_source_close(&source);
             return status;
         }
     }
-    status = kz_restoring_run(restoring, &source, error);
+    status = kz_restore_run(restoring, &source, error);
     if (status != KZ_OK || configuration == NULL) return status;
-    return kz_configuration_set_cluster(configuration, restoring->founding.cluster, error);
+    return kz_node_config_set_cluster(configuration, restoring->founding.cluster, error);
 }
 
 /* Reads who the new cluster is, as far as the command line says it. OUT_KEY_HASH keeps that of its
  * administrator. */
-static enum kz_status read_founding(const struct cli *cli, struct kz_founding *founding,
+static enum kz_status read_founding(const struct cli *cli, struct kz_cluster_bootstrap *founding,
                                     uint8_t out_key_hash[static KZ_HASH_SIZE],
                                     struct kz_error *error)
 {
@@ -112,9 +112,9 @@ static enum kz_status read_founding(const struct cli *cli, struct kz_founding *f
 int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self)
 {
     struct kz_error error = {.text = ""};
-    struct kz_configuration configuration = {.id = 0};
-    struct kz_restoring restoring = {.source = kz_cli_value(cli, "directory"),
-                                     .data = kz_cli_value(cli, "data")};
+    struct kz_node_config configuration = {.id = 0};
+    struct kz_restore restoring = {.source = kz_cli_value(cli, "directory"),
+                                   .data = kz_cli_value(cli, "data")};
     const char *file = kz_cli_value(cli, "config");
     bool has_file = restoring.data == NULL || file != NULL;
     uint8_t key_hash[KZ_HASH_SIZE];
@@ -122,7 +122,7 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
     if (restoring.source == NULL) return kz_cli_fail_usage(self);
     enum kz_status status = read_founding(cli, &restoring.founding, key_hash, &error);
     if (status == KZ_OK && has_file)
-        status = kz_configuration_read(file != NULL ? file : CONFIGURATION, &configuration, &error);
+        status = kz_node_config_read(file != NULL ? file : CONFIGURATION, &configuration, &error);
     if (status == KZ_NOT_FOUND && file == NULL) {
         return kz_cli_fail(EXIT_USAGE,
                            "%s. Type this on a node's machine, or name the directory that the node "
@@ -135,6 +135,6 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
         tell(&restoring);
         (void)print(cli, &restoring);
     }
-    kz_restoring_finish(&restoring);
+    kz_restore_finish(&restoring);
     return status == KZ_OK ? EXIT_OK : kz_cli_fail_ledger(&error);
 }

@@ -67,7 +67,7 @@ int kz_cli_snapshot_status(const struct cli *cli, const struct subcommand *self)
     if (directory == NULL) return EXIT_USAGE;
     if (kz_source_open(directory, KZ_LOG_READ_ONLY, &source, &error) != KZ_OK)
         return kz_cli_fail_ledger(&error);
-    enum kz_status status = kz_survey_run(source.log, "checked", NULL, &end, &error);
+    enum kz_status status = kz_integrity_check_run(source.log, "checked", NULL, &end, &error);
     if (status == KZ_OK) print_contents(cli, directory, &end, source.log);
     kz_source_close(&source);
     return status == KZ_OK ? EXIT_OK : kz_cli_fail_ledger(&error);
@@ -76,19 +76,19 @@ int kz_cli_snapshot_status(const struct cli *cli, const struct subcommand *self)
 /* ---- save ---- */
 
 struct save {
-    struct kz_copy *copy;
+    struct kz_ledger_copy *copy;
     const struct kezek_client *client;
     uint64_t to;        /* the last entry to be saved */
     uint64_t open_last; /* the node's last one, which may not be committed */
     enum kz_status status;
     struct kz_error error;
-    struct kz_progress progress;
+    struct kz_progress_line progress;
     uint64_t last_ms; /* when entries came last */
 };
 
 static bool is_done(const struct save *save)
 {
-    return save->status != KZ_OK || kz_copy_last_index(save->copy) >= save->to;
+    return save->status != KZ_OK || kz_ledger_copy_last_index(save->copy) >= save->to;
 }
 
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
@@ -106,16 +106,16 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
                                   .record = entries[i].record,
                                   .size = (uint32_t)entries[i].size,
                                   .result = KZ_RESULT_NONE};
-        if (!kz_word_find(&kz_result_words, entries[i].result, strlen(entries[i].result),
-                          &entry.result)) {
+        if (!kz_enum_name_find(&kz_result_words, entries[i].result, strlen(entries[i].result),
+                               &entry.result)) {
             save->status = kz_error_set(&save->error, KZ_CORRUPT,
                                         "entry %" PRIu64 " has a result that this program does not "
                                         "know: \"%.40s\"",
                                         entry.index, entries[i].result);
             return;
         }
-        save->status = kz_copy_add(save->copy, &entry, &save->error);
-        kz_progress_show(&save->progress, entry.index);
+        save->status = kz_ledger_copy_add(save->copy, &entry, &save->error);
+        kz_progress_line_show(&save->progress, entry.index);
     }
     if (count > 0) save->last_ms = kezek_now_ms();
 }
@@ -132,33 +132,35 @@ static enum kz_status receive(const struct cli *cli, struct kezek_connection *co
         KEZEK_OK) {
         return kz_error_set(&save->error, KZ_UNAVAILABLE, "%s", error.text);
     }
-    save->progress = kz_progress_start("saved", save->to);
+    save->progress = kz_progress_line_start("saved", save->to);
     while (!is_done(save)) {
         kezek_connection_turn(connection, TURN_MS);
         if (kezek_now_ms() - save->last_ms < patience_ms) continue;
-        save->status = kz_error_set(&save->error, KZ_UNAVAILABLE,
-                                    "no entry came for %" PRIu64 " s behind entry %" PRIu64
-                                    " of %" PRIu64 "; nothing was saved",
-                                    patience_ms / 1000, kz_copy_last_index(save->copy), save->to);
+        save->status =
+            kz_error_set(&save->error, KZ_UNAVAILABLE,
+                         "no entry came for %" PRIu64 " s behind entry %" PRIu64 " of %" PRIu64
+                         "; nothing was saved",
+                         patience_ms / 1000, kz_ledger_copy_last_index(save->copy), save->to);
     }
-    kz_progress_end(&save->progress);
+    kz_progress_line_end(&save->progress);
     if (save->status != KZ_OK) return save->status;
-    return kz_copy_finish(save->copy, &save->error);
+    return kz_ledger_copy_finish(save->copy, &save->error);
 }
 
 /* Receives the ledger into the draft, reads it back with every check, moves it to its place. */
 static enum kz_status save_to(const struct cli *cli, struct kezek_connection *connection,
-                              const struct kz_draft *draft, struct save *save)
+                              const struct kz_staging *draft, struct save *save)
 {
     struct kz_ledger_end end = {.index = 0};
-    enum kz_status status = kz_copy_create(draft->place, &save->copy, &save->error);
+    enum kz_status status = kz_ledger_copy_create(draft->place, &save->copy, &save->error);
     if (status == KZ_OK) status = receive(cli, connection, save);
     if (status == KZ_OK) {
-        status = kz_survey_run(kz_copy_log(save->copy), "checked", NULL, &end, &save->error);
+        status = kz_integrity_check_run(kz_ledger_copy_log(save->copy), "checked", NULL, &end,
+                                        &save->error);
     }
-    if (status == KZ_OK) status = kz_draft_keep(draft, &save->error);
-    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_copy_log(save->copy));
-    kz_copy_destroy(save->copy);
+    if (status == KZ_OK) status = kz_staging_keep(draft, &save->error);
+    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_ledger_copy_log(save->copy));
+    kz_ledger_copy_destroy(save->copy);
     return status;
 }
 
@@ -188,17 +190,17 @@ static void tell_left_out(const struct save *save)
 }
 
 /* Copies LOG with its last entries into the draft, and moves that to its place. */
-static enum kz_status copy_to(const struct cli *cli, const struct kz_draft *draft,
+static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *draft,
                               struct kz_log *log, struct kz_error *error)
 {
     struct kz_ledger_end end = {.index = 0};
-    struct kz_copy *copy = NULL;
-    enum kz_status status = kz_copy_create(draft->place, &copy, error);
-    if (status == KZ_OK) status = kz_survey_run(log, "saved", copy, &end, error);
-    if (status == KZ_OK) status = kz_copy_finish(copy, error);
-    if (status == KZ_OK) status = kz_draft_keep(draft, error);
-    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_copy_log(copy));
-    kz_copy_destroy(copy);
+    struct kz_ledger_copy *copy = NULL;
+    enum kz_status status = kz_ledger_copy_create(draft->place, &copy, error);
+    if (status == KZ_OK) status = kz_integrity_check_run(log, "saved", copy, &end, error);
+    if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
+    if (status == KZ_OK) status = kz_staging_keep(draft, error);
+    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_ledger_copy_log(copy));
+    kz_ledger_copy_destroy(copy);
     return status;
 }
 
@@ -208,19 +210,19 @@ static int save_directory(const struct cli *cli, const char *from, const char *d
 {
     struct kz_error error = {.text = ""};
     struct kz_source source;
-    struct kz_draft draft;
+    struct kz_staging draft;
     char *path = strdup(directory);
     if (path == NULL) return kz_cli_fail(EXIT_REFUSED, "no memory");
 
     enum kz_status status = kz_source_open(from, KZ_LOG_READ_ONLY, &source, &error);
     if (status == KZ_OK) {
-        status = kz_owner_become(dirname(path), &error);
-        if (status == KZ_OK) status = kz_draft_open(directory, false, &draft, &error);
+        status = kz_file_owner_become(dirname(path), &error);
+        if (status == KZ_OK) status = kz_staging_open(directory, false, &draft, &error);
         if (status == KZ_OK) {
             status = copy_to(cli, &draft, source.log, &error);
-            kz_draft_close(&draft);
+            kz_staging_close(&draft);
         }
-        kz_owner_end();
+        kz_file_owner_end();
         kz_source_close(&source);
     }
     free(path);
@@ -229,7 +231,7 @@ static int save_directory(const struct cli *cli, const char *from, const char *d
 
 int kz_cli_snapshot_save(const struct cli *cli, const struct subcommand *self)
 {
-    struct kz_draft draft;
+    struct kz_staging draft;
     struct save save = {.error = {.text = ""}};
     const char *directory = directory_of(cli, self);
 
@@ -239,11 +241,11 @@ int kz_cli_snapshot_save(const struct cli *cli, const struct subcommand *self)
     struct kezek_connection *connection = kz_cli_connect(cli, true, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
     int code = find_ends(cli, connection, &save);
-    if (code == EXIT_OK && kz_draft_open(directory, false, &draft, &save.error) != KZ_OK) {
+    if (code == EXIT_OK && kz_staging_open(directory, false, &draft, &save.error) != KZ_OK) {
         code = kz_cli_fail_ledger(&save.error);
     } else if (code == EXIT_OK) {
         enum kz_status status = save_to(cli, connection, &draft, &save);
-        kz_draft_close(&draft);
+        kz_staging_close(&draft);
         if (status != KZ_OK) code = kz_cli_fail_ledger(&save.error);
         if (status == KZ_UNAVAILABLE) code = EXIT_UNAVAILABLE;
         if (status == KZ_OK && cli->local) tell_left_out(&save);

@@ -19,7 +19,7 @@ bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_
     struct kz_entry entry;
     uint8_t result = KZ_RESULT_NONE;
 
-    (void)kz_word_find(&kz_result_words, applied->result, strlen(applied->result), &result);
+    (void)kz_enum_name_find(&kz_result_words, applied->result, strlen(applied->result), &result);
     if (kz_record_decode(applied->record, applied->size, &entry) != KZ_OK) return false;
     if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* an export gives them none */
     (void)kz_line_format(applied->index, applied->term, &entry, result, out);
@@ -35,7 +35,7 @@ bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static EN
         kz_record_decode(outcome->record, outcome->record_size, &entry) != KZ_OK) {
         return false;
     }
-    (void)kz_word_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
+    (void)kz_enum_name_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
     entry.time = outcome->time > 0 ? outcome->time : -1; /* not known */
     (void)kz_line_format(outcome->index, 0, &entry, result, out);
     return true;

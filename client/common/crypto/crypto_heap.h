@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* OpenSSL's memory. */
-#ifndef KZ_CRYPTO_HEAP_H
-#define KZ_CRYPTO_HEAP_H
+#ifndef KZ_CRYPTO_CRYPTO_HEAP_H
+#define KZ_CRYPTO_CRYPTO_HEAP_H
 
 /* Gives OpenSSL an allocator that ends the process with a sentence when no memory is left. OpenSSL
  * 3.0 loads its algorithms at their first use. If an allocation fails meanwhile, it goes on without

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* HMAC-SHA-256 (RFC 2104): a hash that only who has the key can make. */
-#ifndef KZ_MAC_H
-#define KZ_MAC_H
+#ifndef KZ_CRYPTO_HMAC_H
+#define KZ_CRYPTO_HMAC_H
 
 #include <stdbool.h>
 #include <stddef.h>

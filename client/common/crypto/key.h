@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An Ed25519 key: who a node or a client is. The private key stays in its file, which only its
  * owner may read, and in the memory of the process. */
-#ifndef KZ_KEY_H
-#define KZ_KEY_H
+#ifndef KZ_CRYPTO_KEY_H
+#define KZ_CRYPTO_KEY_H
 
 #include "client/common/crypto/signature.h"
 #include "statemachine/base/status.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The inside of a key, for the files of this folder. */
-#ifndef KZ_PAIR_H
-#define KZ_PAIR_H
+#ifndef KZ_CRYPTO_KEY_PAIR_H
+#define KZ_CRYPTO_KEY_PAIR_H
 
 #include "client/common/crypto/key.h"
 

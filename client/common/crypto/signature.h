@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Checks signatures, by the keys of kezek (Ed25519) and those of browsers (P-256). */
-#ifndef KZ_SIGNATURE_H
-#define KZ_SIGNATURE_H
+#ifndef KZ_CRYPTO_SIGNATURE_H
+#define KZ_CRYPTO_SIGNATURE_H
 
 #include <stdbool.h>
 #include <stddef.h>

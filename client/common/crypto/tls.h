@@ -11,8 +11,8 @@
  *
  * A session is for one thread at a time. When a call has failed, the session is over: send what is
  * in the output (it tells the other side why), and destroy it. */
-#ifndef KZ_TLS_H
-#define KZ_TLS_H
+#ifndef KZ_CRYPTO_TLS_H
+#define KZ_CRYPTO_TLS_H
 
 #include "client/common/crypto/key.h"
 

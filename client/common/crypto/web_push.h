@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The cryptography of Web Push: a message for one browser alone, through a push service that can
  * not read it (RFC 8291), and the server's signature for that service (RFC 8292). */
-#ifndef KZ_PUSH_CRYPTO_H
-#define KZ_PUSH_CRYPTO_H
+#ifndef KZ_CRYPTO_WEB_PUSH_H
+#define KZ_CRYPTO_WEB_PUSH_H
 
 #include "client/common/crypto/signature.h"
 #include "statemachine/base/status.h"

@@ -2,8 +2,8 @@
 /* The sentences that people read, in Kazakh, Russian and English: one catalogue for all programs.
  * They are in the JSON files of each language, as groups of named sentences. Each program carries
  * them, but those that only the portal's pages for families have. */
-#ifndef KZ_CATALOGUE_H
-#define KZ_CATALOGUE_H
+#ifndef KZ_I18N_CATALOGUE_H
+#define KZ_I18N_CATALOGUE_H
 
 #include <stddef.h>
 

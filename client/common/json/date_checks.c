@@ -13,7 +13,7 @@ static bool is_possible(int64_t applied_at)
     return applied_at >= KZ_DATE_MIN * DAY_MS && applied_at < (KZ_DATE_MAX + 1) * DAY_MS;
 }
 
-enum kz_status kz_applied_check(int64_t applied_at, uint16_t birth_year, struct kz_error *error)
+enum kz_status kz_date_check(int64_t applied_at, uint16_t birth_year, struct kz_error *error)
 {
     int year = 0;
     int month = 0;
@@ -37,14 +37,14 @@ enum kz_status kz_applied_check(int64_t applied_at, uint16_t birth_year, struct 
                         birth_year);
 }
 
-enum kz_status kz_applied_check_entry(const struct kz_entry *entry, struct kz_error *error)
+enum kz_status kz_date_check_entry(const struct kz_entry *entry, struct kz_error *error)
 {
     struct kz_error reason;
     enum kz_status status = KZ_OK;
     if (entry->type == KZ_APPLICATION && entry->application.has_applied_at)
         status =
-            kz_applied_check(entry->application.applied_at, entry->application.birth_year, &reason);
-    if (entry->type == KZ_REDATE) status = kz_applied_check(entry->redate.applied_at, 0, &reason);
+            kz_date_check(entry->application.applied_at, entry->application.birth_year, &reason);
+    if (entry->type == KZ_REDATE) status = kz_date_check(entry->redate.applied_at, 0, &reason);
     if (status == KZ_OK) return KZ_OK;
     return kz_error_set(error, status, "\"applied_at\": %s", reason.text);
 }

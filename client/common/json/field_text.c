@@ -44,30 +44,30 @@ static bool parse_bool(const char *text, size_t size, bool *out)
 bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
                     struct kz_entry *entry)
 {
-    const struct kz_form *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->form];
     void *member = (uint8_t *)entry + field->offset;
     int64_t number;
     bool is_on;
 
     if (form->is_number) {
         if (!parse_number(text, size, form->min, form->max, &number)) return false;
-        kz_form_set(field->form, member, number);
-        if (field->form == KZ_FORM_TIME && field->optional)
+        kz_field_type_set(field->form, member, number);
+        if (field->form == KZ_FIELD_TYPE_TIME && field->optional)
             entry->application.has_applied_at = true;
         return true;
     }
     switch (field->form) {
-    case KZ_FORM_BOOL: return parse_bool(text, size, member);
-    case KZ_FORM_SETTING:
+    case KZ_FIELD_TYPE_BOOL: return parse_bool(text, size, member);
+    case KZ_FIELD_TYPE_SETTING:
         if (!parse_bool(text, size, &is_on)) return false;
         *(uint8_t *)member = is_on ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
-    case KZ_FORM_WORD: return kz_word_find(field->words, text, size, member);
-    case KZ_FORM_DATE: return kz_date_parse(text, size, member);
-    case KZ_FORM_HOUR: return kz_hour_parse(text, size, member);
-    case KZ_FORM_ID:
-    case KZ_FORM_HASH: return kz_hex_read(text, member, form->size);
-    case KZ_FORM_TEXT:
+    case KZ_FIELD_TYPE_ENUM: return kz_enum_name_find(field->words, text, size, member);
+    case KZ_FIELD_TYPE_DATE: return kz_date_parse(text, size, member);
+    case KZ_FIELD_TYPE_HOUR: return kz_hour_parse(text, size, member);
+    case KZ_FIELD_TYPE_ID:
+    case KZ_FIELD_TYPE_HASH: return kz_hex_read(text, member, form->size);
+    case KZ_FIELD_TYPE_TEXT:
         if (size > KZ_TEXT_SIZE_MAX || !kz_utf8_is_text(text, size)) return false;
         *(struct kz_text *)member = (struct kz_text){text, (uint16_t)size};
         return true;
@@ -80,19 +80,20 @@ bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
 char *kz_field_put(char *out, const struct kz_field *field, const void *member)
 {
     static_assert(KZ_DATE_TEXT_SIZE >= KZ_HOUR_TEXT_SIZE, "a date's text has room for an hour");
-    const struct kz_form *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->form];
     char text[KZ_DATE_TEXT_SIZE];
 
-    if (form->is_number) return kz_put_signed(out, kz_form_get(field->form, member));
+    if (form->is_number) return kz_put_signed(out, kz_field_type_get(field->form, member));
     switch (field->form) {
-    case KZ_FORM_BOOL: return stpcpy(out, *(const bool *)member ? "true" : "false");
-    case KZ_FORM_SETTING:
+    case KZ_FIELD_TYPE_BOOL: return stpcpy(out, *(const bool *)member ? "true" : "false");
+    case KZ_FIELD_TYPE_SETTING:
         return stpcpy(out, *(const uint8_t *)member == KZ_SETTING_ON ? "true" : "false");
-    case KZ_FORM_WORD: return kz_put_quoted(out, kz_word(field->words, *(const uint8_t *)member));
-    case KZ_FORM_DATE: kz_date_format(*(const int32_t *)member, text); break;
-    case KZ_FORM_HOUR: kz_hour_format(*(const int32_t *)member, text); break;
-    case KZ_FORM_ID:
-    case KZ_FORM_HASH: return kz_put_hex(out, member, form->size);
+    case KZ_FIELD_TYPE_ENUM:
+        return kz_put_quoted(out, kz_enum_name(field->words, *(const uint8_t *)member));
+    case KZ_FIELD_TYPE_DATE: kz_date_format(*(const int32_t *)member, text); break;
+    case KZ_FIELD_TYPE_HOUR: kz_hour_format(*(const int32_t *)member, text); break;
+    case KZ_FIELD_TYPE_ID:
+    case KZ_FIELD_TYPE_HASH: return kz_put_hex(out, member, form->size);
     default: return kz_put_text(out, *(const struct kz_text *)member);
     }
     return kz_put_quoted(out, text);
@@ -100,36 +101,40 @@ char *kz_field_put(char *out, const struct kz_field *field, const void *member)
 
 /* ---- For people ---- */
 
-char *kz_words_put(char *out, const struct kz_words *words, const char *between)
+char *kz_enum_names_join(char *out, const struct kz_enum_names *words, const char *between)
 {
     char *first = out;
     for (unsigned number = 0; number < words->count; number++) {
-        if (!kz_word_exists(words, number)) continue;
+        if (!kz_enum_name_exists(words, number)) continue;
         if (out != first) out = stpcpy(out, between);
-        out = stpcpy(out, kz_word(words, number));
+        out = stpcpy(out, kz_enum_name(words, number));
     }
     return out;
 }
 
 void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE])
 {
-    const struct kz_form *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->form];
     char min[KZ_DATE_TEXT_SIZE];
     char max[KZ_DATE_TEXT_SIZE];
 
     switch (field->form) {
-    case KZ_FORM_BOOL:
-    case KZ_FORM_SETTING: (void)stpcpy(out, "true or false"); break;
-    case KZ_FORM_WORD: (void)kz_words_put(stpcpy(out, "one of "), field->words, ", "); break;
-    case KZ_FORM_DATE:
+    case KZ_FIELD_TYPE_BOOL:
+    case KZ_FIELD_TYPE_SETTING: (void)stpcpy(out, "true or false"); break;
+    case KZ_FIELD_TYPE_ENUM:
+        (void)kz_enum_names_join(stpcpy(out, "one of "), field->words, ", ");
+        break;
+    case KZ_FIELD_TYPE_DATE:
         kz_date_format((int32_t)field->min, min);
         kz_date_format((int32_t)field->max, max);
         (void)snprintf(out, KZ_ALLOWED_SIZE, "a day that exists, %s to %s", min, max);
         break;
-    case KZ_FORM_HOUR: (void)stpcpy(out, "an hour like 18:00, 00:00 to 23:59"); break;
-    case KZ_FORM_ID:
-    case KZ_FORM_HASH: (void)snprintf(out, KZ_ALLOWED_SIZE, "%d hex digits", 2 * form->size); break;
-    case KZ_FORM_TEXT:
+    case KZ_FIELD_TYPE_HOUR: (void)stpcpy(out, "an hour like 18:00, 00:00 to 23:59"); break;
+    case KZ_FIELD_TYPE_ID:
+    case KZ_FIELD_TYPE_HASH:
+        (void)snprintf(out, KZ_ALLOWED_SIZE, "%d hex digits", 2 * form->size);
+        break;
+    case KZ_FIELD_TYPE_TEXT:
         (void)snprintf(out, KZ_ALLOWED_SIZE,
                        "a text of %" PRId64 " to %" PRId64 " bytes of UTF-8 (about %" PRId64
                        " Cyrillic letters)",
@@ -147,15 +152,15 @@ void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_
 
 void kz_field_usage(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE])
 {
-    static const char *const usages[KZ_FORM_END] = {
-        [KZ_FORM_BOOL] = "true|false", [KZ_FORM_SETTING] = "true|false",
-        [KZ_FORM_DATE] = "YYYY-MM-DD", [KZ_FORM_HOUR] = "HH:MM",
-        [KZ_FORM_ID] = "HEX",          [KZ_FORM_HASH] = "HEX",
-        [KZ_FORM_TEXT] = "TEXT",
+    static const char *const usages[KZ_FIELD_TYPE_END] = {
+        [KZ_FIELD_TYPE_BOOL] = "true|false", [KZ_FIELD_TYPE_SETTING] = "true|false",
+        [KZ_FIELD_TYPE_DATE] = "YYYY-MM-DD", [KZ_FIELD_TYPE_HOUR] = "HH:MM",
+        [KZ_FIELD_TYPE_ID] = "HEX",          [KZ_FIELD_TYPE_HASH] = "HEX",
+        [KZ_FIELD_TYPE_TEXT] = "TEXT",
     };
     const char *usage = usages[field->form];
-    if (field->form == KZ_FORM_WORD)
-        (void)kz_words_put(out, field->words, "|");
+    if (field->form == KZ_FIELD_TYPE_ENUM)
+        (void)kz_enum_names_join(out, field->words, "|");
     else
         (void)stpcpy(out, usage == NULL ? "NUMBER" : usage);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How the fields of an entry are spelled: as text, as JSON, and what they may be in words for
  * people. Each form (statemachine/record/field_type.h) has its spelling here alone. */
-#ifndef KZ_SPELLING_H
-#define KZ_SPELLING_H
+#ifndef KZ_JSON_FIELD_TEXT_H
+#define KZ_JSON_FIELD_TEXT_H
 
 #include "statemachine/record/schema.h"
 
@@ -25,6 +25,6 @@ void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_
 void kz_field_usage(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE]);
 
 /* Writes the words with BETWEEN between them. Returns: the place behind, where a zero is. */
-char *kz_words_put(char *out, const struct kz_words *words, const char *between);
+char *kz_enum_names_join(char *out, const struct kz_enum_names *words, const char *between);
 
 #endif

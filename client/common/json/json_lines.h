@@ -10,8 +10,8 @@
  *    "3", 3.0 and "true" for 3 and true, as spreadsheets write them.
  *
  * It knows the record's schema alone: neither the rules nor the order of a ledger's lines. */
-#ifndef KZ_LINES_H
-#define KZ_LINES_H
+#ifndef KZ_JSON_JSON_LINES_H
+#define KZ_JSON_JSON_LINES_H
 
 #include "statemachine/base/status.h"
 #include "statemachine/record/schema.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* JSON written by hand, for what is written many thousand times a second. Each function writes at
  * OUT, where the caller has room, and returns the place behind what it wrote, as stpcpy() does. */
-#ifndef KZ_LINES_PUT_H
-#define KZ_LINES_PUT_H
+#ifndef KZ_JSON_JSON_WRITER_H
+#define KZ_JSON_JSON_WRITER_H
 
 #include "statemachine/record/record.h"
 

@@ -11,12 +11,12 @@ static bool begins(const char *text, size_t size, const char *with, size_t with_
     return size >= with_size && memcmp(text, with, with_size) == 0;
 }
 
-size_t kz_saved_mark_size(const char *text, size_t size)
+size_t kz_text_encoding_mark_size(const char *text, size_t size)
 {
     return begins(text, size, "\xef\xbb\xbf", 3) ? 3 : 0;
 }
 
-const char *kz_saved_fault(const char *text, size_t size)
+const char *kz_text_encoding_fault(const char *text, size_t size)
 {
     /* UTF-16 has a mark of its own, or zeros beside its Latin letters. */
     if (begins(text, size, "\xff\xfe", 2) || begins(text, size, "\xfe\xff", 2) ||

@@ -19,10 +19,10 @@
 
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
 {
-    size_t skipped = kz_saved_mark_size(text, size);
+    size_t skipped = kz_text_encoding_mark_size(text, size);
     json_t *json = json_loadb(text + skipped, size - skipped,
                               JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, out_reason);
-    const char *fault = json == NULL ? kz_saved_fault(text, size) : NULL;
+    const char *fault = json == NULL ? kz_text_encoding_fault(text, size) : NULL;
     if (fault != NULL) (void)snprintf(out_reason->text, sizeof out_reason->text, "%s", fault);
     return json;
 }
@@ -104,7 +104,7 @@ enum kz_status kz_value_fail_unknown(const char *key, enum kz_entry_type type,
     struct shown shown = {.size = 0};
     (void)show_part(key, strlen(key), &shown);
     return kz_error_set(error, KZ_MALFORMED, "\"%s\" is no field of an entry of type \"%s\"",
-                        shown.text, kz_word(&kz_entry_type_words, type));
+                        shown.text, kz_enum_name(&kz_entry_type_words, type));
 }
 
 /* ---- Values ---- */
@@ -145,14 +145,15 @@ enum kz_status kz_value_number(const char *name, const json_t *value, int64_t mi
     return KZ_OK;
 }
 
-enum kz_status kz_value_word(const char *name, const json_t *value, const struct kz_words *words,
-                             uint8_t *out_number, struct kz_error *error)
+enum kz_status kz_value_word(const char *name, const json_t *value,
+                             const struct kz_enum_names *words, uint8_t *out_number,
+                             struct kz_error *error)
 {
     char allowed[KZ_ALLOWED_SIZE];
     if (json_is_string(value) &&
-        kz_word_find(words, json_string_value(value), json_string_length(value), out_number))
+        kz_enum_name_find(words, json_string_value(value), json_string_length(value), out_number))
         return KZ_OK;
-    (void)kz_words_put(stpcpy(allowed, "one of "), words, ", ");
+    (void)kz_enum_names_join(stpcpy(allowed, "one of "), words, ", ");
     return kz_value_fail(name, value, allowed, error);
 }
 
@@ -172,7 +173,7 @@ enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
         text = json_is_true(value) ? "true" : "false";
         size = strlen(text);
     }
-    bool is_text = field->form != KZ_FORM_TEXT || json_is_string(value);
+    bool is_text = field->form != KZ_FIELD_TYPE_TEXT || json_is_string(value);
     if (text != NULL && is_text && kz_field_parse(field, text, size, entry)) return KZ_OK;
     kz_field_describe(field, allowed);
     return kz_value_fail(field->name, value, allowed, error);

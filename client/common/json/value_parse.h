@@ -2,8 +2,8 @@
 /* Values inside a line: each function reads VALUE, which the line calls NAME, by one form.
  * Returns: KZ_OK; else KZ_MALFORMED with one sentence made from the name, the value as it stands in
  * the line (cut when it is long), and what the form allows. The output may have changed then. */
-#ifndef KZ_LINES_VALUE_H
-#define KZ_LINES_VALUE_H
+#ifndef KZ_JSON_VALUE_PARSE_H
+#define KZ_JSON_VALUE_PARSE_H
 
 #include "statemachine/base/status.h"
 #include "statemachine/record/schema.h"
@@ -21,8 +21,9 @@ json_t *kz_value_load_file(const char *path, json_error_t *out_reason);
 
 enum kz_status kz_value_number(const char *name, const json_t *value, int64_t min, int64_t max,
                                int64_t *out_number, struct kz_error *error);
-enum kz_status kz_value_word(const char *name, const json_t *value, const struct kz_words *words,
-                             uint8_t *out_number, struct kz_error *error);
+enum kz_status kz_value_word(const char *name, const json_t *value,
+                             const struct kz_enum_names *words, uint8_t *out_number,
+                             struct kz_error *error);
 
 /* Reads FIELD of ENTRY, which is no list. "3", 3.0 and "true" count as 3 and true, as spreadsheets
  * write them. A text lives as long as VALUE. */

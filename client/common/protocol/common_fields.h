@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parts that messages of clients and of nodes have in common. */
-#ifndef KZ_PARTS_H
-#define KZ_PARTS_H
+#ifndef KZ_PROTOCOL_COMMON_FIELDS_H
+#define KZ_PROTOCOL_COMMON_FIELDS_H
 
 #include "client/common/protocol/frame.h"
 #include "statemachine/base/assert.h"

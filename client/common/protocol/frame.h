@@ -12,8 +12,8 @@
  *
  * A connection whose frame is bad can not be trusted to be in step any more: it is closed, after an
  * answer that says what was wrong. */
-#ifndef KZ_FRAME_H
-#define KZ_FRAME_H
+#ifndef KZ_PROTOCOL_FRAME_H
+#define KZ_PROTOCOL_FRAME_H
 
 #include "statemachine/base/status.h"
 

@@ -3,8 +3,8 @@
  * tables.
  *
  * A change names the state that is wanted, so that a repeat of one that holds already is `done`. */
-#ifndef KZ_WIRE_MEMBERS_H
-#define KZ_WIRE_MEMBERS_H
+#ifndef KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
+#define KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
 
 #include "client/common/protocol/messages.h"
 

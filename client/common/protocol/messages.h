@@ -5,8 +5,8 @@
  * inside the body. HELLO, WELCOME and what answers tell (result_fields.h) have room for later
  * fields: what follows the known ones is passed over, and a field that is added one day is zero
  * where an older sender left it out. */
-#ifndef KZ_MESSAGES_H
-#define KZ_MESSAGES_H
+#ifndef KZ_PROTOCOL_MESSAGES_H
+#define KZ_PROTOCOL_MESSAGES_H
 
 #include "client/common/protocol/frame.h"
 #include "statemachine/base/bytes.h"

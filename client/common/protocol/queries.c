@@ -10,9 +10,9 @@
 static_assert(KZ_FRAME_HEADER_SIZE + 6 + KZ_NUMBERS_MAX * 8 <= KZ_CLIENT_FRAME_SIZE_MAX,
               "the largest POSITIONS is one frame");
 
-#define PART(form, member)                                \
-    {                                                     \
-        KZ_FORM_##form, offsetof(struct kz_query, member) \
+#define PART(form, member)                                      \
+    {                                                           \
+        KZ_FIELD_TYPE_##form, offsetof(struct kz_query, member) \
     }
 #define PAGE                                                     \
     {                                                            \
@@ -44,7 +44,7 @@ void kz_query_encode(struct kz_writer *writer, uint64_t tag, const struct kz_que
     kz_write_u8(writer, query->local);
     kz_write_u16(writer, 0);
     for (const struct part *part = contents[query->what]; part->offset != 0; part++)
-        kz_form_write(part->form, (const uint8_t *)query + part->offset, writer);
+        kz_field_type_write(part->form, (const uint8_t *)query + part->offset, writer);
     if (query->what == KZ_QUERY_POSITIONS) {
         kz_write_u16(writer, (uint16_t)query->count);
         kz_write_bytes(writer, query->numbers, (size_t)query->count * 8);
@@ -77,7 +77,7 @@ enum kz_status kz_query_decode(const struct kz_frame *frame, struct kz_query *ou
     uint16_t zero = kz_read_u16(&reader);
     if (reader.failed || zero != 0) return KZ_MALFORMED;
     for (const struct part *part = contents[query.what]; part->offset != 0; part++)
-        kz_form_read(part->form, &reader, (uint8_t *)&query + part->offset);
+        kz_field_type_read(part->form, &reader, (uint8_t *)&query + part->offset);
     if (query.what == KZ_QUERY_POSITIONS) {
         query.count = kz_read_u16(&reader);
         query.numbers = kz_read_bytes(&reader, (size_t)query.count * 8);

@@ -11,11 +11,11 @@
 /* ---- Words that answers alone have ---- */
 
 static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
-static const struct kz_words node_role_words = {node_roles, 5};
+static const struct kz_enum_names node_role_words = {node_roles, 5};
 
 /* Places in a bulletin are told as open ones that have a bulletin. */
 static const char *const place_states[] = {"open", "reported"};
-static const struct kz_words place_state_words = {place_states, 2};
+static const struct kz_enum_names place_state_words = {place_states, 2};
 
 /* ---- The table ---- */
 
@@ -24,7 +24,7 @@ static const struct kz_words place_state_words = {place_states, 2};
 #define ITEM(node, told, shape, from, to, ...)                                      \
     {                                                                               \
         .field = {.name = #to,                                                      \
-                  .form = KZ_FORM_##shape,                                          \
+                  .form = KZ_FIELD_TYPE_##shape,                                    \
                   .offset = offsetof(struct node, from),                            \
                   .since = __VA_ARGS__},                                            \
         .offset = offsetof(struct told, to), .size = sizeof(((struct told *)0)->to) \
@@ -34,7 +34,7 @@ static const struct kz_words place_state_words = {place_states, 2};
     {                                              \
         .field = {                                 \
             .name = #from,                         \
-            .form = KZ_FORM_##shape,               \
+            .form = KZ_FIELD_TYPE_##shape,         \
             .offset = offsetof(struct node, from), \
             .since = __VA_ARGS__                   \
         }                                          \
@@ -51,7 +51,7 @@ static const struct kz_item_field status_fields[] = {
     STATUS(U64, applied_index, 1),
     STATUS(U64, used_bytes, 1),
     STATUS(U64, waiting, 1),
-    STATUS(WORD, role, 1, .words = &node_role_words),
+    STATUS(ENUM, role, 1, .words = &node_role_words),
     STATUS(ID, digest, 1),
     STATUS(ID, cluster, 1),
     STATUS(BOOL, ready, 2),
@@ -64,9 +64,9 @@ static const struct kz_item_field application_fields[] = {
     APPLICATION(U64, number, number, 1),
     APPLICATION(U32, queue.territory, territory, 1),
     APPLICATION(U16, queue.birth_year, birth_year, 1),
-    APPLICATION(WORD, queue.kind, kind, 1, .words = &kz_kind_words),
-    APPLICATION(WORD, category, category, 1, .words = &kz_category_words),
-    APPLICATION(WORD, state, state, 1, .words = &kz_application_state_words),
+    APPLICATION(ENUM, queue.kind, kind, 1, .words = &kz_kind_words),
+    APPLICATION(ENUM, category, category, 1, .words = &kz_category_words),
+    APPLICATION(ENUM, state, state, 1, .words = &kz_application_state_words),
     APPLICATION(BOOL, owed, owed, 1),
     APPLICATION(BOOL, by_grant, by_grant, 1),
     APPLICATION(U8, unused, unused, 1),
@@ -86,7 +86,7 @@ static const struct kz_item_field application_fields[] = {
     ITEM(kz_position_view, kezek_position, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field position_fields[] = {
     POSITION(U32, position, 1),
-    POSITION(WORD, state, 1, .words = &kz_application_state_words, .optional = true),
+    POSITION(ENUM, state, 1, .words = &kz_application_state_words, .optional = true),
 };
 
 #define QUEUE(shape, member, ...) \
@@ -102,7 +102,7 @@ static const struct kz_item_field queue_fields[] = {
 static const struct kz_item_field bulletin_fields[] = {
     BULLETIN(U64, index, index, 1),
     BULLETIN(U16, queue.birth_year, birth_year, 1),
-    BULLETIN(WORD, queue.kind, kind, 1, .words = &kz_kind_words),
+    BULLETIN(ENUM, queue.kind, kind, 1, .words = &kz_kind_words),
     BULLETIN(BOOL, in_priority, in_priority, 1),
     BULLETIN(DATE, last_day, last_day, 1, .optional = true),
     BULLETIN(U32, free_places, free_places, 1),
@@ -115,8 +115,8 @@ static const struct kz_item_field bulletin_fields[] = {
 static const struct kz_item_field places_fields[] = {
     PLACES(U32, kindergarten, kindergarten, 1),
     PLACES(U16, birth_year, birth_year, 1),
-    PLACES(WORD, kind, kind, 1, .words = &kz_kind_words),
-    PLACES(WORD, reported, state, 1, .words = &place_state_words),
+    PLACES(ENUM, kind, kind, 1, .words = &kz_kind_words),
+    PLACES(ENUM, reported, state, 1, .words = &place_state_words),
     PLACES(U64, bulletin, bulletin, 1, .optional = true),
     PLACES(U32, free_places, free_places, 1),
 };
@@ -125,7 +125,7 @@ static const struct kz_item_field places_fields[] = {
     ITEM(kz_request_view, kezek_outcome, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field request_fields[] = {
     REQUEST(U64, index, 1),
-    REQUEST(WORD, result, 1, .words = &kz_result_words),
+    REQUEST(ENUM, result, 1, .words = &kz_result_words),
 };
 
 #define TERRITORY(shape, from, to, ...) \
@@ -139,7 +139,7 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(I32, first_priority, 1),
     POLICY(I32, general, 1),
     POLICY(I32, access_days, 1),
-    POLICY(WORD, access_unit, 1, .words = &kz_access_unit_words),
+    POLICY(ENUM, access_unit, 1, .words = &kz_access_unit_words),
     POLICY(I32, referral_days, 1),
     POLICY(I32, stop_list_days, 1),
     POLICY(I32, unused_limit, 1),
@@ -161,7 +161,7 @@ static const struct kz_item_field kindergarten_fields[] = {
 #define ACTOR(shape, member, ...) \
     ITEM(kz_actor_fields, kezek_actor, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field actor_fields[] = {
-    ACTOR(U32, number, 1),    ACTOR(WORD, role, 1, .words = &kz_role_words),
+    ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .words = &kz_role_words),
     ACTOR(U32, territory, 1), ACTOR(U32, kindergarten, 1),
     ACTOR(HASH, key_hash, 1),
 };
@@ -181,7 +181,7 @@ static const struct kz_item_field members_fields[] = {
 static const struct kz_item_field member_fields[] = {
     MEMBER(U64, member.id, id, 1),
     MEMBER(U64, match, match, 1),
-    MEMBER(WORD, member.role, role, 1, .words = &kz_member_role_words),
+    MEMBER(ENUM, member.role, role, 1, .words = &kz_member_role_words),
     MEMBER(BOOL, connected, connected, 1),
     MEMBER(TIME, clock_ms, clock_ms, 1, .optional = true),
     MEMBER(BOOL, synchronized, synchronized, 1),
@@ -217,7 +217,7 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
 /* Returns: how many values a field has: libkezek's member may be an array of numbers. */
 static unsigned count_of(const struct kz_item_field *it)
 {
-    const struct kz_form *form = &kz_forms[it->field.form];
+    const struct kz_field_type *form = &kz_forms[it->field.form];
     return form->is_number && it->size > form->size ? it->size / form->size : 1;
 }
 
@@ -243,7 +243,7 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
         const uint8_t *member = (const uint8_t *)view + it->field.offset;
         if (!is_told(it, version)) continue;
         for (unsigned left = count_of(it); left > 0; left--) {
-            kz_form_write(it->field.form, member, writer);
+            kz_field_type_write(it->field.form, member, writer);
             member += kz_forms[it->field.form].size;
         }
     }
@@ -254,8 +254,8 @@ static bool is_valid(const struct kz_field *field, const void *value)
 {
     uint8_t word = *(const uint8_t *)value;
     bool is_none =
-        field->form == KZ_FORM_WORD && field->optional && (word == 0 || word == UINT8_MAX);
-    return is_none || kz_form_is_valid(field->form, field->words, value);
+        field->form == KZ_FIELD_TYPE_ENUM && field->optional && (word == 0 || word == UINT8_MAX);
+    return is_none || kz_field_type_is_valid(field->form, field->words, value);
 }
 
 static void read_fields(struct kz_reader *reader, const struct kz_item_table *table,
@@ -267,7 +267,7 @@ static void read_fields(struct kz_reader *reader, const struct kz_item_table *ta
         if (!is_told(it, version)) continue;
         if (it->field.since > 1 && kz_reader_left(reader) == 0) return; /* the node is older */
         for (unsigned left = count_of(it); left > 0; left--) {
-            kz_form_read(it->field.form, reader, member);
+            kz_field_type_read(it->field.form, reader, member);
             if (!reader->failed && !is_valid(&it->field, member)) reader->failed = true;
             member += kz_forms[it->field.form].size;
         }
@@ -321,9 +321,10 @@ static size_t size_of(enum kz_item item, uint32_t version, bool with_texts)
         const struct kz_item_field *it = &table->fields[i];
         if (!is_told(it, version) || (it->field.since > 1 && !with_texts)) continue;
         size += (size_t)kz_forms[it->field.form].size * count_of(it);
-        if (it->field.form == KZ_FORM_TEXT)
+        if (it->field.form == KZ_FIELD_TYPE_TEXT)
             size += sizeof(uint16_t) + (with_texts ? (size_t)it->field.max : 0);
-        if (it->field.form == KZ_FORM_ADDRESS) size += 1 + (with_texts ? KZ_ADDRESS_SIZE_MAX : 0);
+        if (it->field.form == KZ_FIELD_TYPE_ADDRESS)
+            size += 1 + (with_texts ? KZ_ADDRESS_SIZE_MAX : 0);
     }
     return size;
 }

@@ -6,8 +6,8 @@
  * Version 1 of the messages has the fields that were there at first, one after the other. From
  * version 2 on a `u16` before each thing is the size of its fields. Who reads passes over what it
  * does not know, and fields that an older node does not have are zero. */
-#ifndef KZ_ITEMS_H
-#define KZ_ITEMS_H
+#ifndef KZ_PROTOCOL_RESULT_FIELDS_H
+#define KZ_PROTOCOL_RESULT_FIELDS_H
 
 #include "statemachine/record/schema.h"
 #include "statemachine/record/state_views.h"

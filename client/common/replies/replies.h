@@ -2,8 +2,8 @@
 /* What a state answers to a question of the client protocol (client/PROTOCOL.md). A node asks its
  * present state, and whoever looks back an earlier one: so both tell the same. STATUS and MEMBERS
  * are about a node, which answers them itself. */
-#ifndef KZ_REPLIES_H
-#define KZ_REPLIES_H
+#ifndef KZ_REPLIES_REPLIES_H
+#define KZ_REPLIES_REPLIES_H
 
 #include "client/common/protocol/messages.h"
 #include "statemachine/rules/machine.h"

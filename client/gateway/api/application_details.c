@@ -16,20 +16,20 @@
 
 static void visit(void *context, const struct kz_step *step, const struct kz_move *move)
 {
-    kz_days_take(context, step, move);
+    kz_daily_summary_take(context, step, move);
 }
 
-static struct kz_past find_past(struct kz_gateway *gateway,
-                                const struct kz_application_view *application, int32_t today)
+static struct kz_past_position
+find_past(struct kz_gateway *gateway, const struct kz_application_view *application, int32_t today)
 {
-    struct kz_past past = {.date = today};
+    struct kz_past_position past = {.date = today};
 
     if (application->position == 0) return past;
-    if (!kz_pasts_find(gateway->pasts, gateway->follower, application, today, &past)) {
-        struct kz_days changes = {0};
-        (void)kz_follower_explain(gateway->follower, application->number, visit, &changes);
+    if (!kz_past_positions_find(gateway->pasts, gateway->follower, application, today, &past)) {
+        struct kz_daily_summary changes = {0};
+        (void)kz_mirror_explain(gateway->follower, application->number, visit, &changes);
         past.position = kz_changes_position(&changes, today - KZ_PAST_DAYS, &past.date);
-        kz_days_finish(&changes);
+        kz_daily_summary_finish(&changes);
     }
     return past;
 }
@@ -40,7 +40,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     const struct kz_view view = kz_call_view(call);
     struct kz_application_view application;
     struct kz_local local;
-    struct kz_history history = {.proven = 0};
+    struct kz_view_history history = {.proven = 0};
     enum kz_audience audience = KZ_ANYBODY;
 
     if (with_family) audience = call->asker.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
@@ -61,12 +61,12 @@ json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool wi
 
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number)
 {
-    struct kz_days changes = {0};
+    struct kz_daily_summary changes = {0};
     int32_t date = 0;
 
-    (void)kz_follower_explain(call->gateway->follower, number, visit, &changes);
+    (void)kz_mirror_explain(call->gateway->follower, number, visit, &changes);
     uint32_t position = kz_changes_position(&changes, date, &date);
-    kz_days_finish(&changes);
+    kz_daily_summary_finish(&changes);
     return position;
 }
 
@@ -80,10 +80,10 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     if (!kz_machine_application(view.machine, number, &application)) return NULL;
     if (!kz_local_read(&view, application.queue.territory, &local)) return NULL;
     int32_t from = days == 0 ? 0 : local.date - days + 1;
-    struct kz_days changes = {0};
-    (void)kz_follower_explain(call->gateway->follower, number, visit, &changes);
+    struct kz_daily_summary changes = {0};
+    (void)kz_mirror_explain(call->gateway->follower, number, visit, &changes);
     json_t *list = kz_changes_days(&changes, from, call->asker.is_family, &has_more);
-    kz_days_finish(&changes);
+    kz_daily_summary_finish(&changes);
     return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
                      (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),
                      "more", (int)has_more, "days", list);
@@ -130,12 +130,12 @@ void kz_application_say(const struct kz_call *call, const json_t *application,
     const char *sentence = json_string_value(json_object_get(application, "sentence"));
     json_int_t position = json_integer_value(json_object_get(application, "position"));
     char ahead[24];
-    char date[KZ_SAID_DATE_SIZE];
+    char date[KZ_LONG_DATE_SIZE];
 
     const char *last_day = json_string_value(json_object_get(application, "last_day"));
     int32_t day = 0;
     if (last_day != NULL) (void)kz_date_parse(last_day, strlen(last_day), &day);
-    kz_say_date(catalogue, day, date);
+    kz_long_date_text(catalogue, day, date);
     (void)snprintf(ahead, sizeof ahead, "%" JSON_INTEGER_FORMAT, position - 1);
     const struct kz_filling fillings[] = {{"n", ahead}, {"date", date}};
     kz_catalogue_say(catalogue, "listed", state, NULL, 0, out_position, 64);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the past says about one application, beside its present state. */
-#ifndef KZ_APPLICATIONS_H
-#define KZ_APPLICATIONS_H
+#ifndef KZ_API_APPLICATION_DETAILS_H
+#define KZ_API_APPLICATION_DETAILS_H
 
 #include "client/gateway/api/call.h"
 

@@ -12,7 +12,7 @@ static const char *read_code(struct kz_call *call, const char *code)
 {
     uint8_t secret[KZ_ID_SIZE];
     uint8_t hash[KZ_HASH_SIZE];
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
 
     if (strlen(code) >= sizeof call->asker.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
         return "Authorization: Receipt needs a family's code: 40 digits, of which the last checks "
@@ -60,7 +60,7 @@ const char *kz_access_read(struct kz_call *call)
 bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                         enum kz_role role)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_actor_fields actor = {.number = 0};
 
     while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
@@ -71,7 +71,7 @@ bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[stati
 bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                         uint32_t kindergarten)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_actor_fields actor = {.number = 0};
 
     if (!call->asker.is_staff) return false;
@@ -89,7 +89,7 @@ bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t 
 
 bool kz_access_sees_family(const struct kz_call *call, uint64_t application)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view view;
 
     if (call->asker.is_family) return true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who asks: the headers Authorization and Kezek-Partner. */
-#ifndef KZ_ACCESS_H
-#define KZ_ACCESS_H
+#ifndef KZ_API_AUTHENTICATION_H
+#define KZ_API_AUTHENTICATION_H
 
 #include "client/gateway/api/call.h"
 

@@ -4,8 +4,8 @@
  * Invariants:
  * 1. A call is answered exactly once, by one of the kz_reply functions, which free it.
  * 2. Whatever a call waits for ends in time, so no call waits for ever. */
-#ifndef KZ_CALL_H
-#define KZ_CALL_H
+#ifndef KZ_API_CALL_H
+#define KZ_API_CALL_H
 
 #include "client/gateway/api/gateway.h"
 
@@ -14,7 +14,7 @@
 struct kz_cached;
 
 /* Who asks. */
-struct kz_asker {
+struct kz_caller {
     bool is_family;  /* showed the code of the application that the call is about */
     bool is_staff;   /* a key signed the request; the ledger may not know it */
     bool is_partner; /* a company's portal carries the request, for whoever asks */
@@ -31,7 +31,7 @@ struct kz_call {
     bool names_language; /* the client asks for it by name; else it is the usual one */
     uint64_t numbers[KZ_CALL_PARAMETERS_MAX]; /* of the path; a word has its place in `words` */
     const char *words[KZ_CALL_PARAMETERS_MAX];
-    struct kz_asker asker;
+    struct kz_caller asker;
     json_t *body; /* NULL: none */
     void (*run)(struct kz_call *call);
 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The cluster that the gateway is connected to. */
-#ifndef KZ_CALL_CLUSTER_H
-#define KZ_CALL_CLUSTER_H
+#ifndef KZ_API_CLUSTER_H
+#define KZ_API_CLUSTER_H
 
 #include "client/gateway/api/gateway.h"
 

@@ -9,7 +9,7 @@
 #define FIRST_MS 200 /* between the first questions, which tell how fast it runs */
 #define LATER_MS 1000
 
-struct kz_nodes_clock {
+struct kz_cluster_clock {
     uv_timer_t timer;
     struct kezek_client *client;
     uint64_t asked_ns; /* monotonic; 0: no question is under way */
@@ -23,7 +23,7 @@ static void on_timer(uv_timer_t *timer);
 
 /* A clock that was moved on looks fast between two answers, so the slowest of three rates counts.
  */
-static void take_time(struct kz_nodes_clock *clock, uint64_t told_ns, int64_t told_ms)
+static void take_time(struct kz_cluster_clock *clock, uint64_t told_ns, int64_t told_ms)
 {
     double passed_ms = (double)(told_ns - clock->told_ns) / 1e6;
 
@@ -40,7 +40,7 @@ static void take_time(struct kz_nodes_clock *clock, uint64_t told_ns, int64_t to
 
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
-    struct kz_nodes_clock *clock = data;
+    struct kz_cluster_clock *clock = data;
     uint64_t now_ns = uv_hrtime();
     uint64_t told_ns = now_ns - (now_ns - clock->asked_ns) / 2;
     int64_t told_ms = 0;
@@ -55,7 +55,7 @@ static void on_answer(void *data, const struct kezek_answer *answer)
 
 static void on_timer(uv_timer_t *timer)
 {
-    struct kz_nodes_clock *clock = timer->data;
+    struct kz_cluster_clock *clock = timer->data;
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,
                                             .freshness = KEZEK_LOCAL};
 
@@ -64,9 +64,9 @@ static void on_timer(uv_timer_t *timer)
         (void)uv_timer_start(timer, on_timer, FIRST_MS, 0);
 }
 
-struct kz_nodes_clock *kz_nodes_clock_open(uv_loop_t *loop, struct kezek_client *client)
+struct kz_cluster_clock *kz_cluster_clock_open(uv_loop_t *loop, struct kezek_client *client)
 {
-    struct kz_nodes_clock *clock = kz_allocator_system.allocate(NULL, sizeof *clock);
+    struct kz_cluster_clock *clock = kz_allocator_system.allocate(NULL, sizeof *clock);
 
     (void)uv_timer_init(loop, &clock->timer);
     clock->timer.data = clock;
@@ -80,26 +80,26 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-void kz_nodes_clock_close(struct kz_nodes_clock *clock)
+void kz_cluster_clock_close(struct kz_cluster_clock *clock)
 {
     kezek_client_cancel(clock->client, clock);
     uv_close((uv_handle_t *)&clock->timer, on_closed);
 }
 
-int64_t kz_nodes_clock_now(const struct kz_nodes_clock *clock, int64_t ledger_time)
+int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time)
 {
     if (clock->told_ns == 0) return ledger_time;
     double passed_ms = (double)(uv_hrtime() - clock->told_ns) / 1e6;
-    int64_t now = clock->told_ms + (int64_t)(passed_ms * kz_nodes_clock_rate(clock));
+    int64_t now = clock->told_ms + (int64_t)(passed_ms * kz_cluster_clock_rate(clock));
     return now > ledger_time ? now : ledger_time;
 }
 
-double kz_nodes_clock_rate(const struct kz_nodes_clock *clock)
+double kz_cluster_clock_rate(const struct kz_cluster_clock *clock)
 {
     return clock->rate > 0 ? clock->rate : 1;
 }
 
-bool kz_nodes_clock_is_known(const struct kz_nodes_clock *clock)
+bool kz_cluster_clock_is_known(const struct kz_cluster_clock *clock)
 {
     return clock->told_ns != 0;
 }

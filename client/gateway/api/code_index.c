@@ -48,7 +48,7 @@ static void add(struct kz_codes *codes, uint64_t number, const uint8_t secret[st
     kz_index_add(&codes->index, hash_of(secret), slot);
 }
 
-void kz_codes_take(struct kz_codes *codes, const struct kz_follower_entry *entry)
+void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry)
 {
     if (entry->entry->type != KZ_SECRET || entry->result != KZ_RESULT_OK) return;
     const struct kz_secret_fields *fields = &entry->entry->secret;

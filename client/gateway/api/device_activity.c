@@ -134,7 +134,7 @@ static void on_read(uv_work_t *work, int status)
         struct waiter *waiter = devices->waiters;
         devices->waiters = waiter->next;
         if (devices->read < devices->stored) {
-            kz_follower_note_disk_error(waiter->call->gateway->follower, &devices->error);
+            kz_mirror_note_disk_error(waiter->call->gateway->follower, &devices->error);
             kz_reply_word(waiter->call, "busy", "the gateway's copy of the ledger cannot be read");
         } else {
             waiter->answer(waiter->call);
@@ -154,8 +154,8 @@ void kz_devices_read(struct kz_call *call, void (*answer)(struct kz_call *call))
     devices->waiters = waiter;
     if (devices->is_busy) return;
     devices->is_busy = true;
-    devices->log = kz_follower_log(gateway->follower);
-    devices->stored = kz_follower_stored(gateway->follower);
+    devices->log = kz_mirror_log(gateway->follower);
+    devices->stored = kz_mirror_stored(gateway->follower);
     devices->work.data = devices;
     int queued = uv_queue_work(gateway->loop, &devices->work, read_entries, on_read);
     KZ_ASSERT(queued == 0);

@@ -2,8 +2,8 @@
 /* When each actor was allowed, and when it wrote last: an administrator who removes a lost tablet
  * has to know which one it is. The state keeps no times, so the ledger is read on a thread: all of
  * it for the first question (a million entries a second or so), then what is new. */
-#ifndef KZ_DEVICES_H
-#define KZ_DEVICES_H
+#ifndef KZ_API_DEVICE_ACTIVITY_H
+#define KZ_API_DEVICE_ACTIVITY_H
 
 #include "client/gateway/api/call.h"
 

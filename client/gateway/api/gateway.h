@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What all calls share. One thread runs all of it, on one loop. */
-#ifndef KZ_GATEWAY_H
-#define KZ_GATEWAY_H
+#ifndef KZ_API_GATEWAY_H
+#define KZ_API_GATEWAY_H
 
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/api/load_shedding.h"
@@ -11,18 +11,18 @@
 
 #include <kezek/kezek_uv.h>
 
-struct kz_asker;
+struct kz_ipc_client;
 struct kz_cache;
 struct kz_claims;
 struct kz_devices;
 struct kz_codes;
 struct kz_events;
-struct kz_limits;
-struct kz_nodes_clock;
-struct kz_pasts;
+struct kz_rate_limit;
+struct kz_cluster_clock;
+struct kz_past_positions;
 struct kz_files;
 struct kz_pseudonyms;
-struct kz_trials;
+struct kz_whatif_launcher;
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
 
@@ -30,23 +30,23 @@ extern const char *const kz_languages[KZ_LANGUAGE_END]; /* "kk", "ru", "en" */
 
 struct kz_gateway {
     uv_loop_t *loop;
-    struct kz_follower *follower;
+    struct kz_mirror *follower;
     struct kezek_uv *kezek;
     struct kezek_uv *administrator; /* of a demonstration; NULL: there is none */
     struct kz_http_server *server;
     struct kz_files *pages;           /* NULL: none are served */
     struct kz_pseudonyms *pseudonyms; /* NULL: identity numbers can not be taken */
-    struct kz_asker *messages;        /* the process that tells families; NULL: there is none */
-    struct kz_nodes_clock *clock;
+    struct kz_ipc_client *messages;   /* the process that tells families; NULL: there is none */
+    struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;
-    struct kz_limits *limits;
+    struct kz_rate_limit *limits;
     struct kz_claims *claims;
     struct kz_devices *devices;
     struct kz_codes *codes;
-    struct kz_pasts *pasts;
+    struct kz_past_positions *pasts;
     struct kz_events *events;
-    struct kz_trials *trials;
+    struct kz_whatif_launcher *trials;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     json_t *contacts; /* NULL: no file */
     uint64_t proven;  /* the entry whose time was read last, for proofs */

@@ -2,8 +2,8 @@
 /* A request that somebody signed with a key of his own: a compact JWS (RFC 7515) by ES256, as
  * browsers do, or by EdDSA, as kezek's keys do (RFC 8037). Its header has the key, and its payload
  * method, path and time. */
-#ifndef KZ_JWS_H
-#define KZ_JWS_H
+#ifndef KZ_API_JWS_H
+#define KZ_API_JWS_H
 
 #include "client/gateway/http/request.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How much this thread works. When little of its time is left, what takes long gives way to claims.
  * Other programs do not count. */
-#ifndef KZ_GATEWAY_LOAD_H
-#define KZ_GATEWAY_LOAD_H
+#ifndef KZ_API_LOAD_SHEDDING_H
+#define KZ_API_LOAD_SHEDDING_H
 
 #include <stdbool.h>
 #include <stdint.h>

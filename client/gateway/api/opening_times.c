@@ -53,8 +53,8 @@ bool kz_opening_is_due(const struct kz_view *view)
     return false;
 }
 
-void kz_opening_tell(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
-                     struct kz_problem *problem)
+void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
+                         struct kz_problem *problem)
 {
     struct kz_application_view applied;
     struct kz_places_view places;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which places can be taken now, and when the others can. Pure. */
-#ifndef KZ_OPENING_H
-#define KZ_OPENING_H
+#ifndef KZ_API_OPENING_TIMES_H
+#define KZ_API_OPENING_TIMES_H
 
 #include "client/gateway/api/call.h"
 
@@ -13,7 +13,7 @@ bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uin
 bool kz_opening_is_due(const struct kz_view *view);
 
 /* Adds to PROBLEM when the place can be taken, if its word is `not_yet` or `no_access`. */
-void kz_opening_tell(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
-                     struct kz_problem *problem);
+void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
+                         struct kz_problem *problem);
 
 #endif

@@ -17,7 +17,7 @@ struct child {
     int64_t applied_at;
     uint32_t application;
     uint32_t set; /* where it waits after the last step that was taken */
-    struct kz_past past;
+    struct kz_past_position past;
 };
 
 struct queue {
@@ -29,16 +29,16 @@ struct queue {
     struct queue *next;
 };
 
-struct kz_pasts {
+struct kz_past_positions {
     struct queue *buckets[BUCKETS];
 };
 
-struct kz_pasts *kz_pasts_create(void)
+struct kz_past_positions *kz_past_positions_create(void)
 {
-    return kz_allocator_system.allocate(NULL, sizeof(struct kz_pasts));
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_past_positions));
 }
 
-void kz_pasts_destroy(struct kz_pasts *pasts)
+void kz_past_positions_destroy(struct kz_past_positions *pasts)
 {
     for (size_t i = 0; i < BUCKETS; i++) {
         while (pasts->buckets[i] != NULL) {
@@ -128,7 +128,7 @@ static void note(const struct walk *walk, struct child *child, int32_t date)
 {
     uint32_t rank = 0;
 
-    child->past = (struct kz_past){.date = date};
+    child->past = (struct kz_past_position){.date = date};
     if (child->set == KZ_NOT_WAITING) return;
     for (size_t i = (size_t)(child - walk->queue->children); i > 0; i -= i & -i)
         rank += walk->sums[i][child->set];
@@ -165,7 +165,7 @@ static void work_out(struct queue *queue, const struct kz_step *steps, uint32_t 
 /* ---- Questions ---- */
 
 /* Finds the queue ID, or adds it. */
-static struct queue *find_queue(struct kz_pasts *pasts, struct kz_queue_id id)
+static struct queue *find_queue(struct kz_past_positions *pasts, struct kz_queue_id id)
 {
     uint32_t bucket = (id.territory * 64 + id.birth_year * 2U + id.kind) % BUCKETS;
     struct queue *queue = pasts->buckets[bucket];
@@ -181,22 +181,22 @@ static struct queue *find_queue(struct kz_pasts *pasts, struct kz_queue_id id)
     return queue;
 }
 
-bool kz_pasts_find(struct kz_pasts *pasts, struct kz_follower *follower,
-                   const struct kz_application_view *application, int32_t today,
-                   struct kz_past *out_past)
+bool kz_past_positions_find(struct kz_past_positions *pasts, struct kz_mirror *follower,
+                            const struct kz_application_view *application, int32_t today,
+                            struct kz_past_position *out_past)
 {
     struct queue *queue = find_queue(pasts, application->queue);
 
     if (queue->today != today) {
         const struct kz_step *steps = NULL;
         uint32_t count = 0;
-        (void)kz_follower_steps(follower, application->queue, &steps, &count);
+        (void)kz_mirror_steps(follower, application->queue, &steps, &count);
         queue->today = today;
-        queue->last = kz_follower_applied(follower);
+        queue->last = kz_mirror_applied(follower);
         work_out(queue, steps, count);
     }
     if (application->number > queue->last) { /* it has joined today */
-        *out_past = (struct kz_past){.date = today};
+        *out_past = (struct kz_past_position){.date = today};
         return true;
     }
     const struct child *child = find_child(queue, application->applied_at, application->number);

@@ -34,38 +34,38 @@ struct counter {
     uint32_t count;
 };
 
-struct kz_limits {
+struct kz_rate_limit {
     uint64_t seed;
     struct bound bounds[KZ_LIMIT_END];
     struct counter counters[KZ_LIMIT_END][PLACES];
 };
 
-struct kz_limits *kz_limits_create(void)
+struct kz_rate_limit *kz_rate_limit_create(void)
 {
-    struct kz_limits *limits = kz_allocator_system.allocate(NULL, sizeof *limits);
+    struct kz_rate_limit *limits = kz_allocator_system.allocate(NULL, sizeof *limits);
     ssize_t size = getrandom(&limits->seed, sizeof limits->seed, 0);
     KZ_ASSERT(size == sizeof limits->seed); /* so little comes in one piece (getrandom(2)) */
     memcpy(limits->bounds, usual, sizeof usual);
     return limits;
 }
 
-void kz_limits_destroy(struct kz_limits *limits)
+void kz_rate_limit_destroy(struct kz_rate_limit *limits)
 {
     free(limits);
 }
 
-void kz_limits_allow(struct kz_limits *limits, enum kz_limit limit, uint32_t count)
+void kz_rate_limit_allow(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count)
 {
     limits->bounds[limit].count = count;
 }
 
-uint32_t kz_limits_most(const struct kz_limits *limits, enum kz_limit limit)
+uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit limit)
 {
     return limits->bounds[limit].count;
 }
 
 /* Returns: what was counted for WHO; zero when that is over or nothing was. */
-static struct counter read_counter(const struct kz_limits *limits, enum kz_limit limit,
+static struct counter read_counter(const struct kz_rate_limit *limits, enum kz_limit limit,
                                    uint64_t who, uint64_t now_ms)
 {
     const struct counter *counter = &limits->counters[limit][who % PLACES];
@@ -75,8 +75,8 @@ static struct counter read_counter(const struct kz_limits *limits, enum kz_limit
     return is_fresh ? *counter : (struct counter){.who = who, .since_ms = now_ms};
 }
 
-void kz_limits_count(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
-                     uint64_t now_ms)
+void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+                         size_t size, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(who, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
@@ -85,8 +85,8 @@ void kz_limits_count(struct kz_limits *limits, enum kz_limit limit, const void *
     limits->counters[limit][hash % PLACES] = counter;
 }
 
-uint32_t kz_limits_take(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
-                        uint32_t times, uint64_t now_ms)
+uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+                            size_t size, uint32_t times, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(who, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
@@ -98,8 +98,8 @@ uint32_t kz_limits_take(struct kz_limits *limits, enum kz_limit limit, const voi
     return 0;
 }
 
-void kz_limits_forgive(struct kz_limits *limits, enum kz_limit limit, const void *who, size_t size,
-                       uint64_t now_ms)
+void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+                           size_t size, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(who, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
@@ -109,8 +109,8 @@ void kz_limits_forgive(struct kz_limits *limits, enum kz_limit limit, const void
     limits->counters[limit][hash % PLACES] = counter;
 }
 
-uint32_t kz_limits_wait_ms(const struct kz_limits *limits, enum kz_limit limit, const void *who,
-                           size_t size, uint64_t now_ms)
+uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,
+                               const void *who, size_t size, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(who, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);

@@ -39,8 +39,8 @@ static void end(struct awaited *awaited, bool is_there)
 static bool is_right(const struct awaited *awaited)
 {
     const struct kz_gateway *gateway = awaited->gateway;
-    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
-    int64_t now = kz_nodes_clock_now(gateway->clock, kz_machine_time(machine));
+    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    int64_t now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine));
     enum kz_result result;
     uint64_t index;
 
@@ -58,7 +58,7 @@ static void on_applied(void *data)
 static void on_late(uv_timer_t *timer)
 {
     struct awaited *awaited = timer->data;
-    kz_follower_cancel(awaited->gateway->follower, awaited);
+    kz_mirror_cancel(awaited->gateway->follower, awaited);
     end(awaited, false);
 }
 
@@ -79,10 +79,10 @@ static struct awaited *begin(struct kz_gateway *gateway, uint64_t index,
 void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
                     void (*done)(void *data, bool is_there), void *data)
 {
-    if (index <= kz_follower_applied(gateway->follower)) {
+    if (index <= kz_mirror_applied(gateway->follower)) {
         done(data, true);
     } else {
-        kz_follower_wait(gateway->follower, index, on_applied, begin(gateway, index, done, data));
+        kz_mirror_wait(gateway->follower, index, on_applied, begin(gateway, index, done, data));
     }
 }
 
@@ -91,7 +91,7 @@ void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *ou
 {
     struct awaited *awaited = begin(gateway, outcome->index, done, data);
     memcpy(awaited->request, outcome->request, sizeof awaited->request);
-    kz_follower_wait(gateway->follower, outcome->index, on_applied, awaited);
+    kz_mirror_wait(gateway->follower, outcome->index, on_applied, awaited);
 }
 
 /* ---- What a client has seen ---- */
@@ -101,9 +101,9 @@ static void on_status(void *data, const struct kezek_answer *answer)
     struct awaited *awaited = data;
 
     if (answer->code != KEZEK_OK || answer->applied >= awaited->index) return;
-    kz_follower_cancel(awaited->gateway->follower, awaited);
+    kz_mirror_cancel(awaited->gateway->follower, awaited);
     awaited->index = answer->applied;
-    kz_follower_wait(awaited->gateway->follower, awaited->index, on_applied, awaited);
+    kz_mirror_wait(awaited->gateway->follower, awaited->index, on_applied, awaited);
 }
 
 /* Another gateway was quicker than this one, or the ledger is another one. */
@@ -121,11 +121,11 @@ static void on_time_to_ask(uv_timer_t *timer)
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
                    void (*done)(void *data, bool is_there), void *data)
 {
-    if (index <= kz_follower_applied(gateway->follower)) {
+    if (index <= kz_mirror_applied(gateway->follower)) {
         done(data, true);
         return;
     }
     struct awaited *awaited = begin(gateway, index, done, data);
     (void)uv_timer_start(&awaited->timer, on_time_to_ask, ASK_MS, 0);
-    kz_follower_wait(gateway->follower, index, on_applied, awaited);
+    kz_mirror_wait(gateway->follower, index, on_applied, awaited);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Waits until an entry is in the gateway's own copy, and not for ever. */
-#ifndef KZ_AWAITING_H
-#define KZ_AWAITING_H
+#ifndef KZ_API_READ_YOUR_WRITES_H
+#define KZ_API_READ_YOUR_WRITES_H
 
 #include "client/gateway/api/gateway.h"
 

@@ -67,32 +67,32 @@ static struct kz_told tell(const struct kz_machine *machine, uint64_t index,
 }
 
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
-                    const struct kz_follower_entry *entry)
+                    const struct kz_mirror_entry *entry)
 {
     recent->places[entry->index % PLACES] =
         tell(machine, entry->index, entry->entry, (uint8_t)entry->result);
 }
 
 /* Reads entries that are not in memory. A listener that was away asks for them, so they are few. */
-static uint32_t read_stored(struct kz_follower *follower, uint64_t first, struct kz_told *out,
+static uint32_t read_stored(struct kz_mirror *follower, uint64_t first, struct kz_told *out,
                             uint32_t capacity)
 {
-    struct kz_log *log = kz_follower_log(follower);
-    const struct kz_machine *machine = kz_follower_machine(follower);
+    struct kz_log *log = kz_mirror_log(follower);
+    const struct kz_machine *machine = kz_mirror_machine(follower);
     struct kz_batch *batch = NULL;
     struct kz_error error;
-    uint64_t stored = kz_follower_stored(follower);
+    uint64_t stored = kz_mirror_stored(follower);
 
     if (first > stored) return 0;
     if (capacity > stored - first + 1) capacity = (uint32_t)(stored - first + 1);
     if (kz_log_read(log, first, capacity, READ_SIZE, &batch, &error) != KZ_OK) {
-        kz_follower_note_disk_error(follower, &error);
+        kz_mirror_note_disk_error(follower, &error);
         return 0;
     }
     uint8_t *results = kz_allocator_system.allocate(NULL, batch->count);
     uint32_t count = 0;
     if (kz_log_read_results(log, first, batch->count, results, &error) != KZ_OK) {
-        kz_follower_note_disk_error(follower, &error);
+        kz_mirror_note_disk_error(follower, &error);
     } else {
         for (; count < batch->count; count++) {
             struct kz_entry entry;
@@ -107,8 +107,8 @@ static uint32_t read_stored(struct kz_follower *follower, uint64_t first, struct
     return count;
 }
 
-uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_follower *follower,
-                        uint64_t first, struct kz_told *out, uint32_t capacity)
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *follower, uint64_t first,
+                        struct kz_told *out, uint32_t capacity)
 {
     uint32_t count = 0;
 
@@ -117,6 +117,6 @@ uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_follower *foll
         if (told->index != first + count) break;
         out[count++] = *told;
     }
-    if (count > 0 || first > kz_follower_applied(follower)) return count;
+    if (count > 0 || first > kz_mirror_applied(follower)) return count;
     return read_stored(follower, first, out, capacity);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Entries as listeners are told of them: the last ones from memory, older ones from the gateway's
  * copy of the ledger. */
-#ifndef KZ_RECENT_H
-#define KZ_RECENT_H
+#ifndef KZ_API_RECENT_ENTRIES_H
+#define KZ_API_RECENT_ENTRIES_H
 
 #include "client/replay/mirror/mirror.h"
 
@@ -22,11 +22,11 @@ struct kz_recent *kz_recent_create(void);
 void kz_recent_destroy(struct kz_recent *recent);
 
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
-                    const struct kz_follower_entry *entry);
+                    const struct kz_mirror_entry *entry);
 
 /* Writes up to CAPACITY entries from FIRST on. Returns: how many; 0 when they are not there yet, or
  * cannot be read, which is logged. */
-uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_follower *follower,
-                        uint64_t first, struct kz_told *out, uint32_t capacity);
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *follower, uint64_t first,
+                        struct kz_told *out, uint32_t capacity);
 
 #endif

@@ -19,11 +19,11 @@ const char *const kz_languages[KZ_LANGUAGE_END] = {"kk", "ru", "en"};
 struct kz_view kz_call_view(const struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
-    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
 
     return (struct kz_view){
         .machine = machine,
-        .now = kz_nodes_clock_now(gateway->clock, kz_machine_time(machine)),
+        .now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine)),
         .language = kz_languages[call->language],
         .contacts = gateway->contacts,
     };
@@ -33,8 +33,8 @@ bool kz_call_is_informed(const struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
 
-    gateway->has_begun = gateway->has_begun || kz_follower_is_current(gateway->follower);
-    return gateway->has_begun && kz_follower_apart(gateway->follower, NULL) == KZ_OK;
+    gateway->has_begun = gateway->has_begun || kz_mirror_is_current(gateway->follower);
+    return gateway->has_begun && kz_mirror_apart(gateway->follower, NULL) == KZ_OK;
 }
 
 void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *answer)
@@ -66,7 +66,7 @@ static void reply_json(struct kz_call *call, unsigned status, const char *type, 
 static void write_own_headers(const struct kz_call *call, char out[static HEADERS_SIZE])
 {
     (void)snprintf(out, HEADERS_SIZE, "Cache-Control: no-store\r\nKezek-Index: %" PRIu64 "\r\n",
-                   kz_follower_applied(call->gateway->follower));
+                   kz_mirror_applied(call->gateway->follower));
 }
 
 void kz_reply(struct kz_call *call, unsigned status, json_t *json)
@@ -87,7 +87,7 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
 
     if (is_public) {
         kz_reply_cached(call,
-                        &(struct kz_cached){.index = kz_follower_applied(call->gateway->follower),
+                        &(struct kz_cached){.index = kz_mirror_applied(call->gateway->follower),
                                             .hash = kz_hash64(text, size, 0),
                                             .size = size,
                                             .body = text});
@@ -151,7 +151,7 @@ void kz_reply_public(struct kz_call *call, json_t *json)
     json_decref(json);
     const struct kz_cached *cached =
         kz_cache_put(gateway->cache, call->request, call->language, uv_now(gateway->loop),
-                     kz_follower_applied(gateway->follower), text == NULL ? "" : text);
+                     kz_mirror_applied(gateway->follower), text == NULL ? "" : text);
     free(text);
     kz_reply_cached(call, cached);
 }
@@ -214,7 +214,7 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
 {
     const struct kz_view view = kz_call_view(call);
     char title[512];
-    char date[KZ_SAID_DATE_SIZE] = "";
+    char date[KZ_LONG_DATE_SIZE] = "";
     char hour[KZ_HOUR_TEXT_SIZE] = "";
     struct kz_local local;
 
@@ -222,7 +222,7 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
         int32_t minutes = 0;
         int32_t day = kz_date_at(problem->at, local.territory.utc_offset_minutes, &minutes);
         kz_hour_format(minutes, hour);
-        kz_say_date(call->gateway->catalogues[call->language], day, date);
+        kz_long_date_text(call->gateway->catalogues[call->language], day, date);
         (void)json_object_set_new(json, "date", kz_json_date(day));
         (void)json_object_set_new(json, "hour", json_string(hour));
     }

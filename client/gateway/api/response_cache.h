@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Bodies of public answers: for some seconds equal questions share one. */
-#ifndef KZ_CACHE_H
-#define KZ_CACHE_H
+#ifndef KZ_API_RESPONSE_CACHE_H
+#define KZ_API_RESPONSE_CACHE_H
 
 #include "client/gateway/api/call.h"
 

@@ -206,9 +206,9 @@ static const char *why_not(const struct route *route, const struct kz_call *call
     bool is_informed = kz_call_is_informed(call);
 
     if (strncmp(route->path, "/api/", 5) != 0) return NULL;
-    if (kz_follower_apart(call->gateway->follower, NULL) != KZ_OK)
+    if (kz_mirror_apart(call->gateway->follower, NULL) != KZ_OK)
         return "the nodes do not have the ledger that this gateway has; /readyz says more";
-    if (kz_follower_stopped(call->gateway->follower, &why) != KZ_OK)
+    if (kz_mirror_stopped(call->gateway->follower, &why) != KZ_OK)
         return is_informed && route->method == KZ_HTTP_GET ? NULL : why;
     return is_informed ? NULL : "the gateway has just started, and reads the ledger";
 }
@@ -231,7 +231,7 @@ static void run(const struct route *route, struct kz_call *call)
     const char *why = why_not(route, call);
     call->run = route->run;
     if (why != NULL) {
-        bool is_apart = kz_follower_apart(gateway->follower, NULL) != KZ_OK;
+        bool is_apart = kz_mirror_apart(gateway->follower, NULL) != KZ_OK;
         kz_reply_word(call, is_apart ? "checking" : "busy", why);
     } else if (route->is_shared && is_anybody) {
         if (answer_again(call, is_busy ? OLD_MS : FRESH_MS)) return;

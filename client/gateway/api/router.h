@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the call that a request is for. */
-#ifndef KZ_ROUTER_H
-#define KZ_ROUTER_H
+#ifndef KZ_API_ROUTER_H
+#define KZ_API_ROUTER_H
 
 #include "client/gateway/api/call.h"
 

@@ -139,7 +139,7 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
 void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
                       void (*done)(struct kz_write *write))
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_signed command;
     const char *wrong = kz_signed_read(call, type, &command);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Commands that staff signed in the browser: {record, key, signature}. The gateway only carries
  * them. It checks the signature to tell a stranger nothing; what counts is the node's own check. */
-#ifndef KZ_SIGNED_H
-#define KZ_SIGNED_H
+#ifndef KZ_API_SIGNED_COMMANDS_H
+#define KZ_API_SIGNED_COMMANDS_H
 
 #include "client/gateway/api/submit.h"
 

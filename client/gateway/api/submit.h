@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What calls that write share: the key of the request, the cluster's answer, and the wait until the
  * entry is in the gateway's own copy. */
-#ifndef KZ_WRITING_H
-#define KZ_WRITING_H
+#ifndef KZ_API_SUBMIT_H
+#define KZ_API_SUBMIT_H
 
 #include "client/gateway/api/call.h"
 

@@ -7,9 +7,9 @@
 #include <netinet/in.h>
 #include <string.h>
 
-static uint16_t bucket_of(const struct kz_visitors *visitors, const void *bytes, size_t size)
+static uint16_t bucket_of(const struct kz_address_limits *visitors, const void *bytes, size_t size)
 {
-    return (uint16_t)(kz_hash64(bytes, size, visitors->seed) % KZ_VISITORS_BUCKETS);
+    return (uint16_t)(kz_hash64(bytes, size, visitors->seed) % KZ_ADDRESS_LIMITS_BUCKETS);
 }
 
 /* A socket at [::] takes IPv4 too, as ::ffff:a.b.c.d (ipv6(7)). */
@@ -23,7 +23,7 @@ static void unmap(struct sockaddr_storage *address)
     memcpy(address, &plain, sizeof plain);
 }
 
-const char *kz_visitors_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE])
+const char *kz_address_limits_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE])
 {
     struct in6_addr address;
 
@@ -37,8 +37,8 @@ const char *kz_visitors_name(const char *text, char out[static KZ_VISITOR_ADDRES
     return out;
 }
 
-bool kz_visitors_enter(struct kz_visitors *visitors, const uv_tcp_t *tcp,
-                       struct kz_visitor *out_visitor)
+bool kz_address_limits_enter(struct kz_address_limits *visitors, const uv_tcp_t *tcp,
+                             struct kz_visitor *out_visitor)
 {
     static const uint8_t local_v6[16] = {[15] = 1};
     struct sockaddr_storage address = {0};
@@ -62,7 +62,7 @@ bool kz_visitors_enter(struct kz_visitors *visitors, const uv_tcp_t *tcp,
     return ++visitors->counts[out_visitor->bucket] <= KZ_HTTP_PER_ADDRESS_MAX;
 }
 
-void kz_visitors_leave(struct kz_visitors *visitors, const struct kz_visitor *visitor)
+void kz_address_limits_leave(struct kz_address_limits *visitors, const struct kz_visitor *visitor)
 {
     if (!visitor->is_local && visitors->counts[visitor->bucket] > 0)
         visitors->counts[visitor->bucket]--;

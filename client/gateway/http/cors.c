@@ -14,7 +14,7 @@ static size_t read_site(const char **next, const char **out_site)
     return (size_t)(*next - *out_site);
 }
 
-const char *kz_origins_wrong(const char *list)
+const char *kz_cors_wrong(const char *list)
 {
     const char *site = NULL;
 
@@ -41,8 +41,8 @@ static bool has(const char *list, const char *origin)
     return false;
 }
 
-void kz_origins_write(const char *list, const struct kz_http_request *request,
-                      char out[static KZ_ORIGINS_HEADERS_SIZE])
+void kz_cors_write(const char *list, const struct kz_http_request *request,
+                   char out[static KZ_CORS_HEADERS_SIZE])
 {
     const char *origin = kz_http_request_header(request, "Origin");
     bool is_question = request->method == KZ_HTTP_OPTIONS;
@@ -50,10 +50,10 @@ void kz_origins_write(const char *list, const struct kz_http_request *request,
     out[0] = '\0';
     if (list[0] == '\0') return;
     if (origin == NULL || strlen(origin) > 255 || !has(list, origin)) {
-        (void)snprintf(out, KZ_ORIGINS_HEADERS_SIZE, "Vary: Origin\r\n");
+        (void)snprintf(out, KZ_CORS_HEADERS_SIZE, "Vary: Origin\r\n");
         return;
     }
-    (void)snprintf(out, KZ_ORIGINS_HEADERS_SIZE,
+    (void)snprintf(out, KZ_CORS_HEADERS_SIZE,
                    "Vary: Origin\r\nAccess-Control-Allow-Origin: %s\r\n%s",
                    list[0] == '*' ? "*" : origin,
                    is_question ? "Access-Control-Allow-Methods: GET, POST\r\n"

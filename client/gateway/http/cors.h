@@ -4,19 +4,19 @@
  * A list has them as browsers name them, "https://portal.example", with commas between; or it is
  * "*": all sites. Nobody is known by a cookie here, so another site's page sees no more than its
  * visitor shows it. */
-#ifndef KZ_ORIGINS_H
-#define KZ_ORIGINS_H
+#ifndef KZ_HTTP_CORS_H
+#define KZ_HTTP_CORS_H
 
 #include "client/gateway/http/request.h"
 
-#define KZ_ORIGINS_HEADERS_SIZE 1536
+#define KZ_CORS_HEADERS_SIZE 1536
 
 /* Returns: what is wrong with LIST; NULL when it is right. */
-const char *kz_origins_wrong(const char *list);
+const char *kz_cors_wrong(const char *list);
 
 /* Writes the headers that an answer to REQUEST needs so that the site's page may read it: none when
  * LIST is empty, or lacks the site. */
-void kz_origins_write(const char *list, const struct kz_http_request *request,
-                      char out[static KZ_ORIGINS_HEADERS_SIZE]);
+void kz_cors_write(const char *list, const struct kz_http_request *request,
+                   char out[static KZ_CORS_HEADERS_SIZE]);
 
 #endif

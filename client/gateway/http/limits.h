@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the gateway bears from outside. */
-#ifndef KZ_HTTP_BOUNDS_H
-#define KZ_HTTP_BOUNDS_H
+#ifndef KZ_HTTP_LIMITS_H
+#define KZ_HTTP_LIMITS_H
 
 #define KZ_HTTP_HEAD_SIZE_MAX 8192 /* of a request's first line and headers */
 #define KZ_HTTP_BODY_SIZE_MAX 65536

@@ -71,8 +71,8 @@ static size_t write_head(char *out, const struct kz_http_answer *answer, const c
     return (size_t)size;
 }
 
-char *kz_answer_write(const struct kz_http_answer *answer, const char *more, bool closes,
-                      bool is_head, size_t *out_size)
+char *kz_http_response_write(const struct kz_http_answer *answer, const char *more, bool closes,
+                             bool is_head, size_t *out_size)
 {
     char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX + answer->size);
     size_t size = write_head(bytes, answer, more);
@@ -92,8 +92,8 @@ char *kz_answer_write(const struct kz_http_answer *answer, const char *more, boo
     return bytes;
 }
 
-char *kz_answer_write_stream(const struct kz_http_answer *answer, const char *more,
-                             size_t *out_size)
+char *kz_http_response_write_stream(const struct kz_http_answer *answer, const char *more,
+                                    size_t *out_size)
 {
     char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX);
     size_t size = write_head(bytes, answer, more);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An answer as the bytes that are sent. */
-#ifndef KZ_HTTP_ANSWER_H
-#define KZ_HTTP_ANSWER_H
+#ifndef KZ_HTTP_RESPONSE_H
+#define KZ_HTTP_RESPONSE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -17,9 +17,9 @@ struct kz_http_answer {
 /* Each returns malloc'ed bytes, OUT_SIZE of them. MORE are headers as those of ANSWER. CLOSES: the
  * connection ends afterwards. IS_HEAD: the body is left out, its size is told. A stream has neither
  * size nor body. */
-char *kz_answer_write(const struct kz_http_answer *answer, const char *more, bool closes,
-                      bool is_head, size_t *out_size);
-char *kz_answer_write_stream(const struct kz_http_answer *answer, const char *more,
-                             size_t *out_size);
+char *kz_http_response_write(const struct kz_http_answer *answer, const char *more, bool closes,
+                             bool is_head, size_t *out_size);
+char *kz_http_response_write_stream(const struct kz_http_answer *answer, const char *more,
+                                    size_t *out_size);
 
 #endif

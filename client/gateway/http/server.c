@@ -50,7 +50,7 @@ struct kz_http_server {
     bool is_listening;
     bool is_stopping;
     struct kz_exchange *exchanges;
-    struct kz_visitors visitors;
+    struct kz_address_limits visitors;
     struct kz_http_figures figures;
     char input[READ_SIZE];
 };
@@ -74,7 +74,7 @@ static void free_if_unused(struct kz_exchange *exchange)
     if (exchange->previous != NULL) exchange->previous->next = exchange->next;
     if (exchange->next != NULL) exchange->next->previous = exchange->previous;
     if (server->exchanges == exchange) server->exchanges = exchange->next;
-    kz_visitors_leave(&server->visitors, &exchange->visitor);
+    kz_address_limits_leave(&server->visitors, &exchange->visitor);
     server->figures.open--;
     drop_request(exchange);
     free(exchange->sending);
@@ -275,10 +275,10 @@ void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answe
         free_if_unused(exchange);
         return;
     }
-    char more[KZ_ORIGINS_HEADERS_SIZE];
+    char more[KZ_CORS_HEADERS_SIZE];
     size_t size;
-    kz_origins_write(server->options.origins, exchange->request, more);
-    exchange->sending = kz_answer_write(answer, more, exchange->closes, is_head, &size);
+    kz_cors_write(server->options.origins, exchange->request, more);
+    exchange->sending = kz_http_response_write(answer, more, exchange->closes, is_head, &size);
     drop_request(exchange);
     write_answer(exchange, size);
 }
@@ -308,7 +308,7 @@ static void on_stream_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf
 void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answer *head,
                         void (*on_gone)(void *data), void *data)
 {
-    char more[KZ_ORIGINS_HEADERS_SIZE];
+    char more[KZ_CORS_HEADERS_SIZE];
     size_t size;
 
     KZ_ASSERT(exchange->is_owned);
@@ -319,8 +319,8 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answe
         free_if_unused(exchange);
         return;
     }
-    kz_origins_write(exchange->server->options.origins, exchange->request, more);
-    char *bytes = kz_answer_write_stream(head, more, &size);
+    kz_cors_write(exchange->server->options.origins, exchange->request, more);
+    char *bytes = kz_http_response_write_stream(head, more, &size);
     bool is_head = exchange->request->method == KZ_HTTP_HEAD;
     drop_request(exchange);
     if (is_head) {
@@ -370,7 +370,7 @@ const char *kz_exchange_address(struct kz_exchange *exchange)
 {
     const char *told = kz_http_request_header(exchange->request, "X-Real-IP");
     bool is_told = exchange->visitor.is_local && told != NULL;
-    return kz_visitors_name(is_told ? told : exchange->visitor.address, exchange->network);
+    return kz_address_limits_name(is_told ? told : exchange->visitor.address, exchange->network);
 }
 
 /* ---- The listener ---- */
@@ -392,9 +392,10 @@ static void on_connection(uv_stream_t *listener, int status)
     server->exchanges = exchange;
     server->figures.open++;
 
-    bool is_welcome = uv_accept(listener, (uv_stream_t *)&exchange->tcp) == 0 &&
-                      kz_visitors_enter(&server->visitors, &exchange->tcp, &exchange->visitor) &&
-                      server->figures.open <= KZ_HTTP_CONNECTIONS_MAX;
+    bool is_welcome =
+        uv_accept(listener, (uv_stream_t *)&exchange->tcp) == 0 &&
+        kz_address_limits_enter(&server->visitors, &exchange->tcp, &exchange->visitor) &&
+        server->figures.open <= KZ_HTTP_CONNECTIONS_MAX;
     if (!is_welcome) {
         server->figures.refused++;
         leave(exchange);

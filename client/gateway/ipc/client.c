@@ -29,13 +29,13 @@ struct sending {
 struct link {
     uv_pipe_t pipe;
     uv_connect_t connect;
-    struct kz_asker *owner; /* NULL: given up */
+    struct kz_ipc_client *owner; /* NULL: given up */
     size_t size;
-    char line[KZ_ANSWER_SIZE];
+    char line[KZ_IPC_REPLY_SIZE];
     char input[4096];
 };
 
-struct kz_asker {
+struct kz_ipc_client {
     uv_loop_t *loop;
     uv_timer_t timer; /* runs while something waits */
     char path[1024];
@@ -51,7 +51,7 @@ static void on_link_closed(uv_handle_t *handle)
 }
 
 /* Answers the oldest question. */
-static void answer_first(struct kz_asker *asker, const char *answer)
+static void answer_first(struct kz_ipc_client *asker, const char *answer)
 {
     struct question *question = asker->first;
 
@@ -63,7 +63,7 @@ static void answer_first(struct kz_asker *asker, const char *answer)
 }
 
 /* Gives up the connection and all that waits for it. */
-static void drop(struct kz_asker *asker)
+static void drop(struct kz_ipc_client *asker)
 {
     struct link *link = asker->link;
     uint32_t waiting = asker->waiting;
@@ -121,7 +121,7 @@ static void on_connected(uv_connect_t *connect, int status)
     }
 }
 
-static void connect_to_it(struct kz_asker *asker)
+static void connect_to_it(struct kz_ipc_client *asker)
 {
     struct link *link = kz_allocator_system.allocate(NULL, sizeof *link);
 
@@ -132,9 +132,9 @@ static void connect_to_it(struct kz_asker *asker)
     uv_pipe_connect(&link->connect, &link->pipe, asker->path, on_connected);
 }
 
-struct kz_asker *kz_asker_open(uv_loop_t *loop, const char *path)
+struct kz_ipc_client *kz_ipc_client_open(uv_loop_t *loop, const char *path)
 {
-    struct kz_asker *asker = kz_allocator_system.allocate(NULL, sizeof *asker);
+    struct kz_ipc_client *asker = kz_allocator_system.allocate(NULL, sizeof *asker);
 
     asker->loop = loop;
     asker->last = &asker->first;
@@ -149,7 +149,7 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-void kz_asker_close(struct kz_asker *asker)
+void kz_ipc_client_close(struct kz_ipc_client *asker)
 {
     drop(asker);
     uv_close((uv_handle_t *)&asker->timer, on_closed);
@@ -163,7 +163,7 @@ static void on_written(uv_write_t *write, int status)
     free(sending);
 }
 
-static void send_line(struct kz_asker *asker, const char *line)
+static void send_line(struct kz_ipc_client *asker, const char *line)
 {
     size_t size = strlen(line);
     struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending + size + 1);
@@ -179,7 +179,8 @@ static void send_line(struct kz_asker *asker, const char *line)
     drop(asker);
 }
 
-void kz_asker_ask(struct kz_asker *asker, const char *line, kz_asker_callback callback, void *data)
+void kz_ipc_client_send(struct kz_ipc_client *asker, const char *line, kz_asker_callback callback,
+                        void *data)
 {
     if (asker->waiting == WAITING_MAX) {
         callback(data, NULL);

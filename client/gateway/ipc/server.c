@@ -12,7 +12,7 @@
 
 struct visitor;
 
-struct kz_answerer {
+struct kz_ipc_server {
     uv_pipe_t listener;
     size_t line_max;
     kz_answerer_callback answer;
@@ -23,7 +23,7 @@ struct kz_answerer {
 
 struct visitor {
     uv_pipe_t pipe;
-    struct kz_answerer *answerer;
+    struct kz_ipc_server *answerer;
     struct visitor *next;
     struct visitor **place; /* what points to it */
     size_t size;
@@ -68,8 +68,8 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
 
 static void take_line(struct visitor *visitor)
 {
-    const struct kz_answerer *answerer = visitor->answerer;
-    static char text[KZ_ANSWER_SIZE]; /* one thread, one answer at a time */
+    const struct kz_ipc_server *answerer = visitor->answerer;
+    static char text[KZ_IPC_REPLY_SIZE]; /* one thread, one answer at a time */
 
     visitor->line[visitor->size] = '\0';
     text[0] = '\0';
@@ -109,7 +109,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 
 static void on_connection(uv_stream_t *listener, int status)
 {
-    struct kz_answerer *answerer = listener->data;
+    struct kz_ipc_server *answerer = listener->data;
     if (status < 0) return;
 
     struct visitor *visitor = kz_allocator_system.allocate(NULL, sizeof *visitor);
@@ -131,11 +131,11 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-enum kz_status kz_answerer_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                kz_answerer_callback answer, void *context,
-                                struct kz_answerer **out_answerer, struct kz_error *error)
+enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
+                                  kz_answerer_callback answer, void *context,
+                                  struct kz_ipc_server **out_answerer, struct kz_error *error)
 {
-    struct kz_answerer *answerer = kz_allocator_system.allocate(NULL, sizeof *answerer);
+    struct kz_ipc_server *answerer = kz_allocator_system.allocate(NULL, sizeof *answerer);
 
     answerer->line_max = line_max;
     answerer->answer = answer;
@@ -156,7 +156,7 @@ enum kz_status kz_answerer_open(uv_loop_t *loop, const char *path, size_t line_m
     return kz_error_set(error, KZ_IO, "can not listen at %s: %s", path, uv_strerror(failed));
 }
 
-void kz_answerer_close(struct kz_answerer *answerer)
+void kz_ipc_server_close(struct kz_ipc_server *answerer)
 {
     while (answerer->visitors != NULL)
         leave(answerer->visitors);

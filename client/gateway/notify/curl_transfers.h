@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* libcurl on a loop of libuv: transfers to mail servers and push services. Connections stay open
  * for the next transfer to the same server. */
-#ifndef KZ_TRANSFERS_H
-#define KZ_TRANSFERS_H
+#ifndef KZ_NOTIFY_CURL_TRANSFERS_H
+#define KZ_NOTIFY_CURL_TRANSFERS_H
 
 #include <curl/curl.h>
 #include <uv.h>

@@ -18,14 +18,14 @@
 
 /* An address that is to be looked at, or told something. */
 struct order {
-    struct kz_teller *teller;
+    struct kz_dispatcher *teller;
     struct order *next;
     uint64_t address; /* its number: it may be erased meanwhile */
     uint8_t way;
     unsigned attempts;
-    uint64_t due_ms;       /* of the loop's time: when it is tried again */
-    enum kz_news news;     /* that are under way */
-    struct kz_known known; /* after them */
+    uint64_t due_ms;                /* of the loop's time: when it is tried again */
+    enum kz_notification news;      /* that are under way */
+    struct kz_notified_state known; /* after them */
 };
 
 struct orders {
@@ -33,8 +33,8 @@ struct orders {
     struct order **last;
 };
 
-struct kz_teller {
-    struct kz_teller_options options;
+struct kz_dispatcher {
+    struct kz_dispatcher_options options;
     struct kz_catalogue *catalogues[3];
     uv_timer_t wake; /* runs when there may be something to send */
     uv_timer_t tick;
@@ -54,13 +54,13 @@ struct kz_teller {
 
 static void on_wake(uv_timer_t *timer);
 
-static void wake(struct kz_teller *teller)
+static void wake(struct kz_dispatcher *teller)
 {
     if (!teller->is_stopping && !uv_is_active((uv_handle_t *)&teller->wake))
         (void)uv_timer_start(&teller->wake, on_wake, 0, 0);
 }
 
-static void push(struct kz_teller *teller, struct order *order)
+static void push(struct kz_dispatcher *teller, struct order *order)
 {
     struct orders *orders = &teller->ready[order->way];
 
@@ -80,7 +80,7 @@ static struct order *pop(struct orders *orders)
     return order;
 }
 
-void kz_teller_look(struct kz_teller *teller, struct kz_address *address)
+void kz_dispatcher_look(struct kz_dispatcher *teller, struct kz_subscription *address)
 {
     if (address->is_queued) return;
     struct order *order = kz_allocator_system.allocate(NULL, sizeof *order);
@@ -89,24 +89,24 @@ void kz_teller_look(struct kz_teller *teller, struct kz_address *address)
     push(teller, order);
 }
 
-void kz_teller_notice(struct kz_teller *teller, uint64_t application, int64_t time)
+void kz_dispatcher_notice(struct kz_dispatcher *teller, uint64_t application, int64_t time)
 {
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    unsigned count = kz_book_list(teller->options.book, application, addresses);
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    unsigned count = kz_subscription_store_list(teller->options.book, application, addresses);
 
     for (unsigned i = 0; i < count; i++) {
         if (time > addresses[i]->changed_at) addresses[i]->changed_at = time;
-        kz_teller_look(teller, addresses[i]);
+        kz_dispatcher_look(teller, addresses[i]);
     }
 }
 
-void kz_teller_look_at_all(struct kz_teller *teller)
+void kz_dispatcher_look_at_all(struct kz_dispatcher *teller)
 {
     uint32_t cursor = 0;
 
-    for (struct kz_address *address;
-         (address = kz_book_next(teller->options.book, &cursor)) != NULL;)
-        kz_teller_look(teller, address);
+    for (struct kz_subscription *address;
+         (address = kz_subscription_store_next(teller->options.book, &cursor)) != NULL;)
+        kz_dispatcher_look(teller, address);
 }
 
 /* ---- What is due ---- */
@@ -119,7 +119,7 @@ struct standing {
 };
 
 /* Returns: false when ADDRESS has no reason to be there any more. */
-static bool read_standing(const struct kz_address *address, const struct kz_machine *machine,
+static bool read_standing(const struct kz_subscription *address, const struct kz_machine *machine,
                           int64_t now, struct standing *out)
 {
     uint8_t code[KZ_ID_SIZE];
@@ -135,79 +135,80 @@ static bool read_standing(const struct kz_address *address, const struct kz_mach
            kz_local_read(&view, out->application.queue.territory, &out->local);
 }
 
-static void note(struct kz_teller *teller, const struct kz_address *address)
+static void note(struct kz_dispatcher *teller, const struct kz_subscription *address)
 {
     struct kz_error error;
 
-    if (kz_book_note(teller->options.book, address, &error) == KZ_OK) return;
+    if (kz_subscription_store_note(teller->options.book, address, &error) == KZ_OK) return;
     if (!teller->is_full) kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
     teller->is_full = true;
 }
 
-static bool is_equal(const struct kz_known *a, const struct kz_known *b)
+static bool is_equal(const struct kz_notified_state *a, const struct kz_notified_state *b)
 {
     return a->turn == b->turn && a->last_day == b->last_day && a->year == b->year;
 }
 
 /* Finds what ADDRESS is to be told, and what it knows then. What is too old is passed over. */
-static enum kz_news find_due(struct kz_teller *teller, struct kz_address *address,
-                             const struct standing *standing, struct kz_known *out_known)
+static enum kz_notification find_due(struct kz_dispatcher *teller, struct kz_subscription *address,
+                                     const struct standing *standing,
+                                     struct kz_notified_state *out_known)
 {
-    struct kz_known known = address->known;
-    enum kz_news news = KZ_NEWS_NONE;
+    struct kz_notified_state known = address->known;
+    enum kz_notification news = KZ_NOTIFICATION_NONE;
 
     if (!address->is_confirmed) {
         bool is_asked =
             address->outcome == KZ_OUTCOME_TOLD || address->outcome == KZ_OUTCOME_FAILED;
-        return is_asked ? KZ_NEWS_NONE : KZ_NEWS_CONFIRM;
+        return is_asked ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
     }
     for (;;) {
-        news = kz_news_find(&standing->application, &standing->local, &known, out_known);
-        if (!kz_news_age(news) || standing->now - address->changed_at < DAY_MS) break;
+        news = kz_notification_find(&standing->application, &standing->local, &known, out_known);
+        if (!kz_notification_age(news) || standing->now - address->changed_at < DAY_MS) break;
         known = *out_known;
         if (address->outcome == KZ_OUTCOME_TRYING) address->outcome = KZ_OUTCOME_FAILED;
     }
-    if (news == KZ_NEWS_NONE && !is_equal(out_known, &address->known)) {
+    if (news == KZ_NOTIFICATION_NONE && !is_equal(out_known, &address->known)) {
         address->known = *out_known;
         note(teller, address);
     }
     return news;
 }
 
-void kz_teller_settle(struct kz_teller *teller, struct kz_address *address)
+void kz_dispatcher_settle(struct kz_dispatcher *teller, struct kz_subscription *address)
 {
     struct standing standing;
-    struct kz_known known;
+    struct kz_notified_state known;
     int64_t now = 0;
     const struct kz_machine *machine = teller->options.look(teller->options.context, &now);
 
     if (machine == NULL || !read_standing(address, machine, now, &standing)) return;
-    while (kz_news_find(&standing.application, &standing.local, &address->known, &known) !=
-           KZ_NEWS_NONE)
+    while (kz_notification_find(&standing.application, &standing.local, &address->known, &known) !=
+           KZ_NOTIFICATION_NONE)
         address->known = known;
 }
 
 /* ---- What came of it ---- */
 
-static void finish(struct order *order, struct kz_address *address)
+static void finish(struct order *order, struct kz_subscription *address)
 {
     address->is_queued = false;
-    kz_teller_look(order->teller, address); /* something may have happened meanwhile */
+    kz_dispatcher_look(order->teller, address); /* something may have happened meanwhile */
     free(order);
 }
 
-static void erase(struct kz_teller *teller, struct kz_address *address)
+static void erase(struct kz_dispatcher *teller, struct kz_subscription *address)
 {
     struct kz_error error;
 
-    if (kz_book_erase(teller->options.book, address, &error) == KZ_OK) return;
+    if (kz_subscription_store_erase(teller->options.book, address, &error) == KZ_OK) return;
     kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
     teller->is_full = true;
 }
 
 static void try_again(struct order *order)
 {
-    struct kz_teller *teller = order->teller;
+    struct kz_dispatcher *teller = order->teller;
     uint64_t wait_ms = FIRST_MS;
 
     for (unsigned i = 1; i < order->attempts && wait_ms < LONGEST_MS; i++)
@@ -221,8 +222,9 @@ static void try_again(struct order *order)
 static void on_sent(void *data, enum kz_answered answered)
 {
     struct order *order = data;
-    struct kz_teller *teller = order->teller;
-    struct kz_address *address = kz_book_find(teller->options.book, order->address);
+    struct kz_dispatcher *teller = order->teller;
+    struct kz_subscription *address =
+        kz_subscription_store_find(teller->options.book, order->address);
     int64_t now = 0;
 
     teller->under_way[order->way]--;
@@ -245,7 +247,7 @@ static void on_sent(void *data, enum kz_answered answered)
     (void)teller->options.look(teller->options.context, &now);
     address->outcome = answered == KZ_ANSWERED_YES ? KZ_OUTCOME_TOLD : KZ_OUTCOME_FAILED;
     address->told_at = now;
-    if (order->news != KZ_NEWS_CONFIRM) address->known = order->known;
+    if (order->news != KZ_NOTIFICATION_CONFIRM) address->known = order->known;
     note(teller, address);
     if (answered == KZ_ANSWERED_YES) {
         teller->told++;
@@ -258,11 +260,12 @@ static void on_sent(void *data, enum kz_answered answered)
 /* Looks at the address of ORDER, and sends what is due. */
 static void carry_out(struct order *order, const struct kz_machine *machine, int64_t now)
 {
-    struct kz_teller *teller = order->teller;
+    struct kz_dispatcher *teller = order->teller;
     const struct kz_sender *sender = &teller->options.senders[order->way];
-    struct kz_address *address = kz_book_find(teller->options.book, order->address);
+    struct kz_subscription *address =
+        kz_subscription_store_find(teller->options.book, order->address);
     struct standing standing;
-    static struct kz_letter letter;
+    static struct kz_notification_text letter;
 
     if (address == NULL) {
         free(order);
@@ -274,7 +277,7 @@ static void carry_out(struct order *order, const struct kz_machine *machine, int
         return;
     }
     order->news = find_due(teller, address, &standing, &order->known);
-    if (order->news == KZ_NEWS_NONE) {
+    if (order->news == KZ_NOTIFICATION_NONE) {
         address->is_queued = false;
         free(order);
         return;
@@ -284,14 +287,15 @@ static void carry_out(struct order *order, const struct kz_machine *machine, int
         on_sent(order, KZ_ANSWERED_LATER); /* the operator may switch it on again */
         return;
     }
-    kz_letter_write(address, order->news, &standing.application,
-                    teller->catalogues[address->language], teller->options.portal, &letter);
+    kz_notification_text_write(address, order->news, &standing.application,
+                               teller->catalogues[address->language], teller->options.portal,
+                               &letter);
     sender->send(sender->context, &letter, on_sent, order);
 }
 
 static void on_wake(uv_timer_t *timer)
 {
-    struct kz_teller *teller = timer->data;
+    struct kz_dispatcher *teller = timer->data;
     int64_t now = 0;
     const struct kz_machine *machine = teller->options.look(teller->options.context, &now);
     unsigned looked = 0;
@@ -312,7 +316,7 @@ static void on_wake(uv_timer_t *timer)
 
 /* ---- Every second ---- */
 
-static void take_later(struct kz_teller *teller)
+static void take_later(struct kz_dispatcher *teller)
 {
     uint64_t now_ms = uv_now(teller->options.loop);
 
@@ -327,7 +331,7 @@ static void take_later(struct kz_teller *teller)
     }
 }
 
-static unsigned count_under_way(const struct kz_teller *teller)
+static unsigned count_under_way(const struct kz_dispatcher *teller)
 {
     unsigned count = 0;
 
@@ -336,7 +340,7 @@ static unsigned count_under_way(const struct kz_teller *teller)
     return count;
 }
 
-static void tell_journal(struct kz_teller *teller)
+static void tell_journal(struct kz_dispatcher *teller)
 {
     bool is_quiet = teller->told + teller->again + teller->failed == 0;
 
@@ -348,13 +352,13 @@ static void tell_journal(struct kz_teller *teller)
 
 static void on_tick(uv_timer_t *timer)
 {
-    struct kz_teller *teller = timer->data;
+    struct kz_dispatcher *teller = timer->data;
     uint64_t now_ms = uv_now(timer->loop);
     struct kz_error error;
 
     if (teller->is_full || now_ms - teller->tidied_ms > TIDY_MS) {
         teller->tidied_ms = now_ms;
-        bool is_tidy = kz_book_tidy(teller->options.book, &error) == KZ_OK;
+        bool is_tidy = kz_subscription_store_tidy(teller->options.book, &error) == KZ_OK;
         if (!is_tidy && !teller->is_full)
             kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
         teller->is_full = !is_tidy;
@@ -366,10 +370,10 @@ static void on_tick(uv_timer_t *timer)
 
 /* ---- The whole ---- */
 
-struct kz_teller *kz_teller_create(const struct kz_teller_options *options)
+struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *options)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
-    struct kz_teller *teller = kz_allocator_system.allocate(NULL, sizeof *teller);
+    struct kz_dispatcher *teller = kz_allocator_system.allocate(NULL, sizeof *teller);
 
     teller->options = *options;
     teller->tidied_ms = uv_now(options->loop);
@@ -386,7 +390,7 @@ struct kz_teller *kz_teller_create(const struct kz_teller_options *options)
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct kz_teller *teller = handle->data;
+    struct kz_dispatcher *teller = handle->data;
 
     if (--teller->open_timers > 0) return;
     for (unsigned way = 0; way < KZ_WAY_END; way++)
@@ -401,13 +405,13 @@ static void on_closed(uv_handle_t *handle)
     free(teller);
 }
 
-bool kz_teller_stop(struct kz_teller *teller)
+bool kz_dispatcher_stop(struct kz_dispatcher *teller)
 {
     teller->is_stopping = true;
     return count_under_way(teller) == 0;
 }
 
-void kz_teller_close(struct kz_teller *teller)
+void kz_dispatcher_close(struct kz_dispatcher *teller)
 {
     teller->open_timers = 2;
     uv_close((uv_handle_t *)&teller->wake, on_closed);

@@ -9,8 +9,8 @@
  * 2. What was told is noted before the next message to that address. So a message comes twice only
  *    if the process ended between the two.
  * 3. Nothing is sent while the copy of the ledger is behind the nodes'. */
-#ifndef KZ_TELLER_H
-#define KZ_TELLER_H
+#ifndef KZ_NOTIFY_DISPATCHER_H
+#define KZ_NOTIFY_DISPATCHER_H
 
 #include "client/gateway/notify/subscription_store.h"
 #include "client/gateway/notify/templates.h"
@@ -30,14 +30,15 @@ typedef void (*kz_sent)(void *data, enum kz_answered answered);
 struct kz_sender {
     /* Sends LETTER, valid during the call, and calls SENT with DATA once, later. NULL: the operator
      * did not switch this way on. */
-    void (*send)(void *context, const struct kz_letter *letter, kz_sent sent, void *data);
+    void (*send)(void *context, const struct kz_notification_text *letter, kz_sent sent,
+                 void *data);
     void *context;
     unsigned most; /* letters under way at the same time */
 };
 
-struct kz_teller_options {
+struct kz_dispatcher_options {
     uv_loop_t *loop;
-    struct kz_book *book;
+    struct kz_subscription_store *book;
     struct kz_sender senders[KZ_WAY_END];
     const char *portal; /* its address for families, without a slash at the end */
     /* Tells the nodes' time. Returns: the copy of the ledger; NULL while it is behind. */
@@ -45,24 +46,24 @@ struct kz_teller_options {
     void *context;
 };
 
-struct kz_teller;
+struct kz_dispatcher;
 
-struct kz_teller *kz_teller_create(const struct kz_teller_options *options);
+struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *options);
 
 /* Begins no message more. Returns: whether none is under way. Then it can be closed. */
-bool kz_teller_stop(struct kz_teller *teller);
-void kz_teller_close(struct kz_teller *teller); /* the loop frees it */
+bool kz_dispatcher_stop(struct kz_dispatcher *teller);
+void kz_dispatcher_close(struct kz_dispatcher *teller); /* the loop frees it */
 
 /* Takes notice that an entry of TIME changed APPLICATION. */
-void kz_teller_notice(struct kz_teller *teller, uint64_t application, int64_t time);
+void kz_dispatcher_notice(struct kz_dispatcher *teller, uint64_t application, int64_t time);
 
 /* Looks at all addresses: for last days and years, and for applications that ended. */
-void kz_teller_look_at_all(struct kz_teller *teller);
+void kz_dispatcher_look_at_all(struct kz_dispatcher *teller);
 
 /* Looks at ADDRESS, which was added or confirmed just now. */
-void kz_teller_look(struct kz_teller *teller, struct kz_address *address);
+void kz_dispatcher_look(struct kz_dispatcher *teller, struct kz_subscription *address);
 
 /* Brings what ADDRESS knows up to date without a message: its family sees the page now. */
-void kz_teller_settle(struct kz_teller *teller, struct kz_address *address);
+void kz_dispatcher_settle(struct kz_dispatcher *teller, struct kz_subscription *address);
 
 #endif

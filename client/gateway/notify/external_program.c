@@ -88,7 +88,7 @@ static void on_written(uv_write_t *write, int status)
     close_handle(run, (uv_handle_t *)&run->input);
 }
 
-static char *describe(const struct kz_letter *letter)
+static char *describe(const struct kz_notification_text *letter)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
     json_t *json = json_pack("{ss ss ss}", "to", letter->to->text, "language",
@@ -123,7 +123,8 @@ static int start(struct run *run)
     return uv_spawn(run->program->loop, &run->process, &options);
 }
 
-static void send_letter(void *context, const struct kz_letter *letter, kz_sent sent, void *data)
+static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
+                        void *data)
 {
     struct kz_program *program = context;
     struct run *run = kz_allocator_system.allocate(NULL, sizeof *run);

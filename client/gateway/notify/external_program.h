@@ -6,8 +6,8 @@
  *
  * Exit code 0: it is on its way. 65 (EX_DATAERR): there is no such address. Any other end, or none
  * within a minute: the message is given to it again later. */
-#ifndef KZ_PROGRAM_H
-#define KZ_PROGRAM_H
+#ifndef KZ_NOTIFY_EXTERNAL_PROGRAM_H
+#define KZ_NOTIFY_EXTERNAL_PROGRAM_H
 
 #include "client/gateway/notify/dispatcher.h"
 

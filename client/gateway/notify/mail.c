@@ -79,8 +79,8 @@ static void write_body(FILE *out, const char *text)
     }
 }
 
-char *kz_mail_write(const struct kz_letter *letter, const char *from, int64_t now_s, const char *id,
-                    size_t *out_size)
+char *kz_mail_write(const struct kz_notification_text *letter, const char *from, int64_t now_s,
+                    const char *id, size_t *out_size)
 {
     char *text = NULL;
     char date[64];
@@ -163,7 +163,8 @@ static void set_server(const struct kz_mail *mail, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password);
 }
 
-static void send_letter(void *context, const struct kz_letter *letter, kz_sent sent, void *data)
+static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
+                        void *data)
 {
     struct kz_mail *mail = context;
     struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending);
@@ -254,7 +255,7 @@ enum kz_status kz_mail_create(const struct kz_mail_options *options, struct kz_t
     mail->from = strdup(options->from);
     KZ_ASSERT(mail->server != NULL && mail->from != NULL);
     enum kz_status status = KZ_OK;
-    if (!kz_address_is_right(KZ_WAY_MAIL, mail->from))
+    if (!kz_subscription_is_right(KZ_WAY_MAIL, mail->from))
         status = kz_error_set(error, KZ_USAGE,
                               "mail-from: \"%.60s\" is not allowed; allowed: kezek@example.kz",
                               mail->from);

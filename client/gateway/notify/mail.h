@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* E-mail, by the operator's mail server. One on this machine is spoken to in plain; any other has
  * to offer TLS, with a right certificate. */
-#ifndef KZ_MAIL_H
-#define KZ_MAIL_H
+#ifndef KZ_NOTIFY_MAIL_H
+#define KZ_NOTIFY_MAIL_H
 
 #include "client/gateway/notify/curl_transfers.h"
 #include "client/gateway/notify/dispatcher.h"
@@ -24,7 +24,7 @@ struct kz_sender kz_mail_sender(struct kz_mail *mail);
 
 /* Writes LETTER as a message (RFC 5322) of the time NOW_S, seconds since 1970. Pure. Returns:
  * malloc'ed text of OUT_SIZE bytes. ID is unique for each message. */
-char *kz_mail_write(const struct kz_letter *letter, const char *from, int64_t now_s, const char *id,
-                    size_t *out_size);
+char *kz_mail_write(const struct kz_notification_text *letter, const char *from, int64_t now_s,
+                    const char *id, size_t *out_size);
 
 #endif

@@ -11,14 +11,16 @@ static bool is_near(const struct kz_local *local, int32_t last_day)
            (local->date + 1 == last_day && local->minutes >= local->policy.evening);
 }
 
-bool kz_news_age(enum kz_news news)
+bool kz_notification_age(enum kz_notification news)
 {
-    return news == KZ_NEWS_TURN || news == KZ_NEWS_PLACE || news == KZ_NEWS_OWED;
+    return news == KZ_NOTIFICATION_TURN || news == KZ_NOTIFICATION_PLACE ||
+           news == KZ_NOTIFICATION_OWED;
 }
 
-enum kz_news kz_news_find(const struct kz_application_view *application,
-                          const struct kz_local *local, const struct kz_known *known,
-                          struct kz_known *out_known)
+enum kz_notification kz_notification_find(const struct kz_application_view *application,
+                                          const struct kz_local *local,
+                                          const struct kz_notified_state *known,
+                                          struct kz_notified_state *out_known)
 {
     bool is_called = application->state == KZ_CALLED;
     bool has_turn = is_called || application->state == KZ_REFERRED;
@@ -30,17 +32,17 @@ enum kz_news kz_news_find(const struct kz_application_view *application,
         bool is_last = is_near(local, application->last_day);
         out_known->turn = turn;
         if (is_last) out_known->last_day = application->last_day;
-        if (is_new) return is_called ? KZ_NEWS_TURN : KZ_NEWS_PLACE;
-        return is_last && known->last_day != application->last_day ? KZ_NEWS_LAST_DAY
-                                                                   : KZ_NEWS_NONE;
+        if (is_new) return is_called ? KZ_NOTIFICATION_TURN : KZ_NOTIFICATION_PLACE;
+        return is_last && known->last_day != application->last_day ? KZ_NOTIFICATION_LAST_DAY
+                                                                   : KZ_NOTIFICATION_NONE;
     }
     out_known->turn = 0;
-    if (application->owed && known->turn != 0) return KZ_NEWS_OWED;
+    if (application->owed && known->turn != 0) return KZ_NOTIFICATION_OWED;
     int32_t minutes = 0;
     int32_t joined =
         kz_date_at(application->applied_at, local->territory.utc_offset_minutes, &minutes);
     if (known->year || application->state != KZ_WAITING || local->date < joined + YEAR_DAYS)
-        return KZ_NEWS_NONE;
+        return KZ_NOTIFICATION_NONE;
     out_known->year = true;
-    return KZ_NEWS_YEAR;
+    return KZ_NOTIFICATION_YEAR;
 }

@@ -25,16 +25,16 @@ struct process {
     uv_signal_t signals[2];
     uv_timer_t timer; /* runs before it has begun, and when it ends */
     struct kezek_uv *kezek;
-    struct kz_nodes_clock *clock;
-    struct kz_follower *follower;
-    struct kz_book *book;
-    struct kz_teller *teller;
+    struct kz_cluster_clock *clock;
+    struct kz_mirror *follower;
+    struct kz_subscription_store *book;
+    struct kz_dispatcher *teller;
     struct kz_transfers *transfers;
     struct kz_program *program; /* this and the next two: NULL when the operator did not offer it */
     struct kz_mail *mail;
     struct kz_push *push;
-    struct kz_answers answers;
-    struct kz_answerer *answerer;
+    struct kz_subscription_requests answers;
+    struct kz_ipc_server *answerer;
     bool has_begun; /* it looked at all addresses */
 };
 
@@ -43,43 +43,44 @@ struct process {
 static const struct kz_machine *look(void *context, int64_t *out_now)
 {
     const struct process *process = context;
-    const struct kz_machine *machine = kz_follower_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->follower);
 
-    *out_now = kz_nodes_clock_now(process->clock, kz_machine_time(machine));
-    return process->has_begun && kz_follower_is_current(process->follower) ? machine : NULL;
+    *out_now = kz_cluster_clock_now(process->clock, kz_machine_time(machine));
+    return process->has_begun && kz_mirror_is_current(process->follower) ? machine : NULL;
 }
 
 /* Looks at what happened in the last day: the process may have ended before it was told. */
 static void look_back(struct process *process)
 {
-    const struct kz_machine *machine = kz_follower_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->follower);
     int64_t since = kz_machine_time(machine) - DAY_MS;
     struct kz_queue_view queue;
     const struct kz_step *steps = NULL;
     uint32_t count = 0;
 
     for (uint32_t place = 1; kz_machine_queue_at(machine, place, &queue); place++) {
-        if (!kz_follower_steps(process->follower, queue.id, &steps, &count)) continue;
+        if (!kz_mirror_steps(process->follower, queue.id, &steps, &count)) continue;
         for (; count > 0 && steps[count - 1].time >= since; count--)
-            kz_teller_notice(process->teller, steps[count - 1].application, steps[count - 1].time);
+            kz_dispatcher_notice(process->teller, steps[count - 1].application,
+                                 steps[count - 1].time);
     }
-    kz_teller_look_at_all(process->teller);
+    kz_dispatcher_look_at_all(process->teller);
 }
 
-static void on_entry(void *context, const struct kz_follower_entry *entry)
+static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
     const struct process *process = context;
-    const struct kz_machine *machine = kz_follower_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->follower);
     struct kz_machine_change change;
     uint32_t cursor = 0;
 
     if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
     while (kz_machine_next_change(machine, &cursor, &change))
-        kz_teller_notice(process->teller, change.application, entry->entry->time);
-    if (entry->entry->type == KZ_PUBLISH) kz_teller_look_at_all(process->teller);
+        kz_dispatcher_notice(process->teller, change.application, entry->entry->time);
+    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_look_at_all(process->teller);
 }
 
-static void on_event(void *context, enum kz_follower_level level, const char *text)
+static void on_event(void *context, enum kz_mirror_level level, const char *text)
 {
     static const char *const levels[] = {"info", "warning", "error"};
     (void)context;
@@ -90,10 +91,10 @@ static void on_event(void *context, enum kz_follower_level level, const char *te
 
 static void close_all(struct process *process)
 {
-    kz_teller_close(process->teller);
+    kz_dispatcher_close(process->teller);
     kz_transfers_close(process->transfers);
-    kz_nodes_clock_close(process->clock);
-    kz_follower_close(process->follower, NULL, NULL);
+    kz_cluster_clock_close(process->clock);
+    kz_mirror_close(process->follower, NULL, NULL);
     kezek_uv_close(process->kezek, NULL, NULL);
     for (size_t i = 0; i < sizeof process->signals / sizeof process->signals[0]; i++)
         uv_close((uv_handle_t *)&process->signals[i], NULL);
@@ -106,11 +107,11 @@ static void on_timer(uv_timer_t *timer)
     struct process *process = timer->data;
 
     if (process->answerer == NULL) {
-        if (!kz_teller_stop(process->teller)) return;
+        if (!kz_dispatcher_stop(process->teller)) return;
         (void)uv_timer_stop(timer);
         close_all(process);
-    } else if (kz_follower_is_current(process->follower) &&
-               kz_nodes_clock_is_known(process->clock)) {
+    } else if (kz_mirror_is_current(process->follower) &&
+               kz_cluster_clock_is_known(process->clock)) {
         (void)uv_timer_stop(timer);
         process->has_begun = true;
         look_back(process);
@@ -124,7 +125,7 @@ static void on_signal(uv_signal_t *signal, int number)
 
     if (process->answerer == NULL) return;
     kz_gateway_journal("info", "stopping signal=%d", number);
-    kz_answerer_close(process->answerer);
+    kz_ipc_server_close(process->answerer);
     process->answerer = NULL;
     (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
 }
@@ -146,7 +147,7 @@ static bool open_cluster(struct process *process, struct kz_error *error)
         .cluster_file = given(options->cluster_file),
         .key_file = given(options->key),
     };
-    const struct kz_follower_options follower = {
+    const struct kz_mirror_options follower = {
         .data = options->data,
         .cluster_file = client.cluster_file,
         .endpoints = client.endpoints,
@@ -161,8 +162,8 @@ static bool open_cluster(struct process *process, struct kz_error *error)
         (void)kz_error_set(error, KZ_USAGE, "%s", client_error.text);
         return false;
     }
-    process->clock = kz_nodes_clock_open(&process->loop, kezek_uv_client(process->kezek));
-    return kz_follower_open(&process->loop, &follower, &process->follower, error) == KZ_OK;
+    process->clock = kz_cluster_clock_open(&process->loop, kezek_uv_client(process->kezek));
+    return kz_mirror_open(&process->loop, &follower, &process->follower, error) == KZ_OK;
 }
 
 /* Opens the ways that the operator offers. */
@@ -195,7 +196,7 @@ static enum kz_status open_ways(struct process *process, struct kz_sender *sende
 
 static enum kz_status open_teller(struct process *process, struct kz_error *error)
 {
-    struct kz_teller_options teller = {
+    struct kz_dispatcher_options teller = {
         .loop = &process->loop,
         .book = process->book,
         .portal = process->options->portal,
@@ -205,12 +206,12 @@ static enum kz_status open_teller(struct process *process, struct kz_error *erro
     enum kz_status status = open_ways(process, teller.senders, error);
 
     if (status != KZ_OK) return status;
-    process->teller = kz_teller_create(&teller);
-    process->answers = (struct kz_answers){
+    process->teller = kz_dispatcher_create(&teller);
+    process->answers = (struct kz_subscription_requests){
         .book = process->book,
         .teller = process->teller,
         .push = process->push,
-        .limits = kz_limits_create(),
+        .limits = kz_rate_limit_create(),
         .loop = &process->loop,
         .look = look,
         .context = process,
@@ -241,12 +242,12 @@ int kz_messages_run(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     process.options = options;
-    bool is_open =
-        kz_event_loop_init(&process.loop, &error) == KZ_OK &&
-        kz_book_open(options->addresses, &process.book, &error) == KZ_OK &&
-        open_cluster(&process, &error) && open_teller(&process, &error) == KZ_OK &&
-        kz_answerer_open(&process.loop, options->messages, KZ_ASKER_LINE_MAX, kz_answers_take,
-                         &process.answers, &process.answerer, &error) == KZ_OK;
+    bool is_open = kz_event_loop_init(&process.loop, &error) == KZ_OK &&
+                   kz_subscription_store_open(options->addresses, &process.book, &error) == KZ_OK &&
+                   open_cluster(&process, &error) && open_teller(&process, &error) == KZ_OK &&
+                   kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
+                                      kz_subscription_requests_take, &process.answers,
+                                      &process.answerer, &error) == KZ_OK;
     if (!is_open) {
         kz_gateway_journal("error", "start_failed reason=%s", error.text);
         return error.status == KZ_USAGE ? 2 : 1; /* with wrong options it need not try again */
@@ -258,8 +259,8 @@ int kz_messages_run(const struct kz_gateway_options *options)
     kz_program_destroy(process.program);
     kz_mail_destroy(process.mail);
     kz_push_destroy(process.push);
-    kz_limits_destroy(process.answers.limits);
-    kz_book_close(process.book);
+    kz_rate_limit_destroy(process.answers.limits);
+    kz_subscription_store_close(process.book);
     (void)uv_loop_close(&process.loop);
     return 0;
 }

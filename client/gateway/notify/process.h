@@ -2,8 +2,8 @@
 /* `kezek-gateway messages`: follows the ledger, and tells families when it is their turn. It keeps
  * what never may be in the ledger: where they want to be told. So it is a process of its own, which
  * no browser reaches, and the queue never waits for it. */
-#ifndef KZ_PROCESS_H
-#define KZ_PROCESS_H
+#ifndef KZ_NOTIFY_PROCESS_H
+#define KZ_NOTIFY_PROCESS_H
 
 #include "client/gateway/options.h"
 

@@ -40,7 +40,7 @@ static bool is_mail(const char *text)
            has_right_dots(at + 1, host) && strchr(at, '.') != NULL;
 }
 
-bool kz_address_is_right(enum kz_way way, const char *text)
+bool kz_subscription_is_right(enum kz_way way, const char *text)
 {
     size_t size = strlen(text);
 
@@ -48,9 +48,10 @@ bool kz_address_is_right(enum kz_way way, const char *text)
     return way == KZ_WAY_PROGRAM && size >= 3 && size <= 64 && has_only(text, size, "+@_.-");
 }
 
-size_t kz_address_encode(const struct kz_address *address, uint8_t out[static KZ_ADDRESS_BYTES_MAX])
+size_t kz_subscription_encode(const struct kz_subscription *address,
+                              uint8_t out[static KZ_SUBSCRIPTION_BYTES_MAX])
 {
-    struct kz_writer writer = kz_writer_init(out, KZ_ADDRESS_BYTES_MAX);
+    struct kz_writer writer = kz_writer_init(out, KZ_SUBSCRIPTION_BYTES_MAX);
     unsigned flags =
         (address->is_confirmed ? IS_CONFIRMED : 0) | (address->known.year ? KNOWS_YEAR : 0);
 
@@ -83,10 +84,10 @@ static void copy(struct kz_reader *reader, void *out, size_t size)
     if (bytes != NULL) memcpy(out, bytes, size);
 }
 
-bool kz_address_decode(const uint8_t *bytes, size_t size, struct kz_address *out_address)
+bool kz_subscription_decode(const uint8_t *bytes, size_t size, struct kz_subscription *out_address)
 {
     struct kz_reader reader = kz_reader_init(bytes, size);
-    struct kz_address address = {.number = kz_read_u64(&reader), .way = kz_read_u8(&reader)};
+    struct kz_subscription address = {.number = kz_read_u64(&reader), .way = kz_read_u8(&reader)};
 
     if (address.way == KZ_WAY_NONE) {
         if (kz_reader_done(&reader)) *out_address = address;
@@ -113,8 +114,8 @@ bool kz_address_decode(const uint8_t *bytes, size_t size, struct kz_address *out
     }
     if (!kz_reader_done(&reader) || address.application == 0 || address.way >= KZ_WAY_END ||
         address.language >= LANGUAGES || flags > (IS_CONFIRMED | KNOWS_YEAR) ||
-        address.news >= KZ_NEWS_END || address.outcome >= KZ_OUTCOME_END || zero != 0 ||
-        text_size > KZ_ADDRESS_TEXT_MAX || memchr(text, '\0', text_size) != NULL)
+        address.news >= KZ_NOTIFICATION_END || address.outcome >= KZ_OUTCOME_END || zero != 0 ||
+        text_size > KZ_SUBSCRIPTION_TEXT_MAX || memchr(text, '\0', text_size) != NULL)
         return false;
     address.text = kz_allocator_system.allocate(NULL, text_size + 1);
     memcpy(address.text, text, text_size);

@@ -8,7 +8,7 @@
  *        8    1 way: enum kz_way; 0: this address was erased, and nothing follows
  *        9    1 language: 0 Kazakh, 1 Russian, 2 English
  *       10    1 1: its owner confirmed it; 2: was told after a year; the sum of both
- *       11    1 the last news that were told: enum kz_news
+ *       11    1 the last news that were told: enum kz_notification
  *       12    1 what came of it: enum kz_message_outcome
  *       13    3 zero
  *       16    8 application
@@ -20,18 +20,19 @@
  *       76    2 size of the text
  *       78      the text: an e-mail address, a phone number, a push service's endpoint
  *               push alone: 65 bytes, the browser's public key, and 16, its secret (RFC 8291) */
-#ifndef KZ_ADDRESS_H
-#define KZ_ADDRESS_H
+#ifndef KZ_NOTIFY_SUBSCRIPTION_H
+#define KZ_NOTIFY_SUBSCRIPTION_H
 
 #include "client/common/crypto/web_push.h"
 #include "client/gateway/notify/pending_notification.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/record.h"
 
-#define KZ_ADDRESS_TEXT_MAX  2048
-#define KZ_ADDRESS_BYTES_MAX (78 + KZ_ADDRESS_TEXT_MAX + KZ_POINT_SIZE + KZ_PUSH_SECRET_SIZE)
-#define KZ_POINT_SIZE        65
-#define KZ_PUSH_SECRET_SIZE  16
+#define KZ_SUBSCRIPTION_TEXT_MAX 2048
+#define KZ_SUBSCRIPTION_BYTES_MAX \
+    (78 + KZ_SUBSCRIPTION_TEXT_MAX + KZ_POINT_SIZE + KZ_PUSH_SECRET_SIZE)
+#define KZ_POINT_SIZE       65
+#define KZ_PUSH_SECRET_SIZE 16
 
 enum kz_way { KZ_WAY_NONE, KZ_WAY_PROGRAM, KZ_WAY_MAIL, KZ_WAY_PUSH, KZ_WAY_END };
 
@@ -43,7 +44,7 @@ enum kz_message_outcome {
     KZ_OUTCOME_END,
 };
 
-struct kz_address {
+struct kz_subscription {
     uint64_t number;
     uint64_t application;
     uint8_t code[KZ_ID_SIZE]; /* the first bytes of its hash: with another code it is erased */
@@ -53,7 +54,7 @@ struct kz_address {
     bool is_confirmed;
     uint8_t outcome;
     uint8_t news;
-    struct kz_known known;
+    struct kz_notified_state known;
     int64_t told_at;
     uint8_t push_key[KZ_POINT_SIZE];
     uint8_t push_secret[KZ_PUSH_SECRET_SIZE];
@@ -66,14 +67,14 @@ struct kz_address {
 /* Returns: whether TEXT may be an address of WAY. A mail address is user@host.name in printable
  * ASCII without spaces, quotes, brackets, commas, colons and semicolons, at most 254 characters; of
  * a program, 3 to 64 letters, digits, and "+@_.-". An endpoint is looked at by kz_push_allows(). */
-bool kz_address_is_right(enum kz_way way, const char *text);
+bool kz_subscription_is_right(enum kz_way way, const char *text);
 
 /* Writes ADDRESS to OUT. Returns: its size. */
-size_t kz_address_encode(const struct kz_address *address,
-                         uint8_t out[static KZ_ADDRESS_BYTES_MAX]);
+size_t kz_subscription_encode(const struct kz_subscription *address,
+                              uint8_t out[static KZ_SUBSCRIPTION_BYTES_MAX]);
 
-/* Reads what kz_address_encode() wrote. Of an erased one, only `number` and `way` are set.
+/* Reads what kz_subscription_encode() wrote. Of an erased one, only `number` and `way` are set.
  * Returns: false when the bytes are anything else. */
-bool kz_address_decode(const uint8_t *bytes, size_t size, struct kz_address *out_address);
+bool kz_subscription_decode(const uint8_t *bytes, size_t size, struct kz_subscription *out_address);
 
 #endif

@@ -17,12 +17,12 @@
 static const char *const ways[KZ_WAY_END] = {NULL, "program", "mail", "push"};
 static const char *const languages[] = {"kk", "ru", "en"};
 static const char *const outcomes[KZ_OUTCOME_END] = {NULL, "told", "trying", "failed"};
-static const char *const news[KZ_NEWS_END] = {NULL,   "turn", "place",  "last_day",
-                                              "owed", "year", "confirm"};
+static const char *const news[KZ_NOTIFICATION_END] = {NULL,   "turn", "place",  "last_day",
+                                                      "owed", "year", "confirm"};
 
 /* A question that is being answered. */
 struct question {
-    struct kz_answers *answers;
+    struct kz_subscription_requests *answers;
     const json_t *json;
     const struct kz_machine *machine;
     uint64_t application;
@@ -52,7 +52,7 @@ static unsigned find_word(const char *const *words, unsigned count, const char *
 
 /* ---- What there is ---- */
 
-static json_t *describe(const struct question *question, const struct kz_address *address)
+static json_t *describe(const struct question *question, const struct kz_subscription *address)
 {
     const struct kz_view view = {.machine = question->machine, .now = question->now};
     struct kz_application_view application;
@@ -83,9 +83,9 @@ static const char *push_key(const struct kz_push *push,
 static json_t *list(const struct question *question)
 {
     char key[KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1];
-    const struct kz_answers *answers = question->answers;
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    unsigned count = kz_book_list(answers->book, question->application, addresses);
+    const struct kz_subscription_requests *answers = question->answers;
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    unsigned count = kz_subscription_store_list(answers->book, question->application, addresses);
     json_t *own = json_array();
     json_t *open = json_array();
 
@@ -102,23 +102,26 @@ static json_t *list(const struct question *question)
 /* Returns: whether the question about the address TEXT may be sent; then it was counted. */
 static bool may_ask(const struct question *question, const char *text)
 {
-    struct kz_limits *limits = question->answers->limits;
+    struct kz_rate_limit *limits = question->answers->limits;
     uint64_t now_ms = uv_now(question->answers->loop);
     const uint64_t *application = &question->application;
 
-    if (kz_limits_wait_ms(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms) > 0 ||
-        kz_limits_wait_ms(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application, now_ms) > 0)
+    if (kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms) > 0 ||
+        kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application,
+                              now_ms) > 0)
         return false;
-    kz_limits_count(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms);
-    kz_limits_count(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application, now_ms);
+    kz_rate_limit_count(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms);
+    kz_rate_limit_count(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application, now_ms);
     return true;
 }
 
 /* Returns: the address of the application that has this WAY and TEXT; NULL: none. */
-static struct kz_address *find(const struct question *question, enum kz_way way, const char *text)
+static struct kz_subscription *find(const struct question *question, enum kz_way way,
+                                    const char *text)
 {
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    unsigned count = kz_book_list(question->answers->book, question->application, addresses);
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    unsigned count =
+        kz_subscription_store_list(question->answers->book, question->application, addresses);
 
     for (unsigned i = 0; i < count; i++)
         if (addresses[i]->way == way && strcmp(addresses[i]->text, text) == 0) return addresses[i];
@@ -126,13 +129,15 @@ static struct kz_address *find(const struct question *question, enum kz_way way,
 }
 
 /* Returns: a new address; NULL: the application has enough. */
-static struct kz_address *make(const struct question *question, enum kz_way way, const char *text)
+static struct kz_subscription *make(const struct question *question, enum kz_way way,
+                                    const char *text)
 {
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    struct kz_book *book = question->answers->book;
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    struct kz_subscription_store *book = question->answers->book;
 
-    if (kz_book_list(book, question->application, addresses) == KZ_ADDRESSES_MAX) return NULL;
-    struct kz_address *address = kz_book_add(book, question->application);
+    if (kz_subscription_store_list(book, question->application, addresses) == KZ_ADDRESSES_MAX)
+        return NULL;
+    struct kz_subscription *address = kz_subscription_store_add(book, question->application);
     address->way = (uint8_t)way;
     address->text = kz_allocator_system.allocate(NULL, strlen(text) + 1);
     memcpy(address->text, text, strlen(text));
@@ -153,7 +158,7 @@ static bool read_key(const struct question *question, const char *name, uint8_t 
 /* Returns: what is wrong with the address that the family gives; NULL when it is right. */
 static json_t *judge(const struct question *question, enum kz_way way)
 {
-    const struct kz_answers *answers = question->answers;
+    const struct kz_subscription_requests *answers = question->answers;
     const char *text = text_of(question, "address");
     uint8_t key[KZ_POINT_SIZE];
 
@@ -169,7 +174,7 @@ static json_t *judge(const struct question *question, enum kz_way way)
                    ? NULL
                    : problem("invalid", "keys: p256dh and auth, in base64");
     }
-    if (!kz_address_is_right(way, text))
+    if (!kz_subscription_is_right(way, text))
         return problem("invalid", way == KZ_WAY_MAIL
                                       ? "address: name@example.kz, without spaces"
                                       : "address: 3 to 64 letters, digits and +@_.-");
@@ -179,7 +184,7 @@ static json_t *judge(const struct question *question, enum kz_way way)
 }
 
 /* Has the owner of ADDRESS asked whether he wants it. A browser asked its owner itself. */
-static void begin_to_ask(const struct question *question, struct kz_address *address)
+static void begin_to_ask(const struct question *question, struct kz_subscription *address)
 {
     if (address->way == KZ_WAY_PUSH) {
         (void)read_key(question, "p256dh", address->push_key, KZ_POINT_SIZE);
@@ -195,25 +200,25 @@ static void begin_to_ask(const struct question *question, struct kz_address *add
 
 static json_t *add(const struct question *question)
 {
-    struct kz_answers *answers = question->answers;
+    struct kz_subscription_requests *answers = question->answers;
     enum kz_way way = find_word(ways, KZ_WAY_END, text_of(question, "way"));
     json_t *wrong = judge(question, way);
     struct kz_error error;
 
     if (wrong != NULL) return wrong;
-    struct kz_address *known = find(question, way, text_of(question, "address"));
-    struct kz_address *address =
+    struct kz_subscription *known = find(question, way, text_of(question, "address"));
+    struct kz_subscription *address =
         known != NULL ? known : make(question, way, text_of(question, "address"));
     if (address == NULL) return problem("invalid", "an application has at most 5 addresses");
     address->language = (uint8_t)find_word(languages, 3, text_of(question, "language"));
     begin_to_ask(question, address);
-    kz_teller_settle(answers->teller, address);
-    if (kz_book_put(answers->book, address, &error) == KZ_OK) {
-        kz_teller_look(answers->teller, address);
+    kz_dispatcher_settle(answers->teller, address);
+    if (kz_subscription_store_put(answers->book, address, &error) == KZ_OK) {
+        kz_dispatcher_look(answers->teller, address);
         return list(question);
     }
     wrong = problem("busy", error.text);
-    if (known == NULL) (void)kz_book_erase(answers->book, address, &error);
+    if (known == NULL) (void)kz_subscription_store_erase(answers->book, address, &error);
     return wrong;
 }
 
@@ -221,39 +226,39 @@ static json_t *add(const struct question *question)
 
 static json_t *erase(const struct question *question)
 {
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    struct kz_book *book = question->answers->book;
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    struct kz_subscription_store *book = question->answers->book;
     const json_t *number = json_object_get(question->json, "number");
-    unsigned count = kz_book_list(book, question->application, addresses);
+    unsigned count = kz_subscription_store_list(book, question->application, addresses);
     struct kz_error error = {.status = KZ_OK};
 
     for (unsigned i = 0; i < count; i++)
         if (number == NULL || json_integer_value(number) == (json_int_t)addresses[i]->number)
-            (void)kz_book_erase(book, addresses[i], &error);
+            (void)kz_subscription_store_erase(book, addresses[i], &error);
     return error.status == KZ_OK ? list(question) : problem("busy", error.text);
 }
 
 static json_t *confirm(const struct question *question)
 {
-    struct kz_address *addresses[KZ_ADDRESSES_MAX];
-    struct kz_answers *answers = question->answers;
-    unsigned count = kz_book_list(answers->book, question->application, addresses);
+    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    struct kz_subscription_requests *answers = question->answers;
+    unsigned count = kz_subscription_store_list(answers->book, question->application, addresses);
     uint8_t token[KZ_ID_SIZE];
     struct kz_error error;
 
     if (!kz_hex_read(text_of(question, "token"), token, sizeof token))
         return problem("invalid", "token: 32 hexadecimal digits");
     for (unsigned i = 0; i < count; i++) {
-        struct kz_address *address = addresses[i];
+        struct kz_subscription *address = addresses[i];
         if (memcmp(address->token, token, sizeof token) != 0) continue;
         if (!address->is_confirmed) {
             address->is_confirmed = true;
             address->changed_at = question->now; /* what happened since is news */
-            if (kz_book_put(answers->book, address, &error) != KZ_OK) {
+            if (kz_subscription_store_put(answers->book, address, &error) != KZ_OK) {
                 address->is_confirmed = false;
                 return problem("busy", error.text);
             }
-            kz_teller_look(answers->teller, address);
+            kz_dispatcher_look(answers->teller, address);
         }
         return json_pack("{sb}", "confirmed", 1);
     }
@@ -287,9 +292,9 @@ static json_t *answer(struct question *question)
     return problem("invalid", "do: list, add, erase or confirm");
 }
 
-void kz_answers_take(void *context, const char *line, char out[KZ_ANSWER_SIZE])
+void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
 {
-    struct kz_answers *answers = context;
+    struct kz_subscription_requests *answers = context;
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
     struct question question = {
         .answers = answers,
@@ -299,8 +304,8 @@ void kz_answers_take(void *context, const char *line, char out[KZ_ANSWER_SIZE])
 
     question.machine = answers->look(answers->context, &question.now);
     json_t *told = answer(&question);
-    size_t size = json_dumpb(told, out, KZ_ANSWER_SIZE - 2, JSON_COMPACT);
-    out[size < KZ_ANSWER_SIZE - 1 ? size : 0] = '\0';
+    size_t size = json_dumpb(told, out, KZ_IPC_REPLY_SIZE - 2, JSON_COMPACT);
+    out[size < KZ_IPC_REPLY_SIZE - 1 ? size : 0] = '\0';
     json_decref(told);
     json_decref(json);
 }

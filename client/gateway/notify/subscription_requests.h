@@ -10,27 +10,27 @@
  *   {"do": "confirm", "application": 97188, "token": "…"}
  *
  * The answer is what the interface answers (openapi.json), or {"problem": "…", "detail": "…"}. */
-#ifndef KZ_ANSWERS_H
-#define KZ_ANSWERS_H
+#ifndef KZ_NOTIFY_SUBSCRIPTION_REQUESTS_H
+#define KZ_NOTIFY_SUBSCRIPTION_REQUESTS_H
 
 #include "client/gateway/ipc/server.h"
 #include "client/gateway/notify/dispatcher.h"
 
-struct kz_limits;
+struct kz_rate_limit;
 struct kz_push;
 
-struct kz_answers {
-    struct kz_book *book;
-    struct kz_teller *teller;
-    const struct kz_push *push; /* NULL: not offered */
-    struct kz_limits *limits;   /* of mails to who did not ask for them */
+struct kz_subscription_requests {
+    struct kz_subscription_store *book;
+    struct kz_dispatcher *teller;
+    const struct kz_push *push;   /* NULL: not offered */
+    struct kz_rate_limit *limits; /* of mails to who did not ask for them */
     uv_loop_t *loop;
     bool has_way[KZ_WAY_END];
     const struct kz_machine *(*look)(void *context, int64_t *out_now); /* as the teller's */
     void *context;
 };
 
-/* Answers LINE. CONTEXT is a struct kz_answers. */
-void kz_answers_take(void *context, const char *line, char out[KZ_ANSWER_SIZE]);
+/* Answers LINE. CONTEXT is a struct kz_subscription_requests. */
+void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE]);
 
 #endif

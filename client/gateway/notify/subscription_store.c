@@ -22,7 +22,7 @@
 
 static const char NAME[8] = {'m', 'e', 's', 's', 'a', 'g', 'e', 's'};
 
-struct kz_book {
+struct kz_subscription_store {
     struct kz_table addresses;
     struct kz_index by_number;
     struct kz_index by_application;
@@ -42,12 +42,12 @@ static uint64_t hash_of(uint64_t number)
 
 /* ---- In memory ---- */
 
-static struct kz_address *at(const struct kz_book *book, uint32_t slot)
+static struct kz_subscription *at(const struct kz_subscription_store *book, uint32_t slot)
 {
     return kz_table_at(&book->addresses, slot);
 }
 
-static uint32_t find_slot(const struct kz_book *book, uint64_t number)
+static uint32_t find_slot(const struct kz_subscription_store *book, uint64_t number)
 {
     struct kz_index_search search = kz_index_look(&book->by_number, hash_of(number));
     uint32_t slot = kz_index_next(&search);
@@ -57,20 +57,21 @@ static uint32_t find_slot(const struct kz_book *book, uint64_t number)
     return slot;
 }
 
-struct kz_address *kz_book_find(const struct kz_book *book, uint64_t number)
+struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *book,
+                                                   uint64_t number)
 {
     uint32_t slot = find_slot(book, number);
     return slot == KZ_NO_SLOT ? NULL : at(book, slot);
 }
 
-unsigned kz_book_list(const struct kz_book *book, uint64_t application,
-                      struct kz_address *out_addresses[static KZ_ADDRESSES_MAX])
+unsigned kz_subscription_store_list(const struct kz_subscription_store *book, uint64_t application,
+                                    struct kz_subscription *out_addresses[static KZ_ADDRESSES_MAX])
 {
     struct kz_index_search search = kz_index_look(&book->by_application, hash_of(application));
     unsigned count = 0;
 
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
-        struct kz_address *address = at(book, slot);
+        struct kz_subscription *address = at(book, slot);
         if (address->application != application || count == KZ_ADDRESSES_MAX) continue;
         unsigned place = count++;
         for (; place > 0 && out_addresses[place - 1]->number > address->number; place--)
@@ -80,20 +81,22 @@ unsigned kz_book_list(const struct kz_book *book, uint64_t application,
     return count;
 }
 
-struct kz_address *kz_book_next(const struct kz_book *book, uint32_t *cursor)
+struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *book,
+                                                   uint32_t *cursor)
 {
     while (*cursor < book->addresses.used) {
-        struct kz_address *address = at(book, (*cursor)++);
+        struct kz_subscription *address = at(book, (*cursor)++);
         if (address->application != 0) return address;
     }
     return NULL;
 }
 
 /* Adds an empty address of these numbers. */
-static struct kz_address *insert(struct kz_book *book, uint64_t number, uint64_t application)
+static struct kz_subscription *insert(struct kz_subscription_store *book, uint64_t number,
+                                      uint64_t application)
 {
     uint32_t slot = kz_table_add(&book->addresses);
-    struct kz_address *address = at(book, slot);
+    struct kz_subscription *address = at(book, slot);
 
     address->number = number;
     address->application = application;
@@ -102,7 +105,7 @@ static struct kz_address *insert(struct kz_book *book, uint64_t number, uint64_t
     return address;
 }
 
-static void forget(struct kz_book *book, struct kz_address *address)
+static void forget(struct kz_subscription_store *book, struct kz_subscription *address)
 {
     uint32_t slot = find_slot(book, address->number);
 
@@ -114,7 +117,8 @@ static void forget(struct kz_book *book, struct kz_address *address)
     kz_table_remove(&book->addresses, slot);
 }
 
-struct kz_address *kz_book_add(struct kz_book *book, uint64_t application)
+struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *book,
+                                                  uint64_t application)
 {
     return insert(book, ++book->last_number, application);
 }
@@ -122,10 +126,10 @@ struct kz_address *kz_book_add(struct kz_book *book, uint64_t application)
 /* ---- The file ---- */
 
 /* Writes a record with ADDRESS. Returns: its size. */
-static size_t encode(const struct kz_address *address,
-                     uint8_t out[static HEAD_SIZE + KZ_ADDRESS_BYTES_MAX])
+static size_t encode(const struct kz_subscription *address,
+                     uint8_t out[static HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX])
 {
-    size_t size = kz_address_encode(address, out + HEAD_SIZE);
+    size_t size = kz_subscription_encode(address, out + HEAD_SIZE);
 
     kz_put_u32(out, (uint32_t)size);
     kz_put_u64(out + 4, kz_checksum(out + HEAD_SIZE, size));
@@ -133,7 +137,7 @@ static size_t encode(const struct kz_address *address,
 }
 
 /* Closes a file in which appended records would not be durable. */
-static void abandon_file(struct kz_book *book)
+static void abandon_file(struct kz_subscription_store *book)
 {
     if (book->file >= 0) (void)close(book->file);
     book->file = -1;
@@ -141,7 +145,7 @@ static void abandon_file(struct kz_book *book)
 }
 
 /* Returns whether the open file is certainly still the one at the book's path. */
-static bool is_file_in_place(const struct kz_book *book)
+static bool is_file_in_place(const struct kz_subscription_store *book)
 {
     struct stat opened;
     struct stat named;
@@ -151,26 +155,26 @@ static bool is_file_in_place(const struct kz_book *book)
 }
 
 /* Returns the content of a file with all addresses. The caller erases and frees it. */
-static uint8_t *encode_all(const struct kz_book *book, size_t *out_size)
+static uint8_t *encode_all(const struct kz_subscription_store *book, size_t *out_size)
 {
-    uint8_t record[HEAD_SIZE + KZ_ADDRESS_BYTES_MAX];
-    const struct kz_address *address = NULL;
+    uint8_t record[HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
+    const struct kz_subscription *address = NULL;
     size_t size = HEADER_SIZE;
 
-    for (uint32_t cursor = 0; (address = kz_book_next(book, &cursor)) != NULL;)
+    for (uint32_t cursor = 0; (address = kz_subscription_store_next(book, &cursor)) != NULL;)
         size += encode(address, record);
     uint8_t *bytes = kz_allocator_system.allocate(NULL, size + sizeof record);
     memcpy(bytes, NAME, sizeof NAME);
     kz_put_u32(bytes + sizeof NAME, VERSION);
     size = HEADER_SIZE;
-    for (uint32_t cursor = 0; (address = kz_book_next(book, &cursor)) != NULL;)
+    for (uint32_t cursor = 0; (address = kz_subscription_store_next(book, &cursor)) != NULL;)
         size += encode(address, bytes + size);
     *out_size = size;
     return bytes;
 }
 
 /* Replaces the file with one that has each address once. */
-static enum kz_status rewrite(struct kz_book *book, struct kz_error *error)
+static enum kz_status rewrite(struct kz_subscription_store *book, struct kz_error *error)
 {
     size_t size = 0;
     uint8_t *bytes = encode_all(book, &size);
@@ -192,10 +196,10 @@ static enum kz_status rewrite(struct kz_book *book, struct kz_error *error)
 }
 
 /* Adds a record with ADDRESS. What was written of it before an error is cut off again. */
-static enum kz_status append(struct kz_book *book, const struct kz_address *address,
-                             struct kz_error *error)
+static enum kz_status append(struct kz_subscription_store *book,
+                             const struct kz_subscription *address, struct kz_error *error)
 {
-    uint8_t bytes[HEAD_SIZE + KZ_ADDRESS_BYTES_MAX];
+    uint8_t bytes[HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
     size_t size = encode(address, bytes);
     enum kz_status status = book->file >= 0 ? KZ_OK : rewrite(book, error);
 
@@ -211,14 +215,16 @@ static enum kz_status append(struct kz_book *book, const struct kz_address *addr
     return status;
 }
 
-enum kz_status kz_book_note(struct kz_book *book, const struct kz_address *address,
-                            struct kz_error *error)
+enum kz_status kz_subscription_store_note(struct kz_subscription_store *book,
+                                          const struct kz_subscription *address,
+                                          struct kz_error *error)
 {
     return append(book, address, error);
 }
 
-enum kz_status kz_book_put(struct kz_book *book, const struct kz_address *address,
-                           struct kz_error *error)
+enum kz_status kz_subscription_store_put(struct kz_subscription_store *book,
+                                         const struct kz_subscription *address,
+                                         struct kz_error *error)
 {
     enum kz_status status = append(book, address, error);
     if (status != KZ_OK || fdatasync(book->file) == 0) return status;
@@ -228,17 +234,18 @@ enum kz_status kz_book_put(struct kz_book *book, const struct kz_address *addres
     return status;
 }
 
-enum kz_status kz_book_erase(struct kz_book *book, struct kz_address *address,
-                             struct kz_error *error)
+enum kz_status kz_subscription_store_erase(struct kz_subscription_store *book,
+                                           struct kz_subscription *address, struct kz_error *error)
 {
-    const struct kz_address erased = {.number = address->number};
+    const struct kz_subscription erased = {.number = address->number};
 
     forget(book, address);
     book->is_stale = true;
-    return kz_book_put(book, &erased, error);
+    return kz_subscription_store_put(book, &erased, error);
 }
 
-enum kz_status kz_book_tidy(struct kz_book *book, struct kz_error *error)
+enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *book,
+                                          struct kz_error *error)
 {
     bool is_long = book->records > 2 * book->addresses.count + REPLACED_MIN;
     return book->is_stale || is_long ? rewrite(book, error) : KZ_OK;
@@ -247,12 +254,12 @@ enum kz_status kz_book_tidy(struct kz_book *book, struct kz_error *error)
 /* ---- The start ---- */
 
 /* Takes the record of the address in the SIZE bytes. Returns: whether they are one. */
-static bool take(struct kz_book *book, const uint8_t *bytes, size_t size)
+static bool take(struct kz_subscription_store *book, const uint8_t *bytes, size_t size)
 {
-    struct kz_address address;
+    struct kz_subscription address;
 
-    if (!kz_address_decode(bytes, size, &address)) return false;
-    struct kz_address *old = kz_book_find(book, address.number);
+    if (!kz_subscription_decode(bytes, size, &address)) return false;
+    struct kz_subscription *old = kz_subscription_store_find(book, address.number);
     if (address.number > book->last_number) book->last_number = address.number;
     if (old != NULL) forget(book, old);
     if (address.way == KZ_WAY_NONE) {
@@ -265,7 +272,7 @@ static bool take(struct kz_book *book, const uint8_t *bytes, size_t size)
 
 /* Takes the records that follow the header of the SIZE bytes. Returns: where the last whole one
  * ends. */
-static size_t take_all(struct kz_book *book, const uint8_t *bytes, size_t size)
+static size_t take_all(struct kz_subscription_store *book, const uint8_t *bytes, size_t size)
 {
     size_t end = HEADER_SIZE;
 
@@ -283,7 +290,7 @@ static size_t take_all(struct kz_book *book, const uint8_t *bytes, size_t size)
 
 /* Reads the file, which is there. A crash leaves less than a record behind the last whole one; or
  * zeros, where the file system had made it longer already. */
-static enum kz_status read_file(struct kz_book *book, struct kz_error *error)
+static enum kz_status read_file(struct kz_subscription_store *book, struct kz_error *error)
 {
     struct stat stat;
 
@@ -302,7 +309,7 @@ static enum kz_status read_file(struct kz_book *book, struct kz_error *error)
     }
     size_t end = status == KZ_OK ? take_all(book, bytes, size) : size;
     book->size = (off_t)end;
-    if (size - end > HEAD_SIZE + KZ_ADDRESS_BYTES_MAX)
+    if (size - end > HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX)
         status = kz_error_set(error, KZ_CORRUPT,
                               "%s is damaged at byte %zu. Put it back from a backup; or, to go on "
                               "with the addresses before that, `truncate -s %zu %s`",
@@ -312,12 +319,14 @@ static enum kz_status read_file(struct kz_book *book, struct kz_error *error)
     return status;
 }
 
-enum kz_status kz_book_open(const char *directory, struct kz_book **out_book,
-                            struct kz_error *error)
+enum kz_status kz_subscription_store_open(const char *directory,
+                                          struct kz_subscription_store **out_book,
+                                          struct kz_error *error)
 {
-    struct kz_book *book = kz_allocator_system.allocate(NULL, sizeof *book);
+    struct kz_subscription_store *book = kz_allocator_system.allocate(NULL, sizeof *book);
 
-    kz_table_init(&book->addresses, &kz_allocator_system, sizeof(struct kz_address), SEGMENT_SHIFT);
+    kz_table_init(&book->addresses, &kz_allocator_system, sizeof(struct kz_subscription),
+                  SEGMENT_SHIFT);
     kz_index_init(&book->by_number, &kz_allocator_system);
     kz_index_init(&book->by_application, &kz_allocator_system);
     book->file = book->lock = -1;
@@ -335,17 +344,18 @@ enum kz_status kz_book_open(const char *directory, struct kz_book **out_book,
     if (status == KZ_OK) {
         *out_book = book;
     } else {
-        kz_book_close(book);
+        kz_subscription_store_close(book);
     }
     return status;
 }
 
-void kz_book_close(struct kz_book *book)
+void kz_subscription_store_close(struct kz_subscription_store *book)
 {
     uint32_t cursor = 0;
 
     if (book == NULL) return;
-    for (struct kz_address *address; (address = kz_book_next(book, &cursor)) != NULL;)
+    for (struct kz_subscription *address;
+         (address = kz_subscription_store_next(book, &cursor)) != NULL;)
         free(address->text);
     if (book->file >= 0) (void)close(book->file);
     if (book->lock >= 0) kz_directory_unlock(book->lock);

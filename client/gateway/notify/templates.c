@@ -12,37 +12,38 @@
 static const char *const languages[] = {"kk", "ru", "en"};
 
 /* Writes what happened to APPLICATION, as its page says it. */
-static void say_news(enum kz_news news, const struct kz_application_view *application,
+static void say_news(enum kz_notification news, const struct kz_application_view *application,
                      const struct kz_catalogue *catalogue, char out[static SENTENCES_SIZE])
 {
-    char date[KZ_SAID_DATE_SIZE];
+    char date[KZ_LONG_DATE_SIZE];
     char number[16];
     const struct kz_filling fillings[] = {{"date", date}, {"n", number}};
     size_t size = 0;
 
-    kz_say_date(catalogue, application->last_day, date);
+    kz_long_date_text(catalogue, application->last_day, date);
     (void)snprintf(number, sizeof number, "%" PRIu32, application->position);
-    if (news == KZ_NEWS_YEAR) {
+    if (news == KZ_NOTIFICATION_YEAR) {
         kz_catalogue_say(catalogue, "message", "year", fillings, 2, out, SENTENCES_SIZE);
         return;
     }
-    if (news == KZ_NEWS_LAST_DAY) {
+    if (news == KZ_NOTIFICATION_LAST_DAY) {
         kz_catalogue_say(catalogue, "message", "last_day", NULL, 0, out, SENTENCES_SIZE - 1);
         size = strlen(out);
         out[size++] = ' ';
     }
-    const char *state =
-        news == KZ_NEWS_OWED ? "owed" : kz_word(&kz_application_state_words, application->state);
+    const char *state = news == KZ_NOTIFICATION_OWED
+                            ? "owed"
+                            : kz_enum_name(&kz_application_state_words, application->state);
     kz_catalogue_say(catalogue, "state", state, fillings, 2, out + size, SENTENCES_SIZE - size);
 }
 
-void kz_letter_write(const struct kz_address *to, enum kz_news news,
-                     const struct kz_application_view *application,
-                     const struct kz_catalogue *catalogue, const char *portal,
-                     struct kz_letter *out_letter)
+void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification news,
+                                const struct kz_application_view *application,
+                                const struct kz_catalogue *catalogue, const char *portal,
+                                struct kz_notification_text *out_letter)
 {
-    struct kz_letter *letter = out_letter;
-    bool is_question = news == KZ_NEWS_CONFIRM;
+    struct kz_notification_text *letter = out_letter;
+    bool is_question = news == KZ_NOTIFICATION_CONFIRM;
     const char *language = languages[to->language];
     char token[2 * KZ_ID_SIZE + 1];
     char why[SENTENCES_SIZE];

@@ -104,7 +104,7 @@ bool kz_push_allows(const struct kz_push *push, const char *endpoint)
     struct target target;
     size_t size = strlen(endpoint);
 
-    if (size > KZ_ADDRESS_TEXT_MAX) return false;
+    if (size > KZ_SUBSCRIPTION_TEXT_MAX) return false;
     for (size_t i = 0; i < size; i++)
         if (endpoint[i] <= ' ' || endpoint[i] > '~') return false;
     if (!read_target(push, endpoint, &target)) return false;
@@ -184,7 +184,7 @@ static void write_authorization(const struct kz_push *push, const char *origin,
 
 /* Encrypts what the page's worker shows. Returns: the size of BODY; 0: the browser's key is none.
  */
-static size_t write_body(const struct kz_letter *letter, uint8_t *body)
+static size_t write_body(const struct kz_notification_text *letter, uint8_t *body)
 {
     char text[KZ_PUSH_TEXT_MAX];
     json_t *json = json_pack("{ss ss}", "text", letter->notice, "link", letter->link);
@@ -245,7 +245,8 @@ static void set_headers(struct sending *sending, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, sending->headers);
 }
 
-static void send_letter(void *context, const struct kz_letter *letter, kz_sent sent, void *data)
+static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
+                        void *data)
 {
     struct kz_push *push = context;
     struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending);

@@ -2,8 +2,8 @@
 /* Web Push (RFC 8030): a browser shows a message though no page is open. The endpoint of a
  * subscription comes from strangers, so this speaks only to the services of the operator's list, by
  * HTTPS, and follows no redirect. A name that leads to a local address is not believed. */
-#ifndef KZ_PUSH_H
-#define KZ_PUSH_H
+#ifndef KZ_NOTIFY_WEB_PUSH_H
+#define KZ_NOTIFY_WEB_PUSH_H
 
 #include "client/gateway/notify/curl_transfers.h"
 #include "client/gateway/notify/dispatcher.h"

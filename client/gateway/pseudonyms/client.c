@@ -10,7 +10,7 @@
 #include <string.h>
 
 struct kz_pseudonyms {
-    struct kz_asker *asker;
+    struct kz_ipc_client *asker;
 };
 
 struct question {
@@ -21,13 +21,13 @@ struct question {
 struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path)
 {
     struct kz_pseudonyms *pseudonyms = kz_allocator_system.allocate(NULL, sizeof *pseudonyms);
-    pseudonyms->asker = kz_asker_open(loop, path);
+    pseudonyms->asker = kz_ipc_client_open(loop, path);
     return pseudonyms;
 }
 
 void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
 {
-    kz_asker_close(pseudonyms->asker);
+    kz_ipc_client_close(pseudonyms->asker);
     free(pseudonyms);
 }
 
@@ -56,5 +56,5 @@ void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
     }
     struct question *question = kz_allocator_system.allocate(NULL, sizeof *question);
     *question = (struct question){callback, data};
-    kz_asker_ask(pseudonyms->asker, iin, on_answer, question);
+    kz_ipc_client_send(pseudonyms->asker, iin, on_answer, question);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks the keys process for pseudonyms. */
-#ifndef KZ_PSEUDONYMS_H
-#define KZ_PSEUDONYMS_H
+#ifndef KZ_PSEUDONYMS_CLIENT_H
+#define KZ_PSEUDONYMS_CLIENT_H
 
 #include <stdint.h>
 #include <uv.h>

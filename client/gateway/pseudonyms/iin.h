@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Identity numbers (ИИН, ЖСН): 12 digits, the last of which checks the others. */
-#ifndef KZ_IIN_H
-#define KZ_IIN_H
+#ifndef KZ_PSEUDONYMS_IIN_H
+#define KZ_PSEUDONYMS_IIN_H
 
 #include <stdbool.h>
 

@@ -4,8 +4,8 @@
  *
  * The file is made once, with all keys. A line that was removed later stays so: nobody can tell
  * then whose old pseudonyms were whose. */
-#ifndef KZ_KEY_FILE_H
-#define KZ_KEY_FILE_H
+#ifndef KZ_PSEUDONYMS_KEY_FILE_H
+#define KZ_PSEUDONYMS_KEY_FILE_H
 
 #include "client/common/crypto/hmac.h"
 #include "statemachine/base/status.h"

@@ -16,7 +16,7 @@
 
 struct keeper {
     uv_loop_t loop;
-    struct kz_answerer *answerer;
+    struct kz_ipc_server *answerer;
     uv_signal_t signals[2];
     const struct kz_key_file *keys;
     uint32_t rate;
@@ -31,7 +31,7 @@ static bool has_room(struct keeper *keeper)
 
     keeper->room += (double)(now - keeper->counted_ms) * keeper->rate / 1000;
     keeper->counted_ms = now;
-    if (keeper->room > KZ_KEEPER_BURST) keeper->room = KZ_KEEPER_BURST;
+    if (keeper->room > KZ_PSEUDONYM_SERVER_BURST) keeper->room = KZ_PSEUDONYM_SERVER_BURST;
     if (keeper->room >= 1) {
         keeper->room--;
         return true;
@@ -46,17 +46,17 @@ static bool has_room(struct keeper *keeper)
     return false;
 }
 
-static void answer(void *context, const char *line, char out[KZ_ANSWER_SIZE])
+static void answer(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
 {
     struct keeper *keeper = context;
     uint8_t mac[KZ_MAC_SIZE];
 
-    (void)snprintf(out, KZ_ANSWER_SIZE, "none");
+    (void)snprintf(out, KZ_IPC_REPLY_SIZE, "none");
     if (!kz_iin_is_right(line)) return;
     int year = (line[0] - '0') * 10 + line[1] - '0';
     if (!keeper->keys->has[year]) return;
     if (!has_room(keeper) || !kz_mac(keeper->keys->keys[year], line, KZ_IIN_DIGITS, mac)) {
-        (void)snprintf(out, KZ_ANSWER_SIZE, "busy");
+        (void)snprintf(out, KZ_IPC_REPLY_SIZE, "busy");
     } else {
         kz_hex_write(mac, PSEUDONYM_SIZE, out);
     }
@@ -68,13 +68,13 @@ static void on_signal(uv_signal_t *signal, int number)
     uv_stop(signal->loop);
 }
 
-int kz_keeper_run(const char *socket_path, const struct kz_key_file *keys, uint32_t rate)
+int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *keys, uint32_t rate)
 {
     static struct keeper keeper;
     static const int numbers[] = {SIGTERM, SIGINT};
     struct kz_error error = {.text = ""};
 
-    keeper = (struct keeper){.keys = keys, .rate = rate, .room = KZ_KEEPER_BURST};
+    keeper = (struct keeper){.keys = keys, .rate = rate, .room = KZ_PSEUDONYM_SERVER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&keeper.loop, &error) != KZ_OK) {
         kz_gateway_journal("error", "start_failed reason=%s", error.text);
@@ -85,13 +85,13 @@ int kz_keeper_run(const char *socket_path, const struct kz_key_file *keys, uint3
         (void)uv_signal_init(&keeper.loop, &keeper.signals[i]);
         (void)uv_signal_start(&keeper.signals[i], on_signal, numbers[i]);
     }
-    if (kz_answerer_open(&keeper.loop, socket_path, KZ_IIN_DIGITS, answer, &keeper,
-                         &keeper.answerer, &error) != KZ_OK) {
+    if (kz_ipc_server_open(&keeper.loop, socket_path, KZ_IIN_DIGITS, answer, &keeper,
+                           &keeper.answerer, &error) != KZ_OK) {
         kz_gateway_journal("error", "start_failed reason=%s", error.text);
         return 1;
     }
     kz_gateway_journal("info", "listening socket=%s rate=%u", socket_path, rate);
     (void)uv_run(&keeper.loop, UV_RUN_DEFAULT);
-    kz_answerer_close(keeper.answerer);
+    kz_ipc_server_close(keeper.answerer);
     return 0;
 }

@@ -47,7 +47,7 @@ static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue
 static const char *sentence(const struct kz_machine *machine,
                             const struct kz_application_view *view, bool by_wishes)
 {
-    if (view->state != KZ_WAITING) return kz_word(&kz_application_state_words, view->state);
+    if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_words, view->state);
     if (view->owed) return "owed";
     if (by_wishes) return "waiting"; /* who comes next depends on what the others want */
     return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
@@ -126,7 +126,7 @@ static char *put_ahead(char *out, const struct kz_machine *machine,
 }
 
 static char *put_change(char *out, const struct kz_application_view *application,
-                        const struct kz_past *past, int32_t today)
+                        const struct kz_past_position *past, int32_t today)
 {
     char *brace;
 
@@ -140,7 +140,8 @@ static char *put_change(char *out, const struct kz_application_view *application
     return end_object(out, brace);
 }
 
-static char *put_proven(char *out, const struct kz_local *local, const struct kz_history *history)
+static char *put_proven(char *out, const struct kz_local *local,
+                        const struct kz_view_history *history)
 {
     char *brace;
 
@@ -217,7 +218,7 @@ static char *put_family(char *out, const struct kz_view *view,
 
 size_t kz_view_application(const struct kz_view *view, const struct kz_local *local,
                            const struct kz_application_view *application,
-                           const struct kz_history *history, enum kz_audience audience,
+                           const struct kz_view_history *history, enum kz_audience audience,
                            char out[static KZ_APPLICATION_TEXT_SIZE])
 {
     const struct kz_queue_id *queue = &application->queue;
@@ -227,10 +228,10 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_number(next, "application", application->number);
     next = put_number(next, "territory", queue->territory);
     next = put_number(next, "birth_year", queue->birth_year);
-    next = put_word(next, "kind", kz_word(&kz_kind_words, queue->kind));
-    next = put_word(next, "category", kz_word(&kz_category_words, application->category));
+    next = put_word(next, "kind", kz_enum_name(&kz_kind_words, queue->kind));
+    next = put_word(next, "category", kz_enum_name(&kz_category_words, application->category));
     next = put_instant(next, "applied_at", local, application->applied_at);
-    next = put_word(next, "state", kz_word(&kz_application_state_words, application->state));
+    next = put_word(next, "state", kz_enum_name(&kz_application_state_words, application->state));
     next = put_word(next, "sentence",
                     sentence(view->machine, application, local->policy.by_wishes == KZ_SETTING_ON));
     next = put_number(next, "position", application->position);

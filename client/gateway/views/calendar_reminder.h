@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A calendar file (RFC 5545) that reminds a family. */
-#ifndef KZ_REMINDER_H
-#define KZ_REMINDER_H
+#ifndef KZ_VIEWS_CALENDAR_REMINDER_H
+#define KZ_VIEWS_CALENDAR_REMINDER_H
 
 #include "client/common/i18n/catalogue.h"
 #include "client/gateway/views/view.h"

@@ -5,8 +5,8 @@
 
 #include <stdio.h>
 
-void kz_say_date(const struct kz_catalogue *catalogue, int32_t date,
-                 char out[static KZ_SAID_DATE_SIZE])
+void kz_long_date_text(const struct kz_catalogue *catalogue, int32_t date,
+                       char out[static KZ_LONG_DATE_SIZE])
 {
     int year = 0;
     int month = 0;
@@ -25,5 +25,5 @@ void kz_say_date(const struct kz_catalogue *catalogue, int32_t date,
     kz_catalogue_say(catalogue, "month", month_number, NULL, 0, month_text, sizeof month_text);
     const struct kz_filling fillings[] = {
         {"day", day_text}, {"month", month_text}, {"year", year_text}};
-    kz_catalogue_say(catalogue, "date", "full", fillings, 3, out, KZ_SAID_DATE_SIZE);
+    kz_catalogue_say(catalogue, "date", "full", fillings, 3, out, KZ_LONG_DATE_SIZE);
 }

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Dates as people say them. */
-#ifndef KZ_SAID_H
-#define KZ_SAID_H
+#ifndef KZ_VIEWS_DATE_TEXT_H
+#define KZ_VIEWS_DATE_TEXT_H
 
 #include "client/common/i18n/catalogue.h"
 
 #include <stdint.h>
 
-#define KZ_SAID_DATE_SIZE 96
+#define KZ_LONG_DATE_SIZE 96
 
 /* Writes "24 November 2026" in the catalogue's language; nothing for 0. */
-void kz_say_date(const struct kz_catalogue *catalogue, int32_t date,
-                 char out[static KZ_SAID_DATE_SIZE]);
+void kz_long_date_text(const struct kz_catalogue *catalogue, int32_t date,
+                       char out[static KZ_LONG_DATE_SIZE]);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How long a child may still wait, by the places that its category got in the last 12 months. */
-#ifndef KZ_FORECAST_H
-#define KZ_FORECAST_H
+#ifndef KZ_VIEWS_FORECAST_H
+#define KZ_VIEWS_FORECAST_H
 
 #include "client/gateway/views/view.h"
 #include "client/replay/explain/queue_steps.h"

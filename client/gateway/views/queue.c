@@ -42,10 +42,10 @@ json_t *kz_view_queues(const struct kz_view *view, uint32_t territory)
             if (!kz_machine_calling(view->machine, id, &calling)) continue;
             (void)json_array_append_new(list,
                                         json_pack("{si ss sI so sI}", "birth_year", (int)year,
-                                                  "kind", kz_word(&kz_kind_words, kind), "count",
-                                                  (json_int_t)count_waiting(&calling), "waiting",
-                                                  waiting(calling.waiting), "open_places",
-                                                  (json_int_t)queue.open_places));
+                                                  "kind", kz_enum_name(&kz_kind_words, kind),
+                                                  "count", (json_int_t)count_waiting(&calling),
+                                                  "waiting", waiting(calling.waiting),
+                                                  "open_places", (json_int_t)queue.open_places));
         }
     }
     return json_pack("{sI sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
@@ -69,12 +69,12 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     for (uint32_t i = 0; i < count; i++) {
         struct kz_application_view application;
         if (!kz_machine_application(view->machine, numbers[i], &application)) continue;
-        (void)json_array_append_new(rows,
-                                    json_pack("{sI sI ss sb so}", "position", (json_int_t)first + i,
-                                              "application", (json_int_t)numbers[i], "category",
-                                              kz_word(&kz_category_words, application.category),
-                                              "owed", (int)application.owed, "applied_at",
-                                              kz_json_instant(&local, application.applied_at)));
+        (void)json_array_append_new(
+            rows, json_pack("{sI sI ss sb so}", "position", (json_int_t)first + i, "application",
+                            (json_int_t)numbers[i], "category",
+                            kz_enum_name(&kz_category_words, application.category), "owed",
+                            (int)application.owed, "applied_at",
+                            kz_json_instant(&local, application.applied_at)));
     }
     (void)snprintf(ratio, sizeof ratio, "%" PRIi32 ":%" PRIi32, local.policy.first_priority,
                    local.policy.general);
@@ -82,15 +82,15 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     return json_pack(
         "{sI sI si ss so sI ss sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
         "territory", (json_int_t)queue.territory, "birth_year", (int)queue.birth_year, "kind",
-        kz_word(&kz_kind_words, queue.kind), "as_of", kz_json_instant(&local, view->now), "count",
-        (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
+        kz_enum_name(&kz_kind_words, queue.kind), "as_of", kz_json_instant(&local, view->now),
+        "count", (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
         has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
 }
 
 /* A file of a whole queue while it is written: for people if it has a sheet. */
 struct file {
     FILE *out;
-    struct kz_sheet *sheet;
+    struct kz_csv *sheet;
     int32_t utc_offset_minutes;
 };
 
@@ -103,14 +103,14 @@ static void write_head(const struct file *file)
         return;
     }
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_sheet_word(file->sheet, "table", columns[i]);
-    kz_sheet_end_row(file->sheet);
+        kz_csv_word(file->sheet, "table", columns[i]);
+    kz_csv_end_row(file->sheet);
 }
 
 static void write_row(const struct file *file, uint32_t position,
                       const struct kz_application_view *application)
 {
-    const char *category = kz_word(&kz_category_words, application->category);
+    const char *category = kz_enum_name(&kz_category_words, application->category);
     char at[KZ_INSTANT_SIZE];
     int32_t minutes = 0;
 
@@ -120,13 +120,13 @@ static void write_row(const struct file *file, uint32_t position,
                       application->number, category, application->owed ? "true" : "false", at);
         return;
     }
-    kz_sheet_number(file->sheet, position);
-    kz_sheet_number(file->sheet, application->number);
-    kz_sheet_word(file->sheet, application->owed ? "order" : "category",
-                  application->owed ? "owed" : category);
-    kz_sheet_date(file->sheet,
-                  kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));
-    kz_sheet_end_row(file->sheet);
+    kz_csv_number(file->sheet, position);
+    kz_csv_number(file->sheet, application->number);
+    kz_csv_word(file->sheet, application->owed ? "order" : "category",
+                application->owed ? "owed" : category);
+    kz_csv_date(file->sheet,
+                kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));
+    kz_csv_end_row(file->sheet);
 }
 
 static void write_order(const struct kz_view *view, struct kz_queue_id queue,
@@ -150,7 +150,7 @@ static void write_order(const struct kz_view *view, struct kz_queue_id queue,
 char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
                         const struct kz_catalogue *catalogue, size_t *out_size)
 {
-    struct kz_sheet sheet;
+    struct kz_csv sheet;
     struct kz_local local;
     char *text = NULL;
 
@@ -159,7 +159,7 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
                         .utc_offset_minutes = local.territory.utc_offset_minutes};
     if (file.out == NULL) return NULL;
     if (catalogue != NULL) {
-        kz_sheet_begin(&sheet, file.out, catalogue);
+        kz_csv_begin(&sheet, file.out, catalogue);
         file.sheet = &sheet;
     }
     write_order(view, queue, &file);

@@ -4,8 +4,8 @@
  *
  * Each function that returns JSON returns a new value, or NULL when what is asked about does not
  * exist. */
-#ifndef KZ_VIEW_H
-#define KZ_VIEW_H
+#ifndef KZ_VIEWS_VIEW_H
+#define KZ_VIEWS_VIEW_H
 
 #include "statemachine/rules/machine.h"
 
@@ -81,14 +81,14 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
 json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory);
 
 /* Where a child stood. */
-struct kz_past {
+struct kz_past_position {
     int32_t date;      /* 30 days ago, or when the child joined since */
     uint32_t position; /* at its beginning, or after joining; 0: not waiting */
 };
 
 /* What the state does not know of an application. */
-struct kz_history {
-    struct kz_past past;
+struct kz_view_history {
+    struct kz_past_position past;
     uint64_t proven; /* the last entry that a checkpoint vouches for; 0: none since it joined */
     int64_t proven_time;
 };
@@ -107,7 +107,7 @@ enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
  */
 size_t kz_view_application(const struct kz_view *view, const struct kz_local *local,
                            const struct kz_application_view *application,
-                           const struct kz_history *history, enum kz_audience audience,
+                           const struct kz_view_history *history, enum kz_audience audience,
                            char out[static KZ_APPLICATION_TEXT_SIZE]);
 
 /* ---- What staff may see ---- */

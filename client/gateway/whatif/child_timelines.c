@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-static void add(struct kz_lives *lives, struct kz_event event)
+static void add(struct kz_timelines *lives, struct kz_timeline_event event)
 {
     if (lives->count == lives->capacity) {
         lives->capacity = lives->capacity == 0 ? 1024 : 2 * lives->capacity;
@@ -15,8 +15,8 @@ static void add(struct kz_lives *lives, struct kz_event event)
     lives->events[lives->count++] = event;
 }
 
-void kz_lives_take(struct kz_lives *lives, const struct kz_machine *machine,
-                   const struct kz_entry *entry)
+void kz_timelines_take(struct kz_timelines *lives, const struct kz_machine *machine,
+                       const struct kz_entry *entry)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
@@ -28,32 +28,34 @@ void kz_lives_take(struct kz_lives *lives, const struct kz_machine *machine,
         if (change.after.queue.territory != lives->territory) continue;
         if (is_new || change.before.state == change.after.state) continue;
         (void)kz_machine_application(machine, change.application, &view);
-        add(lives, (struct kz_event){.application = (uint32_t)change.application,
-                                     .index = (uint32_t)kz_machine_applied(machine),
-                                     .time = entry->time,
-                                     .kindergarten = view.kindergarten,
-                                     .type = (uint8_t)entry->type,
-                                     .state = change.after.state});
+        add(lives, (struct kz_timeline_event){.application = (uint32_t)change.application,
+                                              .index = (uint32_t)kz_machine_applied(machine),
+                                              .time = entry->time,
+                                              .kindergarten = view.kindergarten,
+                                              .type = (uint8_t)entry->type,
+                                              .state = change.after.state});
     }
 }
 
 static int compare(const void *a, const void *b)
 {
-    const struct kz_event *one = a;
-    const struct kz_event *other = b;
+    const struct kz_timeline_event *one = a;
+    const struct kz_timeline_event *other = b;
     if (one->application != other->application)
         return one->application < other->application ? -1 : 1;
     return (one->index > other->index) - (one->index < other->index);
 }
 
-void kz_lives_sort(struct kz_lives *lives)
+void kz_timelines_sort(struct kz_timelines *lives)
 {
     if (lives->count > 0) qsort(lives->events, lives->count, sizeof *lives->events, compare);
 }
 
-struct kz_event *kz_lives_find(const struct kz_lives *lives, uint64_t application, uint64_t index)
+struct kz_timeline_event *kz_timelines_find(const struct kz_timelines *lives, uint64_t application,
+                                            uint64_t index)
 {
-    const struct kz_event key = {.application = (uint32_t)application, .index = (uint32_t)index};
+    const struct kz_timeline_event key = {.application = (uint32_t)application,
+                                          .index = (uint32_t)index};
     uint32_t low = 0;
     uint32_t high = lives->count;
 
@@ -68,14 +70,15 @@ struct kz_event *kz_lives_find(const struct kz_lives *lives, uint64_t applicatio
     return &lives->events[low];
 }
 
-struct kz_event *kz_lives_next(const struct kz_lives *lives, struct kz_event *event)
+struct kz_timeline_event *kz_timelines_next(const struct kz_timelines *lives,
+                                            struct kz_timeline_event *event)
 {
-    struct kz_event *next = event + 1;
+    struct kz_timeline_event *next = event + 1;
     bool is_its = next < lives->events + lives->count && next->application == event->application;
     return is_its ? next : NULL;
 }
 
-void kz_lives_finish(struct kz_lives *lives)
+void kz_timelines_finish(struct kz_timelines *lives)
 {
     free(lives->events);
 }

@@ -16,7 +16,7 @@ static bool is_before(const struct kz_act *a, const struct kz_act *b)
     return a->doing < b->doing;
 }
 
-static void push(struct kz_families *families, struct kz_act act)
+static void push(struct kz_family_model *families, struct kz_act act)
 {
     if (families->count == families->capacity) {
         families->capacity = families->capacity == 0 ? 1024 : 2 * families->capacity;
@@ -29,7 +29,7 @@ static void push(struct kz_families *families, struct kz_act act)
     families->acts[place] = act;
 }
 
-static struct kz_act pop(struct kz_families *families)
+static struct kz_act pop(struct kz_family_model *families)
 {
     struct kz_act *acts = families->acts;
     struct kz_act first = acts[0];
@@ -47,7 +47,7 @@ static struct kz_act pop(struct kz_families *families)
     return first;
 }
 
-const struct kz_act *kz_families_next(const struct kz_families *families)
+const struct kz_act *kz_family_model_next(const struct kz_family_model *families)
 {
     return families->count == 0 ? NULL : &families->acts[0];
 }
@@ -68,12 +68,13 @@ static bool answers(struct kz_act *act, uint8_t type)
 
 /* Finds the next time that APPLICATION got to STATE and did not live again yet; else the last time.
  * Returns: NULL if it never did. */
-static struct kz_event *remember(const struct kz_lives *lives, uint64_t application, uint8_t state)
+static struct kz_timeline_event *remember(const struct kz_timelines *lives, uint64_t application,
+                                          uint8_t state)
 {
-    struct kz_event *found = NULL;
-    struct kz_event *event = kz_lives_find(lives, application, 0);
+    struct kz_timeline_event *found = NULL;
+    struct kz_timeline_event *event = kz_timelines_find(lives, application, 0);
 
-    for (; event != NULL; event = kz_lives_next(lives, event)) {
+    for (; event != NULL; event = kz_timelines_next(lives, event)) {
         if (event->state != state) continue;
         found = event;
         if (!event->is_lived_again) break;
@@ -83,26 +84,26 @@ static struct kz_event *remember(const struct kz_lives *lives, uint64_t applicat
 }
 
 /* Plans what APPLICATION does, which just got to STATE: it was called, or got a place. */
-static void plan(struct kz_families *families, uint64_t application, uint8_t state, int64_t now)
+static void plan(struct kz_family_model *families, uint64_t application, uint8_t state, int64_t now)
 {
-    struct kz_event **example = state == KZ_CALLED ? &families->call : &families->referral;
-    struct kz_event *event = remember(families->lives, application, state);
+    struct kz_timeline_event **example = state == KZ_CALLED ? &families->call : &families->referral;
+    struct kz_timeline_event *event = remember(families->lives, application, state);
     struct kz_act act = {.time = now, .application = (uint32_t)application};
 
-    if (event != NULL && kz_lives_next(families->lives, event) != NULL) {
+    if (event != NULL && kz_timelines_next(families->lives, event) != NULL) {
         *example = event;
         act.kindergarten = event[1].kindergarten;
     } else if (event != NULL) {
         act.time += families->lives->end - event->time; /* so long it did nothing */
     }
     if (*example == NULL) return;
-    const struct kz_event *answer = kz_lives_next(families->lives, *example);
+    const struct kz_timeline_event *answer = kz_timelines_next(families->lives, *example);
     act.time += answer->time - (*example)->time;
     act.index = answer->index;
     if (answers(&act, answer->type)) push(families, act);
 }
 
-void kz_families_look(struct kz_families *families, const struct kz_machine *machine)
+void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
@@ -111,7 +112,7 @@ void kz_families_look(struct kz_families *families, const struct kz_machine *mac
         uint8_t state = change.after.state;
         if (change.after.queue.territory != families->lives->territory) continue;
         if (change.before.state == state || (state != KZ_CALLED && state != KZ_REFERRED)) continue;
-        plan(families, kz_trial_numbers_was(families->numbers, change.application), state,
+        plan(families, kz_renumbering_was(families->numbers, change.application), state,
              kz_machine_time(machine));
     }
 }
@@ -134,12 +135,12 @@ static bool gives_by_wishes(const struct kz_machine *machine, uint32_t territory
     return policy.by_wishes == KZ_SETTING_ON;
 }
 
-void kz_families_join(struct kz_families *families, uint64_t application, int64_t now)
+void kz_family_model_join(struct kz_family_model *families, uint64_t application, int64_t now)
 {
-    struct kz_event *event = kz_lives_find(families->lives, application, 0);
+    struct kz_timeline_event *event = kz_timelines_find(families->lives, application, 0);
 
     while (event != NULL && event->state != KZ_REFERRED)
-        event = kz_lives_next(families->lives, event);
+        event = kz_timelines_next(families->lives, event);
     if (event == NULL || !families->tell_wishes) return;
     push(families, (struct kz_act){.time = now,
                                    .application = event->application,
@@ -147,25 +148,25 @@ void kz_families_join(struct kz_families *families, uint64_t application, int64_
                                    .doing = KZ_TELLS_ITS_WISH});
 }
 
-void kz_families_begin(struct kz_families *families, const struct kz_lives *lives,
-                       const struct kz_trial_numbers *numbers, const struct kz_machine *machine,
-                       bool by_wishes)
+void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *lives,
+                           const struct kz_renumbering *numbers, const struct kz_machine *machine,
+                           bool by_wishes)
 {
     struct kz_application_view view;
 
-    *families = (struct kz_families){.lives = lives,
-                                     .numbers = numbers,
-                                     .tell_wishes =
-                                         by_wishes && !gives_by_wishes(machine, lives->territory),
-                                     .actor = find_administrator(machine)};
+    *families = (struct kz_family_model){.lives = lives,
+                                         .numbers = numbers,
+                                         .tell_wishes = by_wishes &&
+                                                        !gives_by_wishes(machine, lives->territory),
+                                         .actor = find_administrator(machine)};
     for (uint32_t i = 0; i < lives->count; i++) {
-        const struct kz_event *event = &lives->events[i];
+        const struct kz_timeline_event *event = &lives->events[i];
         struct kz_act act = {event->time, event->index, event->application, event->kindergarten,
                              KZ_LOOKS};
         if (event->state == KZ_REFERRED) push(families, act);
         if (i > 0 && event[-1].application == event->application) continue;
         if (!kz_machine_application(machine, event->application, &view)) continue;
-        kz_families_join(families, event->application, kz_machine_time(machine));
+        kz_family_model_join(families, event->application, kz_machine_time(machine));
         if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) && answers(&act, event->type))
             push(families, act); /* it was called before, or had its place */
     }
@@ -210,7 +211,7 @@ static bool tell_wish(const struct kz_application_view *view, uint32_t kindergar
 }
 
 /* Who does not find its place looks again tomorrow. */
-static bool look(struct kz_families *families, const struct kz_machine *machine,
+static bool look(struct kz_family_model *families, const struct kz_machine *machine,
                  const struct kz_application_view *view, struct kz_act act,
                  struct kz_entry *out_entry)
 {
@@ -225,8 +226,8 @@ static bool look(struct kz_families *families, const struct kz_machine *machine,
     return view->state == KZ_RESTING;
 }
 
-bool kz_families_act(struct kz_families *families, const struct kz_machine *machine,
-                     struct kz_entry *out_entry)
+bool kz_family_model_act(struct kz_family_model *families, const struct kz_machine *machine,
+                         struct kz_entry *out_entry)
 {
     struct kz_act act = pop(families);
     struct kz_application_view view;
@@ -234,7 +235,7 @@ bool kz_families_act(struct kz_families *families, const struct kz_machine *mach
 
     *out_entry =
         (struct kz_entry){.time = act.time < now ? now : act.time, .actor = families->actor};
-    if (!kz_machine_application(machine, kz_trial_numbers_is(families->numbers, act.application),
+    if (!kz_machine_application(machine, kz_renumbering_is(families->numbers, act.application),
                                 &view))
         return false;
     switch (act.doing) {
@@ -248,7 +249,7 @@ bool kz_families_act(struct kz_families *families, const struct kz_machine *mach
     return view.state == KZ_REFERRED;
 }
 
-void kz_families_finish(struct kz_families *families)
+void kz_family_model_finish(struct kz_family_model *families)
 {
     free(families->acts);
 }

@@ -10,8 +10,8 @@
  *    kindergarten that it got.
  *
  * With the settings that the town had, all do exactly what they did. */
-#ifndef KZ_FAMILIES_H
-#define KZ_FAMILIES_H
+#ifndef KZ_WHATIF_FAMILY_MODEL_H
+#define KZ_WHATIF_FAMILY_MODEL_H
 
 #include "client/gateway/whatif/child_timelines.h"
 #include "client/gateway/whatif/renumbering.h"
@@ -27,37 +27,37 @@ struct kz_act {
     enum kz_doing doing;
 };
 
-struct kz_families {
-    const struct kz_lives *lives;
-    const struct kz_trial_numbers *numbers;
+struct kz_family_model {
+    const struct kz_timelines *lives;
+    const struct kz_renumbering *numbers;
     bool tell_wishes;    /* assumption 5 */
     uint32_t actor;      /* who writes for them; 0: there are no actors */
     struct kz_act *acts; /* a heap, the earliest first */
     uint32_t count;
     uint32_t capacity;
-    struct kz_event *call; /* the last one whose answer is known; NULL: none yet */
-    struct kz_event *referral;
+    struct kz_timeline_event *call; /* the last one whose answer is known; NULL: none yet */
+    struct kz_timeline_event *referral;
 };
 
 /* Begins where the town stood before LIVES: MACHINE is its state. BY_WISHES: the other settings
  * give places so. LIVES and NUMBERS outlive it. */
-void kz_families_begin(struct kz_families *families, const struct kz_lives *lives,
-                       const struct kz_trial_numbers *numbers, const struct kz_machine *machine,
-                       bool by_wishes);
+void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *lives,
+                           const struct kz_renumbering *numbers, const struct kz_machine *machine,
+                           bool by_wishes);
 
 /* Takes a new APPLICATION, whose number is that in the town's own ledger. */
-void kz_families_join(struct kz_families *families, uint64_t application, int64_t now);
+void kz_family_model_join(struct kz_family_model *families, uint64_t application, int64_t now);
 
 /* Families see what the last entry of MACHINE did to them, and decide what they do. */
-void kz_families_look(struct kz_families *families, const struct kz_machine *machine);
+void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine);
 
 /* Returns: the next act; NULL when nobody has anything to do. */
-const struct kz_act *kz_families_next(const struct kz_families *families);
+const struct kz_act *kz_family_model_next(const struct kz_family_model *families);
 
 /* Does it. Returns: whether it is an entry, in OUT_ENTRY with its time. */
-bool kz_families_act(struct kz_families *families, const struct kz_machine *machine,
-                     struct kz_entry *out_entry);
+bool kz_family_model_act(struct kz_family_model *families, const struct kz_machine *machine,
+                         struct kz_entry *out_entry);
 
-void kz_families_finish(struct kz_families *families);
+void kz_family_model_finish(struct kz_family_model *families);
 
 #endif

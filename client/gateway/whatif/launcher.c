@@ -11,7 +11,7 @@
 #define PATIENCE_MS 50000 /* a proxy waits for 60 s */
 #define TEXT_SIZE   4096
 
-struct kz_trials {
+struct kz_whatif_launcher {
     uv_loop_t *loop;
     const char *data;
     uv_process_t process;
@@ -28,9 +28,9 @@ struct kz_trials {
     void *its_data;
 };
 
-struct kz_trials *kz_trials_create(uv_loop_t *loop, const char *data)
+struct kz_whatif_launcher *kz_whatif_launcher_create(uv_loop_t *loop, const char *data)
 {
-    struct kz_trials *trials = kz_allocator_system.allocate(NULL, sizeof *trials);
+    struct kz_whatif_launcher *trials = kz_allocator_system.allocate(NULL, sizeof *trials);
     trials->loop = loop;
     trials->data = data;
     return trials;
@@ -38,7 +38,7 @@ struct kz_trials *kz_trials_create(uv_loop_t *loop, const char *data)
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct kz_trials *trials = handle->data;
+    struct kz_whatif_launcher *trials = handle->data;
     if (--trials->open == 0)
         trials->callback(trials->its_data, trials->code, trials->text, trials->size);
 }
@@ -50,7 +50,7 @@ static void close_handle(void *handle)
 
 static void on_ended(uv_process_t *process, int64_t code, int signal)
 {
-    struct kz_trials *trials = process->data;
+    struct kz_whatif_launcher *trials = process->data;
 
     trials->code = signal == 0 ? (int)code : -1;
     if (signal != 0) kz_gateway_journal("warning", "trial_ended signal=%d", signal);
@@ -60,26 +60,26 @@ static void on_ended(uv_process_t *process, int64_t code, int signal)
 
 static void on_patience(uv_timer_t *timer)
 {
-    kz_trials_stop(timer->data);
+    kz_whatif_launcher_stop(timer->data);
 }
 
 static void on_written(uv_write_t *write, int status)
 {
-    struct kz_trials *trials = write->data;
+    struct kz_whatif_launcher *trials = write->data;
     (void)status;
     close_handle(&trials->input);
 }
 
 static void give_room(uv_handle_t *handle, size_t size, uv_buf_t *out_buffer)
 {
-    struct kz_trials *trials = handle->data;
+    struct kz_whatif_launcher *trials = handle->data;
     (void)size;
     *out_buffer = uv_buf_init(trials->text + trials->size, TEXT_SIZE - (unsigned)trials->size);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 {
-    struct kz_trials *trials = stream->data;
+    struct kz_whatif_launcher *trials = stream->data;
     (void)buffer;
     if (size < 0)
         close_handle(stream);
@@ -87,7 +87,7 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
         trials->size += (size_t)size;
 }
 
-static int start(struct kz_trials *trials)
+static int start(struct kz_whatif_launcher *trials)
 {
     char program[] = "/proc/self/exe"; /* this very version, even after an update */
     char name[] = "kezek-gateway";
@@ -111,8 +111,8 @@ static int start(struct kz_trials *trials)
     return failed;
 }
 
-bool kz_trials_begin(struct kz_trials *trials, const char *line, size_t size,
-                     kz_trials_callback callback, void *its_data)
+bool kz_whatif_launcher_begin(struct kz_whatif_launcher *trials, const char *line, size_t size,
+                              kz_trials_callback callback, void *its_data)
 {
     if (trials->open > 0 || size > sizeof trials->line) return false;
     memcpy(trials->line, line, size);
@@ -144,12 +144,12 @@ bool kz_trials_begin(struct kz_trials *trials, const char *line, size_t size,
     return true;
 }
 
-void kz_trials_stop(struct kz_trials *trials)
+void kz_whatif_launcher_stop(struct kz_whatif_launcher *trials)
 {
     if (trials->open > 0) (void)uv_process_kill(&trials->process, SIGKILL);
 }
 
-void kz_trials_destroy(struct kz_trials *trials)
+void kz_whatif_launcher_destroy(struct kz_whatif_launcher *trials)
 {
     free(trials);
 }

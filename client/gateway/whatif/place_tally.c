@@ -76,7 +76,7 @@ static void close_kindergarten(struct kz_tally *tally, uint32_t kindergarten)
 
 static uint32_t *referral_of(struct kz_tally *tally, uint64_t application)
 {
-    uint32_t *kindergarten = kz_counts_at(&tally->referrals, (uint32_t)application);
+    uint32_t *kindergarten = kz_count_map_at(&tally->referrals, (uint32_t)application);
     KZ_ASSERT(kindergarten != NULL);
     return kindergarten;
 }
@@ -105,7 +105,7 @@ static void end_referral(struct kz_tally *tally, const struct kz_machine *machin
     uint32_t *referral = referral_of(tally, change->application);
     struct kz_kindergarten_fields kindergarten = {.open = false};
 
-    (void)kz_deeds_kindergarten(machine, *referral, &kindergarten);
+    (void)kz_actions_kindergarten(machine, *referral, &kindergarten);
     *referral = 0;
     if (change->after.state == KZ_ENROLLED) return;
     tally->returned++;
@@ -168,7 +168,7 @@ void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
     switch (entry->type) {
     case KZ_VACANCY:
     case KZ_RETRACT:
-        if (!kz_deeds_kindergarten(machine, fields->kindergarten, &kindergarten)) return;
+        if (!kz_actions_kindergarten(machine, fields->kindergarten, &kindergarten)) return;
         if (kindergarten.territory != tally->territory) return;
         place = (struct kz_free_place){fields->kindergarten, fields->birth_year, fields->kind,
                                        today(tally, machine)};
@@ -208,6 +208,6 @@ int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *mac
 
 void kz_tally_finish(struct kz_tally *tally)
 {
-    kz_counts_finish(&tally->referrals);
+    kz_count_map_finish(&tally->referrals);
     free(tally->free);
 }

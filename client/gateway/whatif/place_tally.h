@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What became of a town's places: how many were given by turn and by speed, and how many days each
  * stood empty. */
-#ifndef KZ_TALLY_H
-#define KZ_TALLY_H
+#ifndef KZ_WHATIF_PLACE_TALLY_H
+#define KZ_WHATIF_PLACE_TALLY_H
 
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
@@ -25,7 +25,7 @@ struct kz_tally {
     struct kz_free_place *free;        /* the oldest first */
     uint32_t count;
     uint32_t capacity;
-    struct kz_counts referrals; /* application → kindergarten */
+    struct kz_count_map referrals; /* application → kindergarten */
 };
 
 /* Begins with the places of TERRITORY that MACHINE has now. O(applications). */

@@ -32,7 +32,7 @@ static json_t *days(int32_t days)
     return days < 0 ? json_null() : json_integer(days);
 }
 
-static json_t *tell(const struct kz_trial_figures *figures)
+static json_t *tell(const struct kz_whatif_results *figures)
 {
     return json_pack("{sI sI sI so so sI}", "by_turn", (json_int_t)figures->by_turn, "by_speed",
                      (json_int_t)figures->by_speed, "returned", (json_int_t)figures->returned,
@@ -40,7 +40,7 @@ static json_t *tell(const struct kz_trial_figures *figures)
                      "left", (json_int_t)figures->left);
 }
 
-static int print(const struct kz_trial *trial)
+static int print(const struct kz_whatif *trial)
 {
     char from[KZ_DATE_TEXT_SIZE];
     char to[KZ_DATE_TEXT_SIZE];
@@ -54,12 +54,12 @@ static int print(const struct kz_trial *trial)
     return failed == 0 && fflush(stdout) == 0 ? 0 : 1;
 }
 
-int kz_trials_run(const char *data)
+int kz_whatif_process_run(const char *data)
 {
     static char text[KZ_LINE_SIZE_MAX];
     static struct kz_line line;
     struct kz_log *log = NULL;
-    struct kz_trial trial;
+    struct kz_whatif trial;
     struct kz_error error = {.text = "the input is no policy"};
 
     set_bounds();
@@ -70,11 +70,11 @@ int kz_trials_run(const char *data)
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &log, &error);
     if (status == KZ_NOT_FOUND) status = KZ_IO; /* a missing ledger is not a short history */
     if (status == KZ_OK) {
-        status = kz_trial_run(data, log, &line.entry.policy, &trial, &error);
+        status = kz_whatif_run(data, log, &line.entry.policy, &trial, &error);
         kz_log_close(log);
     }
     if (status == KZ_OK) return print(&trial);
     (void)fprintf(stderr, "kezek-gateway trial: %s\n", error.text);
-    if (status == KZ_NOT_FOUND) return KZ_TRIAL_SHORT;
-    return status == KZ_USAGE ? KZ_TRIAL_REFUSED : 1;
+    if (status == KZ_NOT_FOUND) return KZ_WHATIF_SHORT;
+    return status == KZ_USAGE ? KZ_WHATIF_REFUSED : 1;
 }

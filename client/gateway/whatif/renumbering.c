@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-void kz_trial_numbers_add(struct kz_trial_numbers *numbers, uint64_t was, uint64_t is)
+void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t was, uint64_t is)
 {
     if (numbers->count == numbers->capacity) {
         numbers->capacity = numbers->capacity == 0 ? 1024 : 2 * numbers->capacity;
@@ -16,7 +16,7 @@ void kz_trial_numbers_add(struct kz_trial_numbers *numbers, uint64_t was, uint64
     numbers->pairs[numbers->count++] = (struct kz_number_pair){(uint32_t)was, (uint32_t)is};
 }
 
-static uint64_t find(const struct kz_trial_numbers *numbers, uint64_t number, bool is_own)
+static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool is_own)
 {
     uint32_t low = 0;
     uint32_t high = numbers->count;
@@ -35,17 +35,17 @@ static uint64_t find(const struct kz_trial_numbers *numbers, uint64_t number, bo
     return is_own ? pair->is : pair->was;
 }
 
-uint64_t kz_trial_numbers_is(const struct kz_trial_numbers *numbers, uint64_t was)
+uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t was)
 {
     return find(numbers, was, true);
 }
 
-uint64_t kz_trial_numbers_was(const struct kz_trial_numbers *numbers, uint64_t is)
+uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t is)
 {
     return find(numbers, is, false);
 }
 
-void kz_trial_numbers_finish(struct kz_trial_numbers *numbers)
+void kz_renumbering_finish(struct kz_renumbering *numbers)
 {
     free(numbers->pairs);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An application's number is the index of its entry, and the same entries have other indexes when
  * the clock acts more or less often. So each new application has a number in either ledger. */
-#ifndef KZ_TRIAL_NUMBERS_H
-#define KZ_TRIAL_NUMBERS_H
+#ifndef KZ_WHATIF_RENUMBERING_H
+#define KZ_WHATIF_RENUMBERING_H
 
 #include <stdint.h>
 
@@ -12,19 +12,19 @@ struct kz_number_pair {
 };
 
 /* Zero: every application has the same number in both. */
-struct kz_trial_numbers {
+struct kz_renumbering {
     struct kz_number_pair *pairs; /* both numbers rise */
     uint32_t count;
     uint32_t capacity;
 };
 
 /* Adds the next application. */
-void kz_trial_numbers_add(struct kz_trial_numbers *numbers, uint64_t was, uint64_t is);
+void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t was, uint64_t is);
 
 /* Return: the other number of an application. O(log applications). */
-uint64_t kz_trial_numbers_is(const struct kz_trial_numbers *numbers, uint64_t was);
-uint64_t kz_trial_numbers_was(const struct kz_trial_numbers *numbers, uint64_t is);
+uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t was);
+uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t is);
 
-void kz_trial_numbers_finish(struct kz_trial_numbers *numbers);
+void kz_renumbering_finish(struct kz_renumbering *numbers);
 
 #endif

@@ -50,7 +50,7 @@ static enum kz_status read_entries(struct kz_log *log, uint64_t first, uint64_t 
 /* The months begin with the town's first morning in them. */
 struct own {
     struct kz_machine *machine;
-    struct kz_lives lives;
+    struct kz_timelines lives;
     struct kz_tally tally;
     uint64_t first; /* the entry of that morning; 0: none yet */
     int32_t first_day;
@@ -66,7 +66,7 @@ static enum kz_status take_own(void *context, uint64_t index, const struct kz_en
     if (status != KZ_OK || outcome.result != KZ_RESULT_OK) return status;
     if (own->first != 0) {
         kz_tally_take(&own->tally, own->machine, entry);
-        kz_lives_take(&own->lives, own->machine, entry);
+        kz_timelines_take(&own->lives, own->machine, entry);
     }
     if (entry->type != KZ_MORNING || entry->clock.territory != own->lives.territory) return KZ_OK;
     own->last_day = entry->clock.date;
@@ -77,15 +77,15 @@ static enum kz_status take_own(void *context, uint64_t index, const struct kz_en
     return KZ_OK;
 }
 
-static struct kz_trial_figures read_figures(const struct kz_tally *tally,
-                                            const struct kz_machine *machine)
+static struct kz_whatif_results read_figures(const struct kz_tally *tally,
+                                             const struct kz_machine *machine)
 {
-    return (struct kz_trial_figures){.by_turn = tally->by_turn,
-                                     .by_speed = tally->by_speed,
-                                     .returned = tally->returned,
-                                     .half_days = kz_tally_days(tally, machine, 5),
-                                     .most_days = kz_tally_days(tally, machine, 9),
-                                     .left = tally->count};
+    return (struct kz_whatif_results){.by_turn = tally->by_turn,
+                                      .by_speed = tally->by_speed,
+                                      .returned = tally->returned,
+                                      .half_days = kz_tally_days(tally, machine, 5),
+                                      .most_days = kz_tally_days(tally, machine, 9),
+                                      .left = tally->count};
 }
 
 /* Finds the entry after which the months begin at the earliest. */
@@ -99,31 +99,31 @@ static enum kz_status find_begin(struct kz_log *log, uint64_t last, uint64_t *ou
     int64_t time = kz_record_time(kz_batch_record(batch, 0, &size));
     kz_batch_release(batch);
 
-    status = kz_moment_find(log, time - KZ_TRIAL_DAYS * DAY_MS, out_index, error);
-    if (status == KZ_OK && last > KZ_TRIAL_ENTRIES && *out_index < last - KZ_TRIAL_ENTRIES)
-        *out_index = last - KZ_TRIAL_ENTRIES;
+    status = kz_time_search_find(log, time - KZ_WHATIF_DAYS * DAY_MS, out_index, error);
+    if (status == KZ_OK && last > KZ_WHATIF_ENTRIES && *out_index < last - KZ_WHATIF_ENTRIES)
+        *out_index = last - KZ_WHATIF_ENTRIES;
     (*out_index)--;
     return status;
 }
 
 static enum kz_status look_back(const char *data, struct kz_log *log, uint64_t last,
-                                struct own *own, struct kz_trial *trial, struct kz_error *error)
+                                struct own *own, struct kz_whatif *trial, struct kz_error *error)
 {
-    struct kz_past_state state;
+    struct kz_history_state state;
     uint64_t begin = 0;
     enum kz_status status = find_begin(log, last, &begin, error);
 
-    if (status == KZ_OK) status = kz_past_state_open(data, log, begin, &state, error);
+    if (status == KZ_OK) status = kz_history_state_open(data, log, begin, &state, error);
     if (status != KZ_OK) return status;
     own->machine = state.machine;
     status = read_entries(log, begin + 1, last, take_own, own, error);
-    if (status == KZ_OK && own->last_day - own->first_day < KZ_TRIAL_DAYS_MIN)
+    if (status == KZ_OK && own->last_day - own->first_day < KZ_WHATIF_DAYS_MIN)
         status = kz_error_set(error, KZ_NOT_FOUND, "the town has less than four weeks of history");
     trial->first_day = own->first_day;
     trial->last_day = own->last_day;
     trial->was = read_figures(&own->tally, state.machine);
-    kz_lives_sort(&own->lives);
-    kz_past_state_close(&state);
+    kz_timelines_sort(&own->lives);
+    kz_history_state_close(&state);
     return status;
 }
 
@@ -131,42 +131,42 @@ static enum kz_status look_back(const char *data, struct kz_log *log, uint64_t l
 
 static enum kz_status take_again(void *context, uint64_t index, const struct kz_entry *entry)
 {
-    kz_again_take(context, index, entry);
+    kz_rerun_take(context, index, entry);
     return KZ_OK;
 }
 
 static enum kz_status try_again(const char *data, struct kz_log *log, uint64_t last,
                                 struct own *own, const struct kz_policy_fields *policy,
-                                struct kz_trial_figures *out_figures, struct kz_error *error)
+                                struct kz_whatif_results *out_figures, struct kz_error *error)
 {
-    struct kz_past_state state;
-    struct kz_again again;
-    enum kz_status status = kz_past_state_open(data, log, own->first, &state, error);
+    struct kz_history_state state;
+    struct kz_rerun again;
+    enum kz_status status = kz_history_state_open(data, log, own->first, &state, error);
     if (status != KZ_OK) return status;
 
-    if (kz_again_begin(&again, state.machine, &own->lives, policy) == KZ_RESULT_OK) {
+    if (kz_rerun_begin(&again, state.machine, &own->lives, policy) == KZ_RESULT_OK) {
         status = read_entries(log, own->first + 1, last, take_again, &again, error);
         *out_figures = read_figures(&again.tally, state.machine);
-        kz_again_finish(&again);
+        kz_rerun_finish(&again);
     } else {
         status = kz_error_set(error, KZ_USAGE, "the rules refuse these settings");
     }
-    kz_past_state_close(&state);
+    kz_history_state_close(&state);
     return status;
 }
 
-enum kz_status kz_trial_run(const char *data, struct kz_log *log,
-                            const struct kz_policy_fields *policy, struct kz_trial *out_trial,
-                            struct kz_error *error)
+enum kz_status kz_whatif_run(const char *data, struct kz_log *log,
+                             const struct kz_policy_fields *policy, struct kz_whatif *out_trial,
+                             struct kz_error *error)
 {
     struct own own = {.lives.territory = policy->territory};
-    struct kz_trial trial = {.first_day = 0};
+    struct kz_whatif trial = {.first_day = 0};
     uint64_t last = kz_log_last_index(log);
     enum kz_status status = look_back(data, log, last, &own, &trial, error);
 
     if (status == KZ_OK) status = try_again(data, log, last, &own, policy, &trial.with, error);
     if (status == KZ_OK) *out_trial = trial;
     kz_tally_finish(&own.tally);
-    kz_lives_finish(&own.lives);
+    kz_timelines_finish(&own.lives);
     return status;
 }

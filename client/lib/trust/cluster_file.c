@@ -16,7 +16,7 @@
 
 #define FILE_MODE 0644 /* nothing in it is secret */
 
-static_assert(KZ_KNOWN_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
+static_assert(KZ_TRUSTED_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
                   KZ_CLUSTER_FILE_SIZE_MAX,
               "a file has room for all nodes");
 
@@ -72,7 +72,7 @@ static enum kz_status read_address(const json_t *value,
     return KZ_OK;
 }
 
-static enum kz_status read_node(json_t *json, struct kz_known_node *out, struct kz_error *error)
+static enum kz_status read_node(json_t *json, struct kz_trusted_node *out, struct kz_error *error)
 {
     static const char *const needed[] = {"id", "client", "key"};
     int64_t id = 0;
@@ -99,7 +99,7 @@ static enum kz_status read_node(json_t *json, struct kz_known_node *out, struct 
     return KZ_OK;
 }
 
-static enum kz_status read_cluster(json_t *json, struct kz_known_cluster *out,
+static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
                                    struct kz_error *error)
 {
     const json_t *id = json_object_get(json, "cluster");
@@ -114,9 +114,9 @@ static enum kz_status read_cluster(json_t *json, struct kz_known_cluster *out,
     if (status != KZ_OK) return status;
 
     size_t count = json_array_size(nodes);
-    if (count < 1 || count > KZ_KNOWN_NODES_MAX)
+    if (count < 1 || count > KZ_TRUSTED_NODES_MAX)
         return kz_error_set(error, KZ_MALFORMED, "\"nodes\" is no list of 1 to %d nodes",
-                            KZ_KNOWN_NODES_MAX);
+                            KZ_TRUSTED_NODES_MAX);
     for (; out->count < count; out->count++) {
         struct kz_error inner;
         status = read_node(json_array_get(nodes, out->count), &out->nodes[out->count], &inner);
@@ -128,9 +128,9 @@ static enum kz_status read_cluster(json_t *json, struct kz_known_cluster *out,
 }
 
 enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *name,
-                                     struct kz_known_cluster *out_cluster, struct kz_error *error)
+                                     struct kz_trusted_cluster *out_cluster, struct kz_error *error)
 {
-    struct kz_known_cluster cluster = {.count = 0};
+    struct kz_trusted_cluster cluster = {.count = 0};
     struct kz_error inner;
     json_error_t reason;
 
@@ -149,7 +149,7 @@ enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *
 
 /* ---- To JSON ---- */
 
-static json_t *to_json(const struct kz_known_node *node)
+static json_t *to_json(const struct kz_trusted_node *node)
 {
     char key[2 * KZ_KEY_SIZE + 1];
     json_t *json = json_pack("{s:I, s:s, s:s}", "id", (json_int_t)node->id, "client", node->client,
@@ -162,21 +162,21 @@ static json_t *to_json(const struct kz_known_node *node)
 
 static int compare(const void *a, const void *b)
 {
-    const struct kz_known_node *first = a;
-    const struct kz_known_node *second = b;
+    const struct kz_trusted_node *first = a;
+    const struct kz_trusted_node *second = b;
     if (first->id != second->id) return first->id < second->id ? -1 : 1;
     if (first->until != second->until) return first->until < second->until ? -1 : 1;
     return memcmp(first->key, second->key, KZ_KEY_SIZE);
 }
 
-size_t kz_cluster_file_format(const struct kz_known_cluster *cluster,
+size_t kz_cluster_file_format(const struct kz_trusted_cluster *cluster,
                               char out_text[static KZ_CLUSTER_FILE_SIZE_MAX])
 {
     char id[2 * KZ_ID_SIZE + 1];
     size_t size = (size_t)sprintf(out_text, "{\"cluster\": \"%s\", \"nodes\": [",
                                   kz_hex_write(cluster->id, KZ_ID_SIZE, id));
 
-    struct kz_known_cluster sorted = *cluster;
+    struct kz_trusted_cluster sorted = *cluster;
     qsort(sorted.nodes, sorted.count, sizeof sorted.nodes[0], compare);
     for (unsigned i = 0; i < sorted.count; i++) {
         json_t *node = to_json(&sorted.nodes[i]);
@@ -199,7 +199,7 @@ static enum kz_status fail_to_read(const char *path, int code, struct kz_error *
     return status;
 }
 
-enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *out_cluster,
+enum kz_status kz_cluster_file_read(const char *path, struct kz_trusted_cluster *out_cluster,
                                     struct kz_error *error)
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX + 1];
@@ -221,7 +221,7 @@ enum kz_status kz_cluster_file_read(const char *path, struct kz_known_cluster *o
     return kz_cluster_file_parse(text, size, path, out_cluster, error);
 }
 
-enum kz_status kz_cluster_file_write(const char *path, const struct kz_known_cluster *cluster,
+enum kz_status kz_cluster_file_write(const char *path, const struct kz_trusted_cluster *cluster,
                                      struct kz_error *error)
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX];

@@ -16,15 +16,15 @@
 #define NAME_SIZE       80 /* of a file in the directory, with a closing zero */
 #define CLUSTER_ID_TEXT (2 * KZ_ID_SIZE + 1)
 #define KEY_TEXT        (2 * KZ_KEY_SIZE + 1)
-#define ADVICE_SIZE     (KZ_KNOWN_PATH_SIZE + 96)
+#define ADVICE_SIZE     (KZ_TRUSTED_PATH_SIZE + 96)
 
 static_assert(KZ_ADDRESS_SIZE_MAX < NAME_SIZE, "an address is a file's name");
 
 static const uint8_t no_key[KZ_KEY_SIZE];
 
-enum kz_status kz_known_make_directory(const char *path, struct kz_error *error)
+enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *error)
 {
-    char part[KZ_KNOWN_PATH_SIZE] = "";
+    char part[KZ_TRUSTED_PATH_SIZE] = "";
     size_t size = strlen(path);
 
     for (size_t i = 1; i <= size && size < sizeof part; i++) {
@@ -45,18 +45,18 @@ static void name_cluster(const uint8_t cluster[static KZ_ID_SIZE], char out_name
     (void)snprintf(out_name, NAME_SIZE, "%s.kezek", kz_hex_write(cluster, KZ_ID_SIZE, id));
 }
 
-static void path_of(const struct kz_known *known, const char *name,
-                    char out_path[static KZ_KNOWN_PATH_SIZE])
+static void path_of(const struct kz_trust_store *known, const char *name,
+                    char out_path[static KZ_TRUSTED_PATH_SIZE])
 {
-    int size = snprintf(out_path, KZ_KNOWN_PATH_SIZE, "%s/%s", known->directory, name);
-    KZ_ASSERT(size < KZ_KNOWN_PATH_SIZE);
+    int size = snprintf(out_path, KZ_TRUSTED_PATH_SIZE, "%s/%s", known->directory, name);
+    KZ_ASSERT(size < KZ_TRUSTED_PATH_SIZE);
 }
 
 /* Takes the cluster that NAME, a file or a link of the directory, is about. Without it nothing
  * changes. */
-static enum kz_status recall(struct kz_known *known, const char *name, struct kz_error *error)
+static enum kz_status recall(struct kz_trust_store *known, const char *name, struct kz_error *error)
 {
-    char path[KZ_KNOWN_PATH_SIZE];
+    char path[KZ_TRUSTED_PATH_SIZE];
     char file[NAME_SIZE];
 
     path_of(known, name, path);
@@ -69,9 +69,9 @@ static enum kz_status recall(struct kz_known *known, const char *name, struct kz
 }
 
 /* Notes that ADDRESS is of the known cluster. If that fails, its next use is a first one again. */
-static void link_address(const struct kz_known *known, const char *address)
+static void link_address(const struct kz_trust_store *known, const char *address)
 {
-    char path[KZ_KNOWN_PATH_SIZE];
+    char path[KZ_TRUSTED_PATH_SIZE];
     char file[NAME_SIZE];
     char present[NAME_SIZE] = "";
 
@@ -85,8 +85,8 @@ static void link_address(const struct kz_known *known, const char *address)
 
 /* ---- The nodes of the cluster ---- */
 
-static struct kz_known_node *find_key(struct kz_known_cluster *cluster,
-                                      const uint8_t key[static KZ_KEY_SIZE])
+static struct kz_trusted_node *find_key(struct kz_trusted_cluster *cluster,
+                                        const uint8_t key[static KZ_KEY_SIZE])
 {
     for (unsigned i = 0; i < cluster->count; i++) {
         if (memcmp(cluster->nodes[i].key, key, KZ_KEY_SIZE) == 0) return &cluster->nodes[i];
@@ -96,19 +96,19 @@ static struct kz_known_node *find_key(struct kz_known_cluster *cluster,
 
 /* Returns: room for one more node: the place of the one that was retired first when all are taken;
  * NULL when all are present. */
-static struct kz_known_node *find_room(struct kz_known_cluster *cluster)
+static struct kz_trusted_node *find_room(struct kz_trusted_cluster *cluster)
 {
-    struct kz_known_node *first = NULL;
+    struct kz_trusted_node *first = NULL;
 
-    if (cluster->count < KZ_KNOWN_NODES_MAX) return &cluster->nodes[cluster->count++];
+    if (cluster->count < KZ_TRUSTED_NODES_MAX) return &cluster->nodes[cluster->count++];
     for (unsigned i = 0; i < cluster->count; i++) {
-        struct kz_known_node *node = &cluster->nodes[i];
+        struct kz_trusted_node *node = &cluster->nodes[i];
         if (node->until > 0 && (first == NULL || node->until < first->until)) first = node;
     }
     return first;
 }
 
-static bool is_equal(const struct kz_known_node *a, const struct kz_known_node *b)
+static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_node *b)
 {
     return a->id == b->id && a->until == b->until && strcmp(a->client, b->client) == 0 &&
            memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
@@ -116,11 +116,11 @@ static bool is_equal(const struct kz_known_node *a, const struct kz_known_node *
 
 /* Returns: whether NODE was news. A retired key only comes back with a new node, whose id is
  * greater (ids are never given twice): who says otherwise has old news. */
-static bool take_node(struct kz_known_cluster *cluster, const struct kz_known_node *node)
+static bool take_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
 {
     if (memcmp(node->key, no_key, KZ_KEY_SIZE) == 0) return false;
 
-    struct kz_known_node *place = find_key(cluster, node->key);
+    struct kz_trusted_node *place = find_key(cluster, node->key);
     if (place != NULL && (is_equal(place, node) || (place->until > 0 && node->id <= place->id)))
         return false;
     if (place == NULL) place = find_room(cluster);
@@ -131,16 +131,16 @@ static bool take_node(struct kz_known_cluster *cluster, const struct kz_known_no
 
 /* Takes in what the file at PATH has beyond CLUSTER. A missing or malformed file has nothing to
  * add. Errors: KZ_MISMATCH (the file is about another cluster), KZ_IO. */
-static enum kz_status take_file(struct kz_known_cluster *cluster, const char *path,
+static enum kz_status take_file(struct kz_trusted_cluster *cluster, const char *path,
                                 struct kz_error *error)
 {
-    struct kz_known_cluster present = {.count = 0};
+    struct kz_trusted_cluster present = {.count = 0};
 
     if (kz_cluster_file_read(path, &present, error) == KZ_IO) return KZ_IO;
     if (present.count > 0 && memcmp(present.id, cluster->id, KZ_ID_SIZE) != 0) return KZ_MISMATCH;
     for (unsigned i = 0; i < present.count; i++) {
-        const struct kz_known_node *node = &present.nodes[i];
-        struct kz_known_node *ours = find_key(cluster, node->key);
+        const struct kz_trusted_node *node = &present.nodes[i];
+        struct kz_trusted_node *ours = find_key(cluster, node->key);
         if (ours != NULL && (node->until == 0 || node->id < ours->id)) continue;
         if (ours == NULL) ours = find_room(cluster);
         if (ours != NULL) *ours = *node;
@@ -150,7 +150,7 @@ static enum kz_status take_file(struct kz_known_cluster *cluster, const char *pa
 
 /* Writes the file at PATH, with what other programs have written meanwhile. One that is about
  * another cluster by now stays as it is. */
-static enum kz_status save(struct kz_known *known, const char *path, struct kz_error *error)
+static enum kz_status save(struct kz_trust_store *known, const char *path, struct kz_error *error)
 {
     enum kz_status status = take_file(&known->cluster, path, error);
     if (status == KZ_MISMATCH) return KZ_OK;
@@ -158,18 +158,18 @@ static enum kz_status save(struct kz_known *known, const char *path, struct kz_e
 }
 
 /* Writes the news, where the given file can not be written. */
-static void save_news(struct kz_known *known)
+static void save_news(struct kz_trust_store *known)
 {
-    char folder[KZ_KNOWN_PATH_SIZE];
+    char folder[KZ_TRUSTED_PATH_SIZE];
 
     if (known->news[0] == '\0') return;
     (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(known->news, '/') - known->news),
                    known->news);
-    if (kz_known_make_directory(folder, NULL) == KZ_OK) (void)save(known, known->news, NULL);
+    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(known, known->news, NULL);
 }
 
 /* Keeps news of COUNT NODES, if there is a file. */
-static void keep(struct kz_known *known, const struct kz_known_node *nodes, unsigned count)
+static void keep(struct kz_trust_store *known, const struct kz_trusted_node *nodes, unsigned count)
 {
     if (known->path[0] == '\0') return;
     if (save(known, known->path, NULL) != KZ_OK) save_news(known);
@@ -177,13 +177,13 @@ static void keep(struct kz_known *known, const struct kz_known_node *nodes, unsi
         link_address(known, nodes[i].client);
 }
 
-void kz_known_add(struct kz_known *known, const struct kz_known_node *node)
+void kz_trust_store_add(struct kz_trust_store *known, const struct kz_trusted_node *node)
 {
     if (take_node(&known->cluster, node)) keep(known, node, 1);
 }
 
 /* Returns: whether NODE is none of the COUNT PRESENT ones. One of those without a key may be it. */
-static bool is_gone(const struct kz_known_node *node, const struct kz_known_node *present,
+static bool is_gone(const struct kz_trusted_node *node, const struct kz_trusted_node *present,
                     unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
@@ -195,14 +195,14 @@ static bool is_gone(const struct kz_known_node *node, const struct kz_known_node
     return true;
 }
 
-void kz_known_refresh(struct kz_known *known, const struct kz_known_node *nodes, unsigned count,
-                      uint64_t last_index)
+void kz_trust_store_refresh(struct kz_trust_store *known, const struct kz_trusted_node *nodes,
+                            unsigned count, uint64_t last_index)
 {
-    struct kz_known_cluster *cluster = &known->cluster;
+    struct kz_trusted_cluster *cluster = &known->cluster;
     bool is_changed = false;
 
     for (unsigned i = 0; i < cluster->count; i++) {
-        struct kz_known_node *node = &cluster->nodes[i];
+        struct kz_trusted_node *node = &cluster->nodes[i];
         if (node->until > 0 || !is_gone(node, nodes, count)) continue;
         node->until = last_index;
         is_changed = true;
@@ -214,14 +214,14 @@ void kz_known_refresh(struct kz_known *known, const struct kz_known_node *nodes,
 
 /* ---- Beginning ---- */
 
-enum kz_status kz_known_init(struct kz_known *known, const char *path, const char *directory,
-                             struct kz_error *error)
+enum kz_status kz_trust_store_init(struct kz_trust_store *known, const char *path,
+                                   const char *directory, struct kz_error *error)
 {
     const char *text = path != NULL ? path : directory != NULL ? directory : "";
     char id[CLUSTER_ID_TEXT];
 
     memset(known, 0, sizeof *known);
-    if (strlen(text) + NAME_SIZE >= KZ_KNOWN_PATH_SIZE)
+    if (strlen(text) + NAME_SIZE >= KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", text);
     memcpy(path != NULL ? known->path : known->directory, text, strlen(text) + 1);
     known->is_given = path != NULL;
@@ -229,7 +229,7 @@ enum kz_status kz_known_init(struct kz_known *known, const char *path, const cha
 
     enum kz_status status = kz_cluster_file_read(path, &known->cluster, error);
     bool has_place = directory != NULL && directory[0] != '\0' &&
-                     strlen(directory) + NAME_SIZE < KZ_KNOWN_PATH_SIZE;
+                     strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
     if (status != KZ_OK || !has_place) return status;
     /* This user cannot have saved a news file in a directory that it has no access to. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
@@ -242,7 +242,7 @@ enum kz_status kz_known_init(struct kz_known *known, const char *path, const cha
 /* ---- Deciding ---- */
 
 /* Writes what to do when FILE is out of date. */
-static void advise(const struct kz_known *known, char out[static ADVICE_SIZE])
+static void advise(const struct kz_trust_store *known, char out[static ADVICE_SIZE])
 {
     const char *advice = "type: rm ";
 
@@ -252,8 +252,8 @@ static void advise(const struct kz_known *known, char out[static ADVICE_SIZE])
     (void)snprintf(out, ADVICE_SIZE, "%s%s", advice, known->is_given ? "" : known->path);
 }
 
-static enum kz_status refuse_cluster(const struct kz_known *known, const struct kz_met_node *node,
-                                     struct kz_error *error)
+static enum kz_status refuse_cluster(const struct kz_trust_store *known,
+                                     const struct kz_met_node *node, struct kz_error *error)
 {
     char theirs[CLUSTER_ID_TEXT];
     char ours[CLUSTER_ID_TEXT];
@@ -268,7 +268,7 @@ static enum kz_status refuse_cluster(const struct kz_known *known, const struct 
 }
 
 /* Returns: the key that NODE should have, by its id; NULL when it is new. */
-static const uint8_t *find_expected(const struct kz_known_cluster *cluster,
+static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
                                     const struct kz_met_node *node)
 {
     for (unsigned i = 0; i < cluster->count; i++) {
@@ -278,7 +278,7 @@ static const uint8_t *find_expected(const struct kz_known_cluster *cluster,
     return NULL;
 }
 
-static enum kz_status refuse_key(const struct kz_known *known, const struct kz_met_node *node,
+static enum kz_status refuse_key(const struct kz_trust_store *known, const struct kz_met_node *node,
                                  struct kz_error *error)
 {
     char theirs[KEY_TEXT];
@@ -295,10 +295,10 @@ static enum kz_status refuse_key(const struct kz_known *known, const struct kz_m
 }
 
 /* Accepts NODE, whose key is not known, if neither its id nor its address is known either. */
-static enum kz_status check_stranger(const struct kz_known *known, const struct kz_met_node *node,
-                                     struct kz_error *error)
+static enum kz_status check_stranger(const struct kz_trust_store *known,
+                                     const struct kz_met_node *node, struct kz_error *error)
 {
-    char path[KZ_KNOWN_PATH_SIZE];
+    char path[KZ_TRUSTED_PATH_SIZE];
     struct stat link;
 
     if (find_expected(&known->cluster, node) != NULL) return refuse_key(known, node, error);
@@ -309,10 +309,10 @@ static enum kz_status check_stranger(const struct kz_known *known, const struct 
 }
 
 /* The first connection with a cluster. */
-static enum kz_status remember(struct kz_known *known, const struct kz_met_node *node,
+static enum kz_status remember(struct kz_trust_store *known, const struct kz_met_node *node,
                                struct kz_error *error)
 {
-    struct kz_known_node first = {.id = node->id};
+    struct kz_trusted_node first = {.id = node->id};
     char file[NAME_SIZE];
 
     memcpy(first.key, node->key, KZ_KEY_SIZE);
@@ -323,14 +323,14 @@ static enum kz_status remember(struct kz_known *known, const struct kz_met_node 
 
     name_cluster(node->cluster, file);
     path_of(known, file, known->path);
-    enum kz_status status = kz_known_make_directory(known->directory, error);
+    enum kz_status status = kz_trust_store_make_directory(known->directory, error);
     if (status == KZ_OK) status = save(known, known->path, error);
     if (status != KZ_OK) known->cluster.count = 0;
     return status;
 }
 
-enum kz_status kz_known_check(struct kz_known *known, const struct kz_met_node *node,
-                              struct kz_error *error)
+enum kz_status kz_trust_store_check(struct kz_trust_store *known, const struct kz_met_node *node,
+                                    struct kz_error *error)
 {
     char file[NAME_SIZE];
     enum kz_status status = KZ_OK;
@@ -345,7 +345,7 @@ enum kz_status kz_known_check(struct kz_known *known, const struct kz_met_node *
 
     if (memcmp(known->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
         return refuse_cluster(known, node, error);
-    const struct kz_known_node *found = find_key(&known->cluster, node->key);
+    const struct kz_trusted_node *found = find_key(&known->cluster, node->key);
     /* A node that is to join is remembered when the others name it. Until then it would look like
      * one that was removed. */
     if (found == NULL && !known->is_given) return check_stranger(known, node, error);

@@ -9,7 +9,7 @@
 
 /* Returns: where MOVE belongs; the list's end if it begins a line. What happened to the child
  * itself is never put together. */
-static size_t find(const struct kz_days *days, const struct kz_move *move)
+static size_t find(const struct kz_daily_summary *days, const struct kz_move *move)
 {
     size_t i = move->cause < KZ_CAUSE_RATIO ? days->since : days->count;
     while (i < days->count && days->causes[i].move.cause != move->cause)
@@ -17,7 +17,7 @@ static size_t find(const struct kz_days *days, const struct kz_move *move)
     return i;
 }
 
-static struct kz_day_cause *add(struct kz_days *days)
+static struct kz_day_cause *add(struct kz_daily_summary *days)
 {
     if (days->count == days->capacity) {
         size_t capacity = days->capacity == 0 ? 64 : 2 * days->capacity;
@@ -30,7 +30,8 @@ static struct kz_day_cause *add(struct kz_days *days)
     return &days->causes[days->count++];
 }
 
-void kz_days_take(struct kz_days *days, const struct kz_step *step, const struct kz_move *move)
+void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *step,
+                           const struct kz_move *move)
 {
     int32_t minutes;
     int32_t date = kz_date_at(step->time, step->utc_offset_minutes, &minutes);
@@ -64,8 +65,8 @@ void kz_days_take(struct kz_days *days, const struct kz_step *step, const struct
     if (is_end) days->since = days->count; /* no line reaches over a time without a number */
 }
 
-void kz_days_finish(struct kz_days *days)
+void kz_daily_summary_finish(struct kz_daily_summary *days)
 {
     free(days->causes);
-    *days = (struct kz_days){0};
+    *days = (struct kz_daily_summary){0};
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Why a number changed, day by day: what one cause did in one day is one line. In a city's queue
  * thousands of entries move a number in one morning. */
-#ifndef KZ_DAYS_H
-#define KZ_DAYS_H
+#ifndef KZ_EXPLAIN_DAILY_SUMMARY_H
+#define KZ_EXPLAIN_DAILY_SUMMARY_H
 
 #include "client/replay/explain/explainer.h"
 
@@ -21,7 +21,7 @@ struct kz_day_cause {
 };
 
 /* In the order of the ledger. Zero is an empty list. */
-struct kz_days {
+struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;
     size_t capacity;
@@ -29,8 +29,9 @@ struct kz_days {
 };
 
 /* Takes the next MOVE of an application. STEP is one of its entry's. */
-void kz_days_take(struct kz_days *days, const struct kz_step *step, const struct kz_move *move);
+void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *step,
+                           const struct kz_move *move);
 
-void kz_days_finish(struct kz_days *days);
+void kz_daily_summary_finish(struct kz_daily_summary *days);
 
 #endif

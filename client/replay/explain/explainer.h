@@ -4,8 +4,8 @@
  * It follows the queue in which the application stands. There it counts how many wait, and how many
  * of them go before the application by date. R8 makes the position of these numbers, so a step
  * costs the same in a queue of any size. */
-#ifndef KZ_EXPLAINER_H
-#define KZ_EXPLAINER_H
+#ifndef KZ_EXPLAIN_EXPLAINER_H
+#define KZ_EXPLAIN_EXPLAINER_H
 
 #include "client/replay/explain/queue_steps.h"
 

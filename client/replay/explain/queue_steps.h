@@ -8,8 +8,8 @@
  * 2. The steps of a morning are in the order of R23: referrals that lapse, pauses that end, grants
  *    that end unused; each by application number. Of a grant, the called one comes before its
  *    twins. */
-#ifndef KZ_STEPS_H
-#define KZ_STEPS_H
+#ifndef KZ_EXPLAIN_QUEUE_STEPS_H
+#define KZ_EXPLAIN_QUEUE_STEPS_H
 
 #include "statemachine/rules/machine.h"
 

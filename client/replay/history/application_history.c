@@ -6,7 +6,7 @@
 #define AHEAD 16 /* rows asked for before they are needed: they lie apart */
 
 struct telling {
-    const struct kz_trail *trail;
+    const struct kz_change_index *trail;
     struct kz_explainer *explainer;
     uint64_t to;
     kz_story_visit visit;
@@ -26,7 +26,7 @@ static void tell(const struct telling *telling, const struct kz_step *step)
 static const struct kz_step *follow(const struct telling *telling, struct kz_queue_id queue)
 {
     const struct kz_step *rows = telling->trail->rows;
-    const struct kz_list *list = kz_lists_find(&telling->trail->lists, queue);
+    const struct kz_list *list = kz_change_rows_find(&telling->trail->lists, queue);
     const struct kz_step *last = NULL; /* of the entry whose moves are not told yet */
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
@@ -42,10 +42,10 @@ static const struct kz_step *follow(const struct telling *telling, struct kz_que
     return NULL;
 }
 
-bool kz_story_tell(const struct kz_trail *trail, uint64_t application, uint64_t to,
-                   kz_story_visit visit, void *context)
+bool kz_application_history_read(const struct kz_change_index *trail, uint64_t application,
+                                 uint64_t to, kz_story_visit visit, void *context)
 {
-    const struct kz_step *step = kz_trail_find(trail, application);
+    const struct kz_step *step = kz_change_index_find(trail, application);
     if (step == NULL) return false;
     const struct telling telling = {
         .trail = trail,

@@ -24,7 +24,7 @@
 
 struct header {
     char name[8];
-    struct kz_beside ledger;
+    struct kz_ledger_binding ledger;
     uint64_t zero;
 };
 
@@ -45,7 +45,7 @@ _Static_assert(offsetof(struct seal, zero) == offsetof(struct kz_step, applicati
 /* ---- The file ---- */
 
 /* Maps the first COUNT rows of the file, which has them. */
-static enum kz_status map(struct kz_trail *trail, uint32_t count, struct kz_error *error)
+static enum kz_status map(struct kz_change_index *trail, uint32_t count, struct kz_error *error)
 {
     size_t size = count * ROW_SIZE;
     void *rows = trail->rows == NULL
@@ -58,7 +58,7 @@ static enum kz_status map(struct kz_trail *trail, uint32_t count, struct kz_erro
 }
 
 /* Gives the file room for COUNT rows, more than it has. */
-static enum kz_status grow(struct kz_trail *trail, uint32_t count, struct kz_error *error)
+static enum kz_status grow(struct kz_change_index *trail, uint32_t count, struct kz_error *error)
 {
     size_t old = trail->capacity * ROW_SIZE;
     errno = posix_fallocate(trail->file, (off_t)old, (off_t)(count * ROW_SIZE - old));
@@ -66,7 +66,8 @@ static enum kz_status grow(struct kz_trail *trail, uint32_t count, struct kz_err
     return map(trail, count, error);
 }
 
-enum kz_status kz_trail_reserve(struct kz_trail *trail, uint32_t count, struct kz_error *error)
+enum kz_status kz_change_index_reserve(struct kz_change_index *trail, uint32_t count,
+                                       struct kz_error *error)
 {
     if (trail->capacity - trail->count >= count) return KZ_OK;
     uint64_t wanted = (uint64_t)trail->count + count;
@@ -87,7 +88,7 @@ static bool is_seal(const struct kz_step *row)
     return row->territory == 0;
 }
 
-static struct seal read_seal(const struct kz_trail *trail, uint32_t row)
+static struct seal read_seal(const struct kz_change_index *trail, uint32_t row)
 {
     struct seal seal;
     memcpy(&seal, &trail->rows[row], sizeof seal);
@@ -95,7 +96,7 @@ static struct seal read_seal(const struct kz_trail *trail, uint32_t row)
 }
 
 /* Takes the rows behind the last seal up to ROW, which looks like the next one. */
-static bool take_sealed(struct kz_trail *trail, uint32_t row)
+static bool take_sealed(struct kz_change_index *trail, uint32_t row)
 {
     struct seal seal = read_seal(trail, row);
     const struct kz_step *first = &trail->rows[trail->count];
@@ -104,8 +105,8 @@ static bool take_sealed(struct kz_trail *trail, uint32_t row)
     if (seal.checksum != kz_hash64(first, size, trail->checksum)) return false;
     for (uint32_t i = trail->count; i < row; i++) {
         const struct kz_step *step = &trail->rows[i];
-        kz_lists_add(&trail->lists,
-                     (struct kz_queue_id){step->territory, step->birth_year, step->kind}, i);
+        kz_change_rows_add(&trail->lists,
+                           (struct kz_queue_id){step->territory, step->birth_year, step->kind}, i);
     }
     trail->checksum = seal.checksum;
     trail->count = row + 1;
@@ -132,7 +133,8 @@ static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
 }
 
 /* Goes back to the newest seal that counts. */
-static enum kz_status settle(struct kz_trail *trail, struct kz_log *log, struct kz_error *error)
+static enum kz_status settle(struct kz_change_index *trail, struct kz_log *log,
+                             struct kz_error *error)
 {
     uint32_t count = trail->count;
     for (int i = 0; i < SEALS_MAX && count > 1; i++) {
@@ -150,7 +152,7 @@ static enum kz_status settle(struct kz_trail *trail, struct kz_log *log, struct 
     }
     if (trail->end == 0) count = 1;
     if (trail->end == 0) trail->checksum = 0;
-    if (count < trail->count) kz_lists_cut(&trail->lists, count);
+    if (count < trail->count) kz_change_rows_cut(&trail->lists, count);
     trail->count = count;
     trail->sealed = count;
     return KZ_OK;
@@ -158,7 +160,7 @@ static enum kz_status settle(struct kz_trail *trail, struct kz_log *log, struct 
 
 /* Reads the file at PATH. Errors: KZ_MISMATCH (it is empty, of another ledger, or not a trail),
  * KZ_IO, KZ_NO_MEMORY. */
-static enum kz_status read_rows(struct kz_trail *trail, const char *path,
+static enum kz_status read_rows(struct kz_change_index *trail, const char *path,
                                 const struct header *header, struct kz_log *log,
                                 struct kz_error *error)
 {
@@ -177,14 +179,14 @@ static enum kz_status read_rows(struct kz_trail *trail, const char *path,
     return settle(trail, log, error);
 }
 
-static void unmap(struct kz_trail *trail)
+static void unmap(struct kz_change_index *trail)
 {
     if (trail->rows != NULL) (void)munmap(trail->rows, trail->capacity * ROW_SIZE);
-    kz_lists_finish(&trail->lists);
-    *trail = (struct kz_trail){.file = trail->file};
+    kz_change_rows_finish(&trail->lists);
+    *trail = (struct kz_change_index){.file = trail->file};
 }
 
-bool kz_trail_is_open(const char *data)
+bool kz_change_index_is_open(const char *data)
 {
     char path[KZ_PATH_SIZE];
     struct kz_error error;
@@ -246,12 +248,12 @@ static enum kz_status open_file(const char *path, int *out_file, struct kz_error
 }
 
 /* Replaces the content of the file at PATH with HEADER. */
-static enum kz_status reset(struct kz_trail *trail, const char *path, const struct header *header,
-                            struct kz_error *error)
+static enum kz_status reset(struct kz_change_index *trail, const char *path,
+                            const struct header *header, struct kz_error *error)
 {
     unmap(trail);
     if (ftruncate(trail->file, 0) != 0) return kz_file_fail("write", path, error);
-    enum kz_status status = kz_trail_reserve(trail, 1, error);
+    enum kz_status status = kz_change_index_reserve(trail, 1, error);
     if (status != KZ_OK) return status;
     KZ_ASSERT(trail->rows != NULL);
     memcpy(trail->rows, header, sizeof *header);
@@ -260,20 +262,20 @@ static enum kz_status reset(struct kz_trail *trail, const char *path, const stru
     return KZ_OK;
 }
 
-enum kz_status kz_trail_open(const char *data, struct kz_log *log, struct kz_trail *out_trail,
-                             struct kz_error *error)
+enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
+                                    struct kz_change_index *out_trail, struct kz_error *error)
 {
     struct header header = {.name = NAME};
-    struct kz_trail trail = {.file = -1};
+    struct kz_change_index trail = {.file = -1};
     char path[KZ_PATH_SIZE];
-    enum kz_status status = kz_beside_read(data, &header.ledger, error);
+    enum kz_status status = kz_ledger_binding_read(data, &header.ledger, error);
     if (status == KZ_OK) status = kz_path_join(data, "trail", path, error);
     if (status == KZ_OK) status = open_file(path, &trail.file, error);
     if (status != KZ_OK) return status;
 
     status = read_rows(&trail, path, &header, log, error);
     if (status == KZ_MISMATCH) status = reset(&trail, path, &header, error);
-    if (status != KZ_OK) { /* kz_trail_close() would truncate the file */
+    if (status != KZ_OK) { /* kz_change_index_close() would truncate the file */
         unmap(&trail);
         (void)close(trail.file);
         return status;
@@ -283,7 +285,7 @@ enum kz_status kz_trail_open(const char *data, struct kz_log *log, struct kz_tra
     return KZ_OK;
 }
 
-void kz_trail_close(struct kz_trail *trail)
+void kz_change_index_close(struct kz_change_index *trail)
 {
     uint32_t sealed = trail->sealed;
     bool has_more = trail->capacity > sealed;
@@ -294,27 +296,28 @@ void kz_trail_close(struct kz_trail *trail)
 
 /* ---- Adding ---- */
 
-enum kz_status kz_trail_add(struct kz_trail *trail, const struct kz_step *steps, uint32_t count,
-                            struct kz_error *error)
+enum kz_status kz_change_index_add(struct kz_change_index *trail, const struct kz_step *steps,
+                                   uint32_t count, struct kz_error *error)
 {
-    enum kz_status status = kz_trail_reserve(trail, count, error);
+    enum kz_status status = kz_change_index_reserve(trail, count, error);
     if (status != KZ_OK) return status;
     for (uint32_t i = 0; i < count; i++) {
         KZ_ASSERT(steps[i].index > trail->end);
-        kz_lists_add(&trail->lists,
-                     (struct kz_queue_id){steps[i].territory, steps[i].birth_year, steps[i].kind},
-                     trail->count);
+        kz_change_rows_add(
+            &trail->lists,
+            (struct kz_queue_id){steps[i].territory, steps[i].birth_year, steps[i].kind},
+            trail->count);
         trail->rows[trail->count++] = steps[i];
     }
     return KZ_OK;
 }
 
-enum kz_status kz_trail_seal(struct kz_trail *trail, const struct kz_batch *batch,
-                             struct kz_error *error)
+enum kz_status kz_change_index_seal(struct kz_change_index *trail, const struct kz_batch *batch,
+                                    struct kz_error *error)
 {
     uint64_t index = kz_batch_end(batch) - 1;
     if (index <= trail->end) return KZ_OK;
-    enum kz_status status = kz_trail_reserve(trail, 1, error);
+    enum kz_status status = kz_change_index_reserve(trail, 1, error);
     if (status != KZ_OK) return status;
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);
@@ -334,7 +337,8 @@ enum kz_status kz_trail_seal(struct kz_trail *trail, const struct kz_batch *batc
 
 /* ---- Finding ---- */
 
-const struct kz_step *kz_trail_find(const struct kz_trail *trail, uint64_t application)
+const struct kz_step *kz_change_index_find(const struct kz_change_index *trail,
+                                           uint64_t application)
 {
     uint32_t low = 1; /* the first row whose entry is not before the application's */
     uint32_t high = trail->count;

@@ -24,51 +24,53 @@
  * 1. Steps are in the order of their entries. Rows behind the last good seal are dropped when the
  *    file is opened: whoever replays the ledger adds them again.
  * 2. Room is allocated on the disk before it is written to, so a full disk is a status. */
-#ifndef KZ_TRAIL_H
-#define KZ_TRAIL_H
+#ifndef KZ_HISTORY_CHANGE_INDEX_H
+#define KZ_HISTORY_CHANGE_INDEX_H
 
 #include "client/replay/explain/queue_steps.h"
 #include "client/replay/history/change_index_rows.h"
 #include "client/replay/history/ledger_binding.h"
 #include "log/log.h"
 
-struct kz_trail {
+struct kz_change_index {
     int file;
-    struct kz_beside ledger;
+    struct kz_ledger_binding ledger;
     struct kz_step *rows; /* mapped; the first is the header */
     uint32_t count;
     uint32_t capacity;
     uint32_t sealed;   /* rows up to the last seal */
     uint64_t checksum; /* of that seal */
     uint64_t end;      /* the last entry whose steps are sealed; 0: none */
-    struct kz_lists lists;
+    struct kz_change_rows lists;
 };
 
 /* Opens the trail of DATA, whose ledger is LOG, or begins one. Where no file can be written, or a
  * running follower writes it, this one is kept in memory. O(steps): 0.1 s for two million. Errors:
  * KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
-enum kz_status kz_trail_open(const char *data, struct kz_log *log, struct kz_trail *out_trail,
-                             struct kz_error *error);
+enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
+                                    struct kz_change_index *out_trail, struct kz_error *error);
 
 /* Returns: whether another process has the trail of DATA open, a running follower, say. */
-bool kz_trail_is_open(const char *data);
+bool kz_change_index_is_open(const char *data);
 
 /* Gives back the room that is not used. Rows without a seal are lost. */
-void kz_trail_close(struct kz_trail *trail);
+void kz_change_index_close(struct kz_change_index *trail);
 
 /* Adds COUNT steps of the next entry. Errors: KZ_NO_SPACE, KZ_IO; nothing was added. */
-enum kz_status kz_trail_add(struct kz_trail *trail, const struct kz_step *steps, uint32_t count,
-                            struct kz_error *error);
+enum kz_status kz_change_index_add(struct kz_change_index *trail, const struct kz_step *steps,
+                                   uint32_t count, struct kz_error *error);
 
 /* Makes room for COUNT more steps. Errors: as above. */
-enum kz_status kz_trail_reserve(struct kz_trail *trail, uint32_t count, struct kz_error *error);
+enum kz_status kz_change_index_reserve(struct kz_change_index *trail, uint32_t count,
+                                       struct kz_error *error);
 
 /* Notes that all steps up to the last entry of BATCH are there. Errors: as above. */
-enum kz_status kz_trail_seal(struct kz_trail *trail, const struct kz_batch *batch,
-                             struct kz_error *error);
+enum kz_status kz_change_index_seal(struct kz_change_index *trail, const struct kz_batch *batch,
+                                    struct kz_error *error);
 
 /* Finds the step with which APPLICATION came. Returns: NULL if the ledger has no such application,
  * or refused it. O(log steps). */
-const struct kz_step *kz_trail_find(const struct kz_trail *trail, uint64_t application);
+const struct kz_step *kz_change_index_find(const struct kz_change_index *trail,
+                                           uint64_t application);
 
 #endif

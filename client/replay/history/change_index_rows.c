@@ -12,7 +12,7 @@ static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
 }
 
 /* Returns: the place of QUEUE, or the free one where it belongs. */
-static struct kz_list *find_place(const struct kz_lists *lists, struct kz_queue_id queue)
+static struct kz_list *find_place(const struct kz_change_rows *lists, struct kz_queue_id queue)
 {
     uint64_t key =
         (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
@@ -23,10 +23,10 @@ static struct kz_list *find_place(const struct kz_lists *lists, struct kz_queue_
     return &lists->items[place];
 }
 
-static void grow(struct kz_lists *lists)
+static void grow(struct kz_change_rows *lists)
 {
-    struct kz_lists larger = {.count = lists->count,
-                              .capacity = lists->capacity == 0 ? 64 : 2 * lists->capacity};
+    struct kz_change_rows larger = {.count = lists->count,
+                                    .capacity = lists->capacity == 0 ? 64 : 2 * lists->capacity};
     larger.items = calloc(larger.capacity, sizeof *larger.items);
     KZ_ASSERT(larger.items != NULL);
     for (uint32_t i = 0; i < lists->capacity; i++) {
@@ -37,7 +37,7 @@ static void grow(struct kz_lists *lists)
     *lists = larger;
 }
 
-void kz_lists_add(struct kz_lists *lists, struct kz_queue_id queue, uint32_t row)
+void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, uint32_t row)
 {
     KZ_ASSERT(queue.territory != 0);
     if (2 * lists->count >= lists->capacity) grow(lists);
@@ -55,7 +55,7 @@ void kz_lists_add(struct kz_lists *lists, struct kz_queue_id queue, uint32_t row
     list->rows[list->count++] = row;
 }
 
-void kz_lists_cut(struct kz_lists *lists, uint32_t row)
+void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row)
 {
     for (uint32_t i = 0; i < lists->capacity; i++) {
         struct kz_list *list = &lists->items[i];
@@ -64,17 +64,18 @@ void kz_lists_cut(struct kz_lists *lists, uint32_t row)
     }
 }
 
-const struct kz_list *kz_lists_find(const struct kz_lists *lists, struct kz_queue_id queue)
+const struct kz_list *kz_change_rows_find(const struct kz_change_rows *lists,
+                                          struct kz_queue_id queue)
 {
     if (lists->capacity == 0 || queue.territory == 0) return NULL;
     const struct kz_list *list = find_place(lists, queue);
     return list->queue.territory == 0 ? NULL : list;
 }
 
-void kz_lists_finish(struct kz_lists *lists)
+void kz_change_rows_finish(struct kz_change_rows *lists)
 {
     for (uint32_t i = 0; i < lists->capacity; i++)
         free(lists->items[i].rows);
     free(lists->items);
-    *lists = (struct kz_lists){0};
+    *lists = (struct kz_change_rows){0};
 }

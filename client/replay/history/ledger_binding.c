@@ -6,7 +6,8 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-enum kz_status kz_beside_read(const char *data, struct kz_beside *out, struct kz_error *error)
+enum kz_status kz_ledger_binding_read(const char *data, struct kz_ledger_binding *out,
+                                      struct kz_error *error)
 {
     struct statx file;
     char path[KZ_PATH_SIZE];
@@ -14,9 +15,10 @@ enum kz_status kz_beside_read(const char *data, struct kz_beside *out, struct kz
     if (status != KZ_OK) return status;
     if (statx(AT_FDCWD, path, 0, STATX_INO | STATX_BTIME, &file) != 0)
         return kz_file_fail("read", path, error);
-    *out = (struct kz_beside){.device = (uint64_t)file.stx_dev_major << 32 | file.stx_dev_minor,
-                              .inode = file.stx_ino,
-                              .born_s = file.stx_btime.tv_sec,
-                              .born_ns = file.stx_btime.tv_nsec};
+    *out = (struct kz_ledger_binding){.device =
+                                          (uint64_t)file.stx_dev_major << 32 | file.stx_dev_minor,
+                                      .inode = file.stx_ino,
+                                      .born_s = file.stx_btime.tv_sec,
+                                      .born_ns = file.stx_btime.tv_nsec};
     return KZ_OK;
 }

@@ -53,8 +53,9 @@ static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_ba
     return status;
 }
 
-enum kz_status kz_past_state_advance(struct kz_past_state *state, struct kz_log *log, uint64_t to,
-                                     kz_past_visit visit, void *context, struct kz_error *error)
+enum kz_status kz_history_state_advance(struct kz_history_state *state, struct kz_log *log,
+                                        uint64_t to, kz_past_visit visit, void *context,
+                                        struct kz_error *error)
 {
     struct kz_machine *machine = state->machine;
     enum kz_status status = KZ_OK;
@@ -71,41 +72,41 @@ enum kz_status kz_past_state_advance(struct kz_past_state *state, struct kz_log 
     return status;
 }
 
-bool kz_past_state_near(const char *data, struct kz_log *log, uint64_t at,
-                        struct kz_past_state *out_state)
+bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
+                           struct kz_history_state *out_state)
 {
-    struct kz_past_image image;
-    struct kz_past_state state = {.arena = kz_arena_create()};
-    if (!kz_past_image_open(data, log, at, state.arena, &image, NULL)) {
+    struct kz_history_image image;
+    struct kz_history_state state = {.arena = kz_arena_create()};
+    if (!kz_history_image_open(data, log, at, state.arena, &image, NULL)) {
         kz_arena_destroy(state.arena);
         return false;
     }
-    kz_examiner_destroy(image.examiner);
+    kz_checkpoint_verifier_destroy(image.examiner);
     kz_tiles_destroy(image.tiles);
     state.machine = image.machine;
     *out_state = state;
     return true;
 }
 
-enum kz_status kz_past_state_open(const char *data, struct kz_log *log, uint64_t at,
-                                  struct kz_past_state *out_state, struct kz_error *error)
+enum kz_status kz_history_state_open(const char *data, struct kz_log *log, uint64_t at,
+                                     struct kz_history_state *out_state, struct kz_error *error)
 {
-    struct kz_past_state state;
-    if (!kz_past_state_near(data, log, at, &state)) {
+    struct kz_history_state state;
+    if (!kz_history_state_near(data, log, at, &state)) {
         state.arena = kz_arena_create();
         state.machine = kz_machine_create(&state.arena->allocator, 1);
     }
-    enum kz_status status = kz_past_state_advance(&state, log, at, NULL, NULL, error);
+    enum kz_status status = kz_history_state_advance(&state, log, at, NULL, NULL, error);
     if (status != KZ_OK) {
-        kz_past_state_close(&state);
+        kz_history_state_close(&state);
         return status;
     }
     *out_state = state;
     return KZ_OK;
 }
 
-void kz_past_state_close(struct kz_past_state *state)
+void kz_history_state_close(struct kz_history_state *state)
 {
     kz_arena_destroy(state->arena); /* and with it the machine */
-    *state = (struct kz_past_state){0};
+    *state = (struct kz_history_state){0};
 }

@@ -10,7 +10,7 @@
 #define TAG_TILES 0x31534c54U /* "TLS1" */
 
 struct place {
-    struct kz_beside ledger;
+    struct kz_ledger_binding ledger;
     uint64_t index;
     uint64_t term;
     struct kz_hash128 record;
@@ -35,11 +35,11 @@ static void save_tiles(struct kz_tiles *tiles, struct kz_image_writer *writer)
     }
 }
 
-enum kz_status kz_past_image_save(const void *what, void *context,
-                                  enum kz_status (*write)(void *context, const void *bytes,
-                                                          size_t size))
+enum kz_status kz_history_image_save(const void *what, void *context,
+                                     enum kz_status (*write)(void *context, const void *bytes,
+                                                             size_t size))
 {
-    const struct kz_past_image *image = what;
+    const struct kz_history_image *image = what;
     struct kz_image_writer writer;
     struct place place = {.ledger = image->ledger,
                           .index = image->index,
@@ -49,7 +49,7 @@ enum kz_status kz_past_image_save(const void *what, void *context,
     kz_image_writer_init(&writer, context, write, image->seed);
     kz_image_write(&writer, TAG_PLACE, &place, sizeof place);
     save_tiles(image->tiles, &writer);
-    kz_examiner_save(image->examiner, &writer);
+    kz_checkpoint_verifier_save(image->examiner, &writer);
     kz_machine_save(image->machine, &writer);
     return kz_image_writer_finish(&writer);
 }
@@ -61,9 +61,9 @@ static bool stands(const struct place *place, const char *data, struct kz_log *l
                    struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
-    struct kz_beside ledger;
+    struct kz_ledger_binding ledger;
     uint32_t size = 0;
-    if (kz_beside_read(data, &ledger, error) != KZ_OK ||
+    if (kz_ledger_binding_read(data, &ledger, error) != KZ_OK ||
         memcmp(&ledger, &place->ledger, sizeof ledger) != 0 || place->index != index ||
         kz_log_read(log, index, 1, SIZE_MAX, &batch, error) != KZ_OK)
         return false;
@@ -97,7 +97,7 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
 }
 
 static bool open_machine(struct kz_image_reader *reader, const struct place *place,
-                         struct kz_arena *arena, struct kz_past_image *image)
+                         struct kz_arena *arena, struct kz_history_image *image)
 {
     uint8_t state[KZ_ID_SIZE];
     if (kz_machine_open(&arena->allocator, image->seed, reader, &image->machine) != KZ_OK)
@@ -109,7 +109,7 @@ static bool open_machine(struct kz_image_reader *reader, const struct place *pla
 }
 
 static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
-                       struct kz_past_image *image, struct kz_error *error)
+                       struct kz_history_image *image, struct kz_error *error)
 {
     struct kz_state_file file;
     struct kz_image_reader reader;
@@ -121,20 +121,21 @@ static bool open_image(const char *data, struct kz_log *log, uint64_t index, str
     image->index = index;
     image->term = place->term;
     image->record = place->record;
-    return kz_published_tiles(log, 0, &image->tiles, error) == KZ_OK &&
+    return kz_tlog_tiles(log, 0, &image->tiles, error) == KZ_OK &&
            open_tiles(&reader, index, log, image->tiles, error) &&
-           (image->examiner = kz_examiner_create(NULL)) != NULL &&
-           kz_examiner_restore(image->examiner, &reader) &&
+           (image->examiner = kz_checkpoint_verifier_create(NULL)) != NULL &&
+           kz_checkpoint_verifier_restore(image->examiner, &reader) &&
            open_machine(&reader, place, arena, image);
 }
 
-bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struct kz_arena *arena,
-                        struct kz_past_image *out_image, struct kz_error *warning)
+bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
+                           struct kz_arena *arena, struct kz_history_image *out_image,
+                           struct kz_error *warning)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
     unsigned count = kz_state_files_list(data, indexes, warning);
     for (unsigned i = 0; i < count; i++) {
-        struct kz_past_image image = {.index = 0};
+        struct kz_history_image image = {.index = 0};
         struct kz_error error = {.status = KZ_OK};
         if (indexes[i] > at) continue;
         if (open_image(data, log, indexes[i], arena, &image, &error)) {
@@ -142,7 +143,7 @@ bool kz_past_image_open(const char *data, struct kz_log *log, uint64_t at, struc
             return true;
         }
         if (error.status == KZ_IO && warning != NULL) *warning = error;
-        kz_examiner_destroy(image.examiner);
+        kz_checkpoint_verifier_destroy(image.examiner);
         kz_tiles_destroy(image.tiles);
         kz_arena_reset(arena);
     }

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-void kz_asking_init(struct kz_asking *asking, const struct kz_machine *machine)
+void kz_state_query_init(struct kz_state_query *asking, const struct kz_machine *machine)
 {
-    *asking = (struct kz_asking){.machine = machine};
+    *asking = (struct kz_state_query){.machine = machine};
 }
 
-void kz_asking_finish(struct kz_asking *asking)
+void kz_state_query_finish(struct kz_state_query *asking)
 {
     free(asking->content);
     kz_contents_finish(&asking->contents);
@@ -24,7 +24,7 @@ static void fail(struct kezek_answer *answer, enum kezek_code code, const char *
 }
 
 /* Has the content written as a node sends it, and reads it as a client does. */
-static enum kezek_code reply(struct kz_asking *asking, size_t size)
+static enum kezek_code reply(struct kz_state_query *asking, size_t size)
 {
     const struct kz_query *query = &asking->asked.query;
     free(asking->content);
@@ -37,16 +37,16 @@ static enum kezek_code reply(struct kz_asking *asking, size_t size)
                             &asking->answer);
 }
 
-const struct kezek_answer *kz_asking_answer(void *data, const struct kezek_question *question)
+const struct kezek_answer *kz_state_query_answer(void *data, const struct kezek_question *question)
 {
     size_t size = 0;
     struct kezek_error error;
-    struct kz_asking *asking = data;
+    struct kz_state_query *asking = data;
     const struct kz_query *query = &asking->asked.query;
     struct kezek_answer *answer = &asking->answer;
     *answer = (struct kezek_answer){.applied = kz_machine_applied(asking->machine),
                                     .time = kz_machine_time(asking->machine)};
-    bool is_read = kz_asked_read(question, &asking->asked, &error) == KEZEK_OK;
+    bool is_read = kz_client_query_read(question, &asking->asked, &error) == KEZEK_OK;
     asking->asked.query.version = KZ_PROTOCOL_VERSION;
     if (!is_read) {
         fail(answer, KEZEK_USAGE, error.text);

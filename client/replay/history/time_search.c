@@ -22,8 +22,8 @@ static enum kz_status read_time(struct kz_log *log, uint64_t index, int64_t *out
     return status;
 }
 
-enum kz_status kz_moment_find(struct kz_log *log, int64_t time, uint64_t *out_index,
-                              struct kz_error *error)
+enum kz_status kz_time_search_find(struct kz_log *log, int64_t time, uint64_t *out_index,
+                                   struct kz_error *error)
 {
     uint64_t low = 1;
     uint64_t high = kz_log_last_index(log) + 1;

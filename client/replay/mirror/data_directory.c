@@ -25,9 +25,10 @@ static enum kz_status drop_unapplied(struct kz_log *log, struct kz_error *error)
     return kz_log_append(log, &(struct kz_log_write){.drop_from = applied + 1}, error);
 }
 
-enum kz_status kz_home_open(const char *data, struct kz_home *out_home, struct kz_error *error)
+enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_home,
+                                        struct kz_error *error)
 {
-    struct kz_home home = {.lock = -1};
+    struct kz_mirror_directory home = {.lock = -1};
     enum kz_status status = kz_directory_lock(data, true, &home.lock, error);
     if (status != KZ_OK) return status;
     status = sign(data, error);
@@ -37,7 +38,7 @@ enum kz_status kz_home_open(const char *data, struct kz_home *out_home, struct k
         return status;
     }
     status = drop_unapplied(home.log, error);
-    if (status == KZ_OK) status = kz_trail_open(data, home.log, &home.trail, error);
+    if (status == KZ_OK) status = kz_change_index_open(data, home.log, &home.trail, error);
     if (status != KZ_OK) {
         kz_log_close(home.log);
         kz_directory_unlock(home.lock);
@@ -47,9 +48,9 @@ enum kz_status kz_home_open(const char *data, struct kz_home *out_home, struct k
     return KZ_OK;
 }
 
-void kz_home_close(struct kz_home *home)
+void kz_mirror_directory_close(struct kz_mirror_directory *home)
 {
-    kz_trail_close(&home->trail);
+    kz_change_index_close(&home->trail);
     kz_log_close(home->log);
     kz_directory_unlock(home->lock);
 }

@@ -32,8 +32,9 @@ static bool write_bytes(int file, const struct kz_version *version)
     return is_written && dprintf(file, "\n\n") > 0;
 }
 
-enum kz_status kz_difference_keep(const char *data, const struct kz_difference *difference,
-                                  struct kz_error *error)
+enum kz_status kz_divergence_report_save(const char *data,
+                                         const struct kz_divergence_report *difference,
+                                         struct kz_error *error)
 {
     char name[TIME_SIZE];
     char path[KZ_PATH_SIZE];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The libuv event loop of kezek-gateway's processes and of `kezek-audit follow`. */
-#ifndef KZ_EVENT_LOOP_H
-#define KZ_EVENT_LOOP_H
+#ifndef KZ_MIRROR_EVENT_LOOP_H
+#define KZ_MIRROR_EVENT_LOOP_H
 
 #include "statemachine/base/status.h"
 

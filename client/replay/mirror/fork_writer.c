@@ -108,7 +108,7 @@ static void be_humble(void)
     (void)close(file);
 }
 
-static _Noreturn void run(int file, int parent, kz_forked_save *save, const void *what)
+static _Noreturn void run(int file, int parent, kz_fork_writer_save *save, const void *what)
 {
     part(file, parent);
     be_humble();
@@ -120,7 +120,7 @@ static _Noreturn void run(int file, int parent, kz_forked_save *save, const void
 }
 
 /* All signals are blocked in the copy, whose handlers would write into the parent's pipes. */
-pid_t kz_forked_begin(int file, kz_forked_save *save, const void *what)
+pid_t kz_fork_writer_begin(int file, kz_fork_writer_save *save, const void *what)
 {
     sigset_t all;
     sigset_t before;

@@ -10,7 +10,7 @@ struct recall {
     const char *data;
     struct kz_log *log;
     uint64_t at;
-    struct kz_past_state state;
+    struct kz_history_state state;
     struct kz_error error;
     kz_recall_callback callback;
     void *context;
@@ -20,7 +20,8 @@ struct recall {
 static void open_state(uv_work_t *work)
 {
     struct recall *recall = work->data;
-    (void)kz_past_state_open(recall->data, recall->log, recall->at, &recall->state, &recall->error);
+    (void)kz_history_state_open(recall->data, recall->log, recall->at, &recall->state,
+                                &recall->error);
 }
 
 static void on_opened(uv_work_t *work, int status)
@@ -28,12 +29,12 @@ static void on_opened(uv_work_t *work, int status)
     struct recall *recall = work->data;
     (void)status;
     recall->callback(recall->context, recall->its_data, &recall->state, &recall->error);
-    if (recall->state.arena != NULL) kz_past_state_close(&recall->state);
+    if (recall->state.arena != NULL) kz_history_state_close(&recall->state);
     free(recall);
 }
 
-void kz_recall_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
-                     kz_recall_callback callback, void *context, void *its_data)
+void kz_history_worker_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
+                             kz_recall_callback callback, void *context, void *its_data)
 {
     struct recall *recall = calloc(1, sizeof *recall);
     KZ_ASSERT(recall != NULL);

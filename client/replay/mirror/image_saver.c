@@ -79,7 +79,7 @@ bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index)
     return saver->child == 0 && !saver->is_written && index >= saver->last + saver->every;
 }
 
-void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_image *image)
+void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_image *image)
 {
     int file = -1;
     struct kz_error error;
@@ -92,7 +92,7 @@ void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_imag
         give_up(saver, &error);
         return;
     }
-    pid_t child = kz_forked_begin(file, kz_past_image_save, image);
+    pid_t child = kz_fork_writer_begin(file, kz_history_image_save, image);
     if (child > 0) {
         saver->child = child;
     } else {

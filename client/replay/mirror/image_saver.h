@@ -6,8 +6,8 @@
  * 1. One image at a time. It counts once the copy ended well and its entry is stored.
  * 2. There are never more than KZ_SAVED_MAX. Of more, every second one goes, and the distance
  *    between two doubles. So it does where the disk has no room. */
-#ifndef KZ_FOLLOWER_SAVER_H
-#define KZ_FOLLOWER_SAVER_H
+#ifndef KZ_MIRROR_IMAGE_SAVER_H
+#define KZ_MIRROR_IMAGE_SAVER_H
 
 #include "client/replay/history/state_images.h"
 
@@ -40,7 +40,7 @@ void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const c
 bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index);
 
 /* Saves IMAGE. If that is not possible, the next one will be. */
-void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_past_image *image);
+void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_image *image);
 
 /* Notes that the ledger has STORED entries: a written image up to there counts. */
 void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored);

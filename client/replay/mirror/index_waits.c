@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-void kz_waits_add(struct kz_waits *waits, struct kz_wait wait)
+void kz_index_waits_add(struct kz_index_waits *waits, struct kz_wait wait)
 {
     if (waits->count == waits->capacity) {
         waits->capacity = waits->capacity == 0 ? 16 : 2 * waits->capacity;
@@ -15,7 +15,7 @@ void kz_waits_add(struct kz_waits *waits, struct kz_wait wait)
     waits->items[waits->count++] = wait;
 }
 
-void kz_waits_end(struct kz_waits *waits, uint64_t applied)
+void kz_index_waits_end(struct kz_index_waits *waits, uint64_t applied)
 {
     for (uint32_t i = 0; i < waits->count;) {
         if (waits->items[i].index > applied) {
@@ -29,7 +29,7 @@ void kz_waits_end(struct kz_waits *waits, uint64_t applied)
     }
 }
 
-void kz_waits_cancel(struct kz_waits *waits, const void *data)
+void kz_index_waits_cancel(struct kz_index_waits *waits, const void *data)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < waits->count; i++) {
@@ -38,8 +38,8 @@ void kz_waits_cancel(struct kz_waits *waits, const void *data)
     waits->count = kept;
 }
 
-void kz_waits_finish(struct kz_waits *waits)
+void kz_index_waits_finish(struct kz_index_waits *waits)
 {
     free(waits->items);
-    *waits = (struct kz_waits){0};
+    *waits = (struct kz_index_waits){0};
 }

@@ -9,15 +9,15 @@
 #define PIECE_COUNT_MAX 4096
 #define PIECE_SIZE_MAX  ((size_t)1 << 20)
 
-static void finish(struct kz_piece *piece)
+static void finish(struct kz_mirror_chunk *piece)
 {
     kz_batch_release(piece->batch);
     free(piece->results);
     free(piece->leaves);
-    *piece = (struct kz_piece){.error = {.status = KZ_OK}};
+    *piece = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
 }
 
-static enum kz_status read_details(struct kz_reader *reader, struct kz_piece *piece)
+static enum kz_status read_details(struct kz_mirror_reader *reader, struct kz_mirror_chunk *piece)
 {
     uint32_t count = piece->batch->count;
     piece->results = malloc(count);
@@ -30,8 +30,8 @@ static enum kz_status read_details(struct kz_reader *reader, struct kz_piece *pi
 
 static void read_piece(uv_work_t *work)
 {
-    struct kz_reader *reader = work->data;
-    struct kz_piece *piece = &reader->piece;
+    struct kz_mirror_reader *reader = work->data;
+    struct kz_mirror_chunk *piece = &reader->piece;
     if (reader->next > reader->to) return;
     uint64_t left = reader->to - reader->next + 1;
     uint32_t count_max = left < PIECE_COUNT_MAX ? (uint32_t)left : PIECE_COUNT_MAX;
@@ -44,7 +44,7 @@ static void read_piece(uv_work_t *work)
 
 static void on_read(uv_work_t *work, int status);
 
-static void begin(struct kz_reader *reader)
+static void begin(struct kz_mirror_reader *reader)
 {
     reader->is_busy = true;
     int queued = uv_queue_work(reader->loop, &reader->work, read_piece, on_read);
@@ -53,10 +53,10 @@ static void begin(struct kz_reader *reader)
 
 static void on_read(uv_work_t *work, int status)
 {
-    struct kz_reader *reader = work->data;
-    struct kz_piece piece = reader->piece;
+    struct kz_mirror_reader *reader = work->data;
+    struct kz_mirror_chunk piece = reader->piece;
     (void)status;
-    reader->piece = (struct kz_piece){.error = {.status = KZ_OK}};
+    reader->piece = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
     reader->is_busy = false;
     if (reader->is_stopped) {
         finish(&piece);
@@ -71,8 +71,8 @@ static void on_read(uv_work_t *work, int status)
     finish(&piece);
 }
 
-void kz_reader_start(struct kz_reader *reader, uv_loop_t *loop, struct kz_log *log, uint64_t from,
-                     uint64_t to)
+void kz_mirror_reader_start(struct kz_mirror_reader *reader, uv_loop_t *loop, struct kz_log *log,
+                            uint64_t from, uint64_t to)
 {
     reader->loop = loop;
     reader->log = log;
@@ -82,7 +82,7 @@ void kz_reader_start(struct kz_reader *reader, uv_loop_t *loop, struct kz_log *l
     begin(reader);
 }
 
-bool kz_reader_stop(struct kz_reader *reader)
+bool kz_mirror_reader_stop(struct kz_mirror_reader *reader)
 {
     reader->is_stopped = true;
     return reader->is_busy;

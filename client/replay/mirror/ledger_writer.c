@@ -28,7 +28,7 @@ static void empty(struct kz_pile *pile)
 
 /* Auditors read the ledger meanwhile. Pages that one held who was killed are free again after this.
  */
-static void look_at_readers(struct kz_keeper *keeper)
+static void look_at_readers(struct kz_mirror_writer *keeper)
 {
     struct kz_readers readers;
     if (uv_hrtime() - keeper->looked_ns < LOOK_NS) return;
@@ -38,7 +38,7 @@ static void look_at_readers(struct kz_keeper *keeper)
 
 static void write_pile(uv_work_t *work)
 {
-    struct kz_keeper *keeper = work->data;
+    struct kz_mirror_writer *keeper = work->data;
     const struct kz_pile *pile = &keeper->writing;
     const struct kz_log_write write = {.batches = pile->batches,
                                        .batch_count = pile->count,
@@ -55,7 +55,7 @@ static void write_pile(uv_work_t *work)
 
 static void on_written(uv_work_t *work, int status);
 
-static void begin(struct kz_keeper *keeper)
+static void begin(struct kz_mirror_writer *keeper)
 {
     if (keeper->is_busy) return;
     if (keeper->writing.count == 0) {
@@ -80,7 +80,7 @@ static bool is_passing(enum kz_status status)
     return status == KZ_NO_SPACE || status == KZ_NO_MEMORY;
 }
 
-static void begin_soon(struct kz_keeper *keeper)
+static void begin_soon(struct kz_mirror_writer *keeper)
 {
     if (keeper->is_busy || keeper->waiting.count == 0) return;
     if (keeper->is_hurried || keeper->waiting.bytes >= GATHER_SIZE) {
@@ -92,7 +92,7 @@ static void begin_soon(struct kz_keeper *keeper)
 
 static void on_written(uv_work_t *work, int status)
 {
-    struct kz_keeper *keeper = work->data;
+    struct kz_mirror_writer *keeper = work->data;
     (void)status;
     keeper->is_busy = false;
     keeper->error = keeper->written;
@@ -107,10 +107,10 @@ static void on_written(uv_work_t *work, int status)
     keeper->on_stored(keeper->data, &keeper->error);
 }
 
-void kz_keeper_start(struct kz_keeper *keeper, uv_loop_t *loop, struct kz_log *log,
-                     void (*on_stored)(void *data, const struct kz_error *error), void *data)
+void kz_mirror_writer_start(struct kz_mirror_writer *keeper, uv_loop_t *loop, struct kz_log *log,
+                            void (*on_stored)(void *data, const struct kz_error *error), void *data)
 {
-    *keeper = (struct kz_keeper){
+    *keeper = (struct kz_mirror_writer){
         .log = log, .stored = kz_log_last_index(log), .on_stored = on_stored, .data = data};
     (void)uv_timer_init(loop, &keeper->timer);
     keeper->timer.data = keeper;
@@ -132,7 +132,8 @@ static void make_room(struct kz_pile *pile, uint32_t result_count)
     }
 }
 
-void kz_keeper_put(struct kz_keeper *keeper, struct kz_batch *batch, const uint8_t *results)
+void kz_mirror_writer_put(struct kz_mirror_writer *keeper, struct kz_batch *batch,
+                          const uint8_t *results)
 {
     struct kz_pile *pile = &keeper->waiting;
     if (batch->count == 0) {
@@ -147,19 +148,19 @@ void kz_keeper_put(struct kz_keeper *keeper, struct kz_batch *batch, const uint8
     if (keeper->error.status == KZ_OK) begin_soon(keeper);
 }
 
-size_t kz_keeper_bytes(const struct kz_keeper *keeper)
+size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *keeper)
 {
     return keeper->waiting.bytes + keeper->writing.bytes;
 }
 
-bool kz_keeper_hurry(struct kz_keeper *keeper)
+bool kz_mirror_writer_hurry(struct kz_mirror_writer *keeper)
 {
     keeper->is_hurried = true;
     if (!keeper->is_busy && keeper->error.status == KZ_OK) begin(keeper);
     return keeper->is_busy;
 }
 
-void kz_keeper_finish(struct kz_keeper *keeper)
+void kz_mirror_writer_finish(struct kz_mirror_writer *keeper)
 {
     struct kz_pile *piles[] = {&keeper->waiting, &keeper->writing};
     for (size_t i = 0; i < 2; i++) {

@@ -4,8 +4,8 @@
  *
  * Invariant: entries are stored in their order. If a write failed for want of space, the same
  * entries are tried again. */
-#ifndef KZ_KEEPER_H
-#define KZ_KEEPER_H
+#ifndef KZ_MIRROR_LEDGER_WRITER_H
+#define KZ_MIRROR_LEDGER_WRITER_H
 
 #include "log/log.h"
 
@@ -22,7 +22,7 @@ struct kz_pile {
     size_t bytes;
 };
 
-struct kz_keeper {
+struct kz_mirror_writer {
     struct kz_log *log;
     uv_timer_t timer;
     uv_work_t work;
@@ -41,20 +41,22 @@ struct kz_keeper {
     void *data;
 };
 
-void kz_keeper_start(struct kz_keeper *keeper, uv_loop_t *loop, struct kz_log *log,
-                     void (*on_stored)(void *data, const struct kz_error *error), void *data);
+void kz_mirror_writer_start(struct kz_mirror_writer *keeper, uv_loop_t *loop, struct kz_log *log,
+                            void (*on_stored)(void *data, const struct kz_error *error),
+                            void *data);
 
 /* Takes over BATCH, the next entries (none is fine), and copies its RESULTS. */
-void kz_keeper_put(struct kz_keeper *keeper, struct kz_batch *batch, const uint8_t *results);
+void kz_mirror_writer_put(struct kz_mirror_writer *keeper, struct kz_batch *batch,
+                          const uint8_t *results);
 
 /* Returns: how many bytes are not stored yet. */
-size_t kz_keeper_bytes(const struct kz_keeper *keeper);
+size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *keeper);
 
 /* Writes what is left now. Returns: whether there is something left, or a write under way: then
  * on_stored will be called. After a failure nothing is tried any more. */
-bool kz_keeper_hurry(struct kz_keeper *keeper);
+bool kz_mirror_writer_hurry(struct kz_mirror_writer *keeper);
 
 /* Frees what it holds; its timer was closed. */
-void kz_keeper_finish(struct kz_keeper *keeper);
+void kz_mirror_writer_finish(struct kz_mirror_writer *keeper);
 
 #endif

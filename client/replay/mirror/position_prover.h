@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Keeps the positions that the last checkpoint with positions commits to, to prove them at once.
  * They are hashed, and compared with the checkpoint, on a thread of the loop's pool. */
-#ifndef KZ_PROVER_H
-#define KZ_PROVER_H
+#ifndef KZ_MIRROR_POSITION_PROVER_H
+#define KZ_MIRROR_POSITION_PROVER_H
 
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/prove.h"

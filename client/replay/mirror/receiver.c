@@ -16,23 +16,24 @@ static void connect_later(struct kz_receiver *receiver);
 static uint8_t result_of(const char *word)
 {
     uint8_t result = KZ_RESULT_NONE;
-    (void)kz_word_find(&kz_result_words, word, strlen(word), &result);
+    (void)kz_enum_name_find(&kz_result_words, word, strlen(word), &result);
     return result;
 }
 
 /* Returns: the node's ENTRY beside what stands in its place here, if anything does. */
-static struct kz_difference compare(const struct kz_receiver *receiver,
-                                    const struct kezek_entry *entry, const char *text)
+static struct kz_divergence_report compare(const struct kz_receiver *receiver,
+                                           const struct kezek_entry *entry, const char *text)
 {
     const struct kz_batch *last = receiver->last;
-    struct kz_difference difference = {.index = entry->index,
-                                       .text = text,
-                                       .node = receiver->node,
-                                       .sent = {.term = entry->term,
-                                                .record = entry->record,
-                                                .size = (uint32_t)entry->size,
-                                                .result = (enum kz_result)result_of(entry->result)},
-                                       .own = {.result = KZ_RESULT_NONE}};
+    struct kz_divergence_report difference = {
+        .index = entry->index,
+        .text = text,
+        .node = receiver->node,
+        .sent = {.term = entry->term,
+                 .record = entry->record,
+                 .size = (uint32_t)entry->size,
+                 .result = (enum kz_result)result_of(entry->result)},
+        .own = {.result = KZ_RESULT_NONE}};
     if (last != NULL && entry->index < kz_batch_end(last)) {
         difference.own.term = kz_batch_term(last, last->count - 1);
         difference.own.record = kz_batch_record(last, last->count - 1, &difference.own.size);
@@ -46,7 +47,7 @@ static void refuse(struct kz_receiver *receiver, const struct kezek_entry *entry
     char text[200];
     (void)snprintf(text, sizeof text,
                    "entry %" PRIu64 " has an earlier term than the one before it", entry->index);
-    const struct kz_difference difference = compare(receiver, entry, text);
+    const struct kz_divergence_report difference = compare(receiver, entry, text);
     kz_receiver_stop(receiver);
     receiver->on_difference(receiver->data, &difference);
 }
@@ -80,13 +81,13 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
 static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
 {
     if (end->code != KEZEK_OTHER_LEDGER) {
-        receiver->on_event(receiver->data, KZ_FOLLOWER_WARNING,
+        receiver->on_event(receiver->data, KZ_MIRROR_WARNING,
                            "the cluster does not let this key watch its entries: it needs an actor "
                            "with the role auditor or portal");
     } else if (end->other == NULL) {
         receiver->on_apart(receiver->data, end->ledger_end, NULL);
     } else {
-        const struct kz_difference difference = compare(receiver, end->other, end->text);
+        const struct kz_divergence_report difference = compare(receiver, end->other, end->text);
         receiver->on_apart(receiver->data, 0, &difference);
     }
     kz_receiver_stop(receiver);
@@ -116,7 +117,7 @@ static void on_state(void *data, const struct kezek_state *state)
     if (!state->ready) receiver->is_current = false;
     if (state->ready && strcmp(receiver->node, state->address) == 0) return;
     (void)snprintf(receiver->node, sizeof receiver->node, "%s", state->ready ? state->address : "");
-    receiver->on_event(receiver->data, state->ready ? KZ_FOLLOWER_NOTE : KZ_FOLLOWER_WARNING,
+    receiver->on_event(receiver->data, state->ready ? KZ_MIRROR_NOTE : KZ_MIRROR_WARNING,
                        state->text);
 }
 
@@ -137,7 +138,7 @@ static void open_client(struct kz_receiver *receiver)
     struct kezek_error error;
     receiver->handle = kezek_uv_open(receiver->timer.loop, &receiver->options, &error);
     if (receiver->handle == NULL) {
-        receiver->on_event(receiver->data, KZ_FOLLOWER_WARNING, error.text);
+        receiver->on_event(receiver->data, KZ_MIRROR_WARNING, error.text);
         connect_later(receiver);
         return;
     }
@@ -156,7 +157,7 @@ static void connect_later(struct kz_receiver *receiver)
     (void)uv_timer_start(&receiver->timer, on_timer, AGAIN_MS, 0);
 }
 
-static struct kezek_options connection_options(const struct kz_follower_options *options)
+static struct kezek_options connection_options(const struct kz_mirror_options *options)
 {
     return (struct kezek_options){
         .size = sizeof(struct kezek_options),
@@ -167,7 +168,7 @@ static struct kezek_options connection_options(const struct kz_follower_options 
     };
 }
 
-enum kz_status kz_receiver_check(const struct kz_follower_options *options, struct kz_error *error)
+enum kz_status kz_receiver_check(const struct kz_mirror_options *options, struct kz_error *error)
 {
     struct kezek_error trouble;
     const struct kezek_options nodes = connection_options(options);
@@ -178,7 +179,7 @@ enum kz_status kz_receiver_check(const struct kz_follower_options *options, stru
 }
 
 void kz_receiver_init(struct kz_receiver *receiver, uv_loop_t *loop,
-                      const struct kz_follower_options *options)
+                      const struct kz_mirror_options *options)
 {
     (void)uv_timer_init(loop, &receiver->timer);
     receiver->timer.data = receiver;

@@ -3,8 +3,8 @@
  *
  * Invariant: a batch begins with the entry after the last one, which the nodes have too. Where they
  * do not have it, nothing is received. They are asked again until they do. */
-#ifndef KZ_RECEIVER_H
-#define KZ_RECEIVER_H
+#ifndef KZ_MIRROR_RECEIVER_H
+#define KZ_MIRROR_RECEIVER_H
 
 #include "client/replay/mirror/divergence_report.h"
 #include "client/replay/mirror/mirror.h"
@@ -25,21 +25,22 @@ struct kz_receiver {
     void (*on_batch)(void *data, struct kz_batch *batch, const uint8_t *results);
     void (*on_current)(void *data); /* all that the node has is here */
     /* The node's entries can not follow those that are here. */
-    void (*on_difference)(void *data, const struct kz_difference *difference);
+    void (*on_difference)(void *data, const struct kz_divergence_report *difference);
     /* The nodes do not have the last entry that is here: their ledger ends at LEDGER_END, or, when
      * DIFFERENCE is not NULL, they have another one there. */
-    void (*on_apart)(void *data, uint64_t ledger_end, const struct kz_difference *difference);
-    void (*on_event)(void *data, enum kz_follower_level level, const char *text);
+    void (*on_apart)(void *data, uint64_t ledger_end,
+                     const struct kz_divergence_report *difference);
+    void (*on_event)(void *data, enum kz_mirror_level level, const char *text);
     void (*on_closed)(void *data); /* after kz_receiver_finish() */
     void *data;
 };
 
 /* Checks the options about the nodes, and the files that they name. Errors: KZ_USAGE. */
-enum kz_status kz_receiver_check(const struct kz_follower_options *options, struct kz_error *error);
+enum kz_status kz_receiver_check(const struct kz_mirror_options *options, struct kz_error *error);
 
 /* Sets up the timer, and the rest of OPTIONS. The callbacks of RECEIVER are set. */
 void kz_receiver_init(struct kz_receiver *receiver, uv_loop_t *loop,
-                      const struct kz_follower_options *options);
+                      const struct kz_mirror_options *options);
 
 /* Notes that BATCH ends with the last entry that is here. */
 void kz_receiver_note(struct kz_receiver *receiver, struct kz_batch *batch);

@@ -18,14 +18,14 @@ static uint64_t draw_seed(void)
 }
 
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_trail *trail, struct kz_error *warning)
+                     struct kz_change_index *trail, struct kz_error *warning)
 {
-    struct kz_past_image image;
+    struct kz_history_image image;
     struct kz_error error;
     enum kz_status status = KZ_OK;
     *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = trail};
     uint64_t end = kz_log_last_index(log) < trail->end ? kz_log_last_index(log) : trail->end;
-    if (kz_past_image_open(data, log, end, replica->state.arena, &image, warning)) {
+    if (kz_history_image_open(data, log, end, replica->state.arena, &image, warning)) {
         replica->seed = image.seed;
         replica->state.machine = image.machine;
         replica->examiner = image.examiner;
@@ -33,8 +33,8 @@ void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log
     } else {
         replica->seed = draw_seed();
         replica->state.machine = kz_machine_create(&replica->state.arena->allocator, replica->seed);
-        replica->examiner = kz_examiner_create(NULL);
-        status = kz_published_tiles(log, 0, &replica->tiles, &error);
+        replica->examiner = kz_checkpoint_verifier_create(NULL);
+        status = kz_tlog_tiles(log, 0, &replica->tiles, &error);
     }
     KZ_ASSERT(status == KZ_OK && replica->examiner != NULL);
 }
@@ -42,10 +42,10 @@ void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log
 void kz_replica_finish(struct kz_replica *replica)
 {
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
-    kz_examiner_destroy(replica->examiner);
+    kz_checkpoint_verifier_destroy(replica->examiner);
     kz_tiles_destroy(replica->tiles);
     kz_steps_finish(&replica->steps);
-    kz_past_state_close(&replica->state);
+    kz_history_state_close(&replica->state);
     *replica = (struct kz_replica){0};
 }
 
@@ -86,22 +86,23 @@ static enum kz_status apply(struct kz_replica *replica, uint64_t index,
     }
     replica->result = outcome.result;
     if (result == outcome.result) return KZ_OK;
-    return kz_error_set(
-        error, KZ_MISMATCH, "entry %" PRIu64 " came with the result %s, and the rules give %s",
-        index, kz_word(&kz_result_words, result), kz_word(&kz_result_words, outcome.result));
+    return kz_error_set(error, KZ_MISMATCH,
+                        "entry %" PRIu64 " came with the result %s, and the rules give %s", index,
+                        kz_enum_name(&kz_result_words, result),
+                        kz_enum_name(&kz_result_words, outcome.result));
 }
 
 static void copy_waiting(struct kz_replica *replica, uint64_t index)
 {
     if (!replica->copies_waiting) return;
-    if (!kz_examiner_wants_positions(replica->examiner, replica->state.machine)) return;
+    if (!kz_checkpoint_verifier_wants_positions(replica->examiner, replica->state.machine)) return;
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
     kz_waiting_take(replica->state.machine, &kz_allocator_system, &replica->waiting);
     replica->waiting_at = index;
 }
 
 /* Adds the entry to the Merkle tree. LEAF may be NULL. Then compares, if it is a checkpoint. */
-static enum kz_status examine(struct kz_replica *replica, const struct kz_follower_entry *applied,
+static enum kz_status examine(struct kz_replica *replica, const struct kz_mirror_entry *applied,
                               const uint8_t *leaf, struct kz_error *error)
 {
     uint8_t hash[KZ_LEAF_HASH_SIZE];
@@ -120,7 +121,7 @@ static enum kz_status examine(struct kz_replica *replica, const struct kz_follow
         .machine = replica->state.machine,
         .root = root,
     };
-    enum kz_status status = kz_examiner_take(replica->examiner, &examined, error);
+    enum kz_status status = kz_checkpoint_verifier_take(replica->examiner, &examined, error);
     if (status == KZ_CORRUPT)
         status = error->status = KZ_MISMATCH; /* what is here is not damaged */
     if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
@@ -128,10 +129,10 @@ static enum kz_status examine(struct kz_replica *replica, const struct kz_follow
 }
 
 /* Remembers and tells what the last entry did. */
-static enum kz_status note(struct kz_replica *replica, const struct kz_follower_entry *applied,
+static enum kz_status note(struct kz_replica *replica, const struct kz_mirror_entry *applied,
                            struct kz_error *error)
 {
-    struct kz_follower_entry told = *applied;
+    struct kz_mirror_entry told = *applied;
     bool is_new = applied->index > replica->trail->end;
     if (!is_new && replica->on_entry == NULL) return KZ_OK;
     if (!kz_steps_read(&replica->steps, replica->state.machine, applied->entry))
@@ -139,7 +140,7 @@ static enum kz_status note(struct kz_replica *replica, const struct kz_follower_
     told.steps = replica->steps.items;
     told.step_count = replica->steps.count;
     enum kz_status status = KZ_OK;
-    if (is_new) status = kz_trail_add(replica->trail, told.steps, told.step_count, error);
+    if (is_new) status = kz_change_index_add(replica->trail, told.steps, told.step_count, error);
     if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &told);
     return status;
 }
@@ -173,10 +174,10 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
         decoded = decode_ahead(batch, from, entries, &count, error);
         kz_machine_prefetch(replica->state.machine, entries, count);
         for (uint32_t i = from; i < from + count; i++) {
-            const struct kz_follower_entry applied = {.index = batch->first_index + i,
-                                                      .term = kz_batch_term(batch, i),
-                                                      .entry = &entries[i - from],
-                                                      .result = results[i]};
+            const struct kz_mirror_entry applied = {.index = batch->first_index + i,
+                                                    .term = kz_batch_term(batch, i),
+                                                    .entry = &entries[i - from],
+                                                    .result = results[i]};
             status = apply(replica, applied.index, applied.entry, results[i], error);
             if (status == KZ_OK)
                 status = examine(replica, &applied, leaves == NULL ? NULL : leaves[i], error);
@@ -186,7 +187,7 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
         }
     }
     if (decoded != KZ_OK || kz_batch_end(batch) <= replica->trail->end + SEAL_EVERY) return decoded;
-    return kz_trail_seal(replica->trail, batch, error);
+    return kz_change_index_seal(replica->trail, batch, error);
 }
 
 struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
@@ -195,7 +196,7 @@ struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t inde
 {
     struct kz_entry entry;
     struct kz_version own = {.term = sent->term, .result = replica->result};
-    const struct kz_checkpoint_fields *values = kz_examiner_own(replica->examiner);
+    const struct kz_checkpoint_fields *values = kz_checkpoint_verifier_own(replica->examiner);
     bool is_applied = kz_machine_applied(replica->state.machine) == index;
     if (!is_applied || kz_record_decode(sent->record, sent->size, &entry) != KZ_OK) return own;
     if (entry.type == KZ_CHECKPOINT) entry.checkpoint = *values;
@@ -209,12 +210,12 @@ struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t inde
     return own;
 }
 
-struct kz_past_image kz_replica_image(const struct kz_replica *replica,
-                                      const struct kz_batch *batch)
+struct kz_history_image kz_replica_image(const struct kz_replica *replica,
+                                         const struct kz_batch *batch)
 {
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);
-    return (struct kz_past_image){
+    return (struct kz_history_image){
         .ledger = replica->trail->ledger,
         .index = kz_batch_end(batch) - 1,
         .term = kz_batch_term(batch, batch->count - 1),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A state machine that applies entries as they come. It compares each result with the one that came
  * beside it, and each checkpoint with its own values. */
-#ifndef KZ_REPLICA_H
-#define KZ_REPLICA_H
+#ifndef KZ_MIRROR_REPLICA_H
+#define KZ_MIRROR_REPLICA_H
 
 #include "client/replay/history/change_index.h"
 #include "client/replay/history/state_at_entry.h"
@@ -14,20 +14,20 @@
 #include "statemachine/positions/waiting_list.h"
 
 struct kz_replica {
-    struct kz_past_state state;
+    struct kz_history_state state;
     uint64_t seed;         /* of its tables */
     struct kz_steps steps; /* of the entry applied last */
     enum kz_result result; /* the same */
-    struct kz_trail *trail;
+    struct kz_change_index *trail;
     struct kz_tiles *tiles; /* of the entries applied */
-    struct kz_examiner *examiner;
+    struct kz_checkpoint_verifier *examiner;
     /* Who waits where after the last `barrier` whose checkpoint will have positions. Taken over by
      * whoever proves them. */
     bool copies_waiting; /* else there is none: a copy for each morning of years would cost more
                             than all entries */
     uint64_t waiting_at; /* 0: none */
     struct kz_waiting_copy waiting;
-    void (*on_entry)(void *data, const struct kz_follower_entry *entry); /* NULL: nobody cares */
+    void (*on_entry)(void *data, const struct kz_mirror_entry *entry); /* NULL: nobody cares */
     void *data;
 };
 
@@ -35,7 +35,7 @@ struct kz_replica {
  * gets the steps of the entries behind its end. Without memory it ends the process. An
  * image that cannot be read sets WARNING. */
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_trail *trail, struct kz_error *warning);
+                     struct kz_change_index *trail, struct kz_error *warning);
 void kz_replica_finish(struct kz_replica *replica);
 
 /* Applies the entries of BATCH, which has the next ones, and compares with RESULTS, one for each.
@@ -55,7 +55,7 @@ struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t inde
                                  uint8_t room[static KZ_RECORD_SIZE_MAX]);
 
 /* Gives what an image of the state after the last entry of BATCH, which was taken, is made of. */
-struct kz_past_image kz_replica_image(const struct kz_replica *replica,
-                                      const struct kz_batch *batch);
+struct kz_history_image kz_replica_image(const struct kz_replica *replica,
+                                         const struct kz_batch *batch);
 
 #endif

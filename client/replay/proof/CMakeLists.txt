@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_proof
     checkpoint_verifier.c proof_reader.c proof_text.c prove.c signed_checkpoint.c
-    LINKS kz_known kz_log kz_tls kz_waiting)
+    LINKS kz_trust kz_log kz_crypto kz_waiting)

@@ -29,8 +29,8 @@ struct point {
     struct members members;
 };
 
-struct kz_examiner {
-    const struct kz_known_cluster *known;
+struct kz_checkpoint_verifier {
+    const struct kz_trusted_cluster *known;
     struct kz_digests *digests;
     struct point points[POINTS_KEPT];
     unsigned next_point;
@@ -43,9 +43,9 @@ struct kz_examiner {
     struct kz_vouched placed;        /* the last of these with positions */
 };
 
-struct kz_examiner *kz_examiner_create(const struct kz_known_cluster *known)
+struct kz_checkpoint_verifier *kz_checkpoint_verifier_create(const struct kz_trusted_cluster *known)
 {
-    struct kz_examiner *examiner = calloc(1, sizeof *examiner);
+    struct kz_checkpoint_verifier *examiner = calloc(1, sizeof *examiner);
     if (examiner == NULL) return NULL;
 
     examiner->known = known;
@@ -53,40 +53,43 @@ struct kz_examiner *kz_examiner_create(const struct kz_known_cluster *known)
     return examiner;
 }
 
-void kz_examiner_destroy(struct kz_examiner *examiner)
+void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *examiner)
 {
     if (examiner == NULL) return;
     kz_digests_destroy(examiner->digests);
     free(examiner);
 }
 
-const struct kz_vouched *kz_examiner_vouched(const struct kz_examiner *examiner)
+const struct kz_vouched *
+kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *examiner)
 {
     return &examiner->vouched;
 }
 
-uint64_t kz_examiner_unvouched(const struct kz_examiner *examiner)
+uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *examiner)
 {
     return examiner->last.entry == examiner->vouched.entry ? 0 : examiner->last.entry;
 }
 
-bool kz_examiner_wants_positions(const struct kz_examiner *examiner,
-                                 const struct kz_machine *machine)
+bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *examiner,
+                                            const struct kz_machine *machine)
 {
     return kz_digests_has_positions(examiner->digests, kz_machine_waiting(machine));
 }
 
-const uint8_t *kz_examiner_cluster(const struct kz_examiner *examiner)
+const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *examiner)
 {
     return examiner->cluster;
 }
 
-const struct kz_checkpoint_fields *kz_examiner_own(const struct kz_examiner *examiner)
+const struct kz_checkpoint_fields *
+kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *examiner)
 {
     return &examiner->own;
 }
 
-const struct kz_vouched *kz_examiner_placed(const struct kz_examiner *examiner)
+const struct kz_vouched *
+kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *examiner)
 {
     return &examiner->placed;
 }
@@ -128,7 +131,8 @@ static struct kz_signers count_signers(const struct members *members,
     return signers;
 }
 
-static enum kz_status check_signatures(const struct kz_examiner *examiner, uint64_t index,
+static enum kz_status check_signatures(const struct kz_checkpoint_verifier *examiner,
+                                       uint64_t index,
                                        const struct kz_checkpoint_fields *checkpoint,
                                        struct kz_signers *out_signers, struct kz_error *error)
 {
@@ -159,8 +163,8 @@ static enum kz_status check_signatures(const struct kz_examiner *examiner, uint6
 
 /* ---- 2. The entries ---- */
 
-static enum kz_status changed(const struct kz_examiner *examiner, uint64_t index, uint64_t at,
-                              struct kz_error *error)
+static enum kz_status changed(const struct kz_checkpoint_verifier *examiner, uint64_t index,
+                              uint64_t at, struct kz_error *error)
 {
     const struct kz_vouched *last = &examiner->last;
     uint64_t from = last->entry == 0 ? 1 : last->checkpoint.at + 1;
@@ -178,7 +182,7 @@ static enum kz_status changed(const struct kz_examiner *examiner, uint64_t index
                         from, at < index ? at : index, index);
 }
 
-static const struct point *find_point(const struct kz_examiner *examiner, uint64_t at)
+static const struct point *find_point(const struct kz_checkpoint_verifier *examiner, uint64_t at)
 {
     for (unsigned i = 0; i < POINTS_KEPT; i++) {
         if (examiner->points[i].at == at) return &examiner->points[i];
@@ -188,7 +192,7 @@ static const struct point *find_point(const struct kz_examiner *examiner, uint64
 
 /* ---- 3. What the rules make of them ---- */
 
-static void note_own(struct kz_examiner *examiner, const struct kz_digest_value *value)
+static void note_own(struct kz_checkpoint_verifier *examiner, const struct kz_digest_value *value)
 {
     const struct point *point = find_point(examiner, value->at);
     struct kz_checkpoint_fields *own = &examiner->own;
@@ -199,7 +203,7 @@ static void note_own(struct kz_examiner *examiner, const struct kz_digest_value 
     if (point != NULL) memcpy(own->root, point->root, KZ_HASH_SIZE);
 }
 
-static enum kz_status check_claim(struct kz_examiner *examiner, uint64_t index,
+static enum kz_status check_claim(struct kz_checkpoint_verifier *examiner, uint64_t index,
                                   const struct kz_digest_fields *claimed, struct kz_error *error)
 {
     struct kz_digest_value own = {.at = 0};
@@ -252,9 +256,9 @@ static bool is_next(const struct members *before, const struct members *now)
 
 /* Finds out whether GOOD, whose signatures are right, vouches: a majority of the cluster file's
  * nodes signed it, or of the voters that were learned, or of those who came next. */
-static bool is_trusted(const struct kz_examiner *examiner, struct kz_vouched *good)
+static bool is_trusted(const struct kz_checkpoint_verifier *examiner, struct kz_vouched *good)
 {
-    const struct kz_known_cluster *known = examiner->known;
+    const struct kz_trusted_cluster *known = examiner->known;
     if (known == NULL) return true;
     if (memcmp(known->id, good->cluster, KZ_ID_SIZE) != 0) return false;
 
@@ -268,8 +272,9 @@ static bool is_trusted(const struct kz_examiner *examiner, struct kz_vouched *go
 
 /* Notes the good CHECKPOINT of POINT. If it vouches, then for the members at its point, too, but
  * not for those of a later membership: nobody signed that yet. */
-static void note_good(struct kz_examiner *examiner, uint64_t index, const struct point *point,
-                      const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
+static void note_good(struct kz_checkpoint_verifier *examiner, uint64_t index,
+                      const struct point *point, const struct kz_checkpoint_fields *checkpoint,
+                      struct kz_signers signers)
 {
     struct kz_vouched *last = &examiner->last;
     last->entry = index;
@@ -283,7 +288,7 @@ static void note_good(struct kz_examiner *examiner, uint64_t index, const struct
     if (checkpoint->queues > 0) examiner->placed = examiner->vouched;
 }
 
-static enum kz_status check_checkpoint(struct kz_examiner *examiner, uint64_t index,
+static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *examiner, uint64_t index,
                                        const struct kz_checkpoint_fields *checkpoint,
                                        const struct kz_digest_fields *claimed,
                                        struct kz_error *error)
@@ -305,7 +310,8 @@ static enum kz_status check_checkpoint(struct kz_examiner *examiner, uint64_t in
 }
 
 /* A membership that names no cluster leaves the one before in force. */
-static void note_members(struct kz_examiner *examiner, const struct kz_membership_fields *members)
+static void note_members(struct kz_checkpoint_verifier *examiner,
+                         const struct kz_membership_fields *members)
 {
     static const uint8_t none[KZ_ID_SIZE];
     if (memcmp(members->cluster, none, KZ_ID_SIZE) != 0)
@@ -319,7 +325,7 @@ static void note_members(struct kz_examiner *examiner, const struct kz_membershi
     }
 }
 
-static void note_point(struct kz_examiner *examiner, const struct kz_examined *entry)
+static void note_point(struct kz_checkpoint_verifier *examiner, const struct kz_examined *entry)
 {
     uint8_t state[KZ_ID_SIZE];
     uint32_t rules = kz_machine_rules(entry->machine);
@@ -335,8 +341,8 @@ static void note_point(struct kz_examiner *examiner, const struct kz_examined *e
     point->members = examiner->members;
 }
 
-enum kz_status kz_examiner_take(struct kz_examiner *examiner, const struct kz_examined *entry,
-                                struct kz_error *error)
+enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *examiner,
+                                           const struct kz_examined *entry, struct kz_error *error)
 {
     const struct kz_digest_fields claimed = kz_digests_claim(entry->entry);
     enum kz_status status = KZ_OK;
@@ -372,7 +378,8 @@ struct saved {
     struct kz_vouched placed;
 };
 
-void kz_examiner_save(const struct kz_examiner *examiner, struct kz_image_writer *writer)
+void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *examiner,
+                                 struct kz_image_writer *writer)
 {
     struct saved saved;
     memset(&saved, 0, sizeof saved);
@@ -390,7 +397,8 @@ void kz_examiner_save(const struct kz_examiner *examiner, struct kz_image_writer
     kz_digests_save(examiner->digests, TAG_EXAMINER, writer);
 }
 
-bool kz_examiner_restore(struct kz_examiner *examiner, struct kz_image_reader *reader)
+bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *examiner,
+                                    struct kz_image_reader *reader)
 {
     const struct saved *saved = kz_image_read(reader, TAG_EXAMINER, sizeof *saved);
     if (saved == NULL || saved->members.count > KZ_MEMBERS_MAX || saved->next_point >= POINTS_KEPT)

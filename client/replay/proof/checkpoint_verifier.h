@@ -10,14 +10,14 @@
  * If 1 holds and 2 does not, an entry was changed, added or removed since, and no earlier than the
  * previous checkpoint's point. A good checkpoint vouches for every entry before it, too. The
  * `digest` entries of older ledgers say the third alone, and nobody signs them. */
-#ifndef KZ_EXAMINER_H
-#define KZ_EXAMINER_H
+#ifndef KZ_PROOF_CHECKPOINT_VERIFIER_H
+#define KZ_PROOF_CHECKPOINT_VERIFIER_H
 
 #include "client/replay/proof/signed_checkpoint.h"
 #include "statemachine/image/image.h"
 #include "statemachine/rules/machine.h"
 
-struct kz_examiner;
+struct kz_checkpoint_verifier;
 
 /* An entry that was just applied. */
 struct kz_examined {
@@ -42,45 +42,51 @@ struct kz_vouched {
  * for a point vouches for the members there, so they may sign the next one, too: a majority of the
  * voters, or of those that one change makes of them. In this way an old file is enough for nodes
  * that were replaced one by one. NULL: the ledger's word counts. Returns: NULL without memory. */
-struct kz_examiner *kz_examiner_create(const struct kz_known_cluster *known);
-void kz_examiner_destroy(struct kz_examiner *examiner); /* NULL is fine */
+struct kz_checkpoint_verifier *
+kz_checkpoint_verifier_create(const struct kz_trusted_cluster *known);
+void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *examiner); /* NULL is fine */
 
 /* Takes the next entry. A checkpoint costs 0.1 ms for each signature.
  * Errors: KZ_CORRUPT (ERROR names the entry, or the range that has it), KZ_NEWER, KZ_NO_MEMORY. */
-enum kz_status kz_examiner_take(struct kz_examiner *examiner, const struct kz_examined *entry,
-                                struct kz_error *error);
+enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *examiner,
+                                           const struct kz_examined *entry, struct kz_error *error);
 
 /* Returns: whether a checkpoint about the entry taken last, a `barrier`, has positions. MACHINE has
  * applied it. */
-bool kz_examiner_wants_positions(const struct kz_examiner *examiner,
-                                 const struct kz_machine *machine);
+bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *examiner,
+                                            const struct kz_machine *machine);
 
 /* Returns: the id of the cluster in force, all zero if the ledger has not named one; valid until
  * the next entry. */
-const uint8_t *kz_examiner_cluster(const struct kz_examiner *examiner);
+const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *examiner);
 
 /* Returns: what the last `digest` or `checkpoint` had to say: its `at`, and the values of that
  * entry here, without signatures. All zero if `at` is none to have such values. Valid until the
  * next entry. */
-const struct kz_checkpoint_fields *kz_examiner_own(const struct kz_examiner *examiner);
+const struct kz_checkpoint_fields *
+kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *examiner);
 
 /* Returns: what vouches for the ledger so far; valid until the next entry. */
-const struct kz_vouched *kz_examiner_vouched(const struct kz_examiner *examiner);
+const struct kz_vouched *
+kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *examiner);
 
 /* Returns: the entry of the last checkpoint if it does not vouch, though the voters that the ledger
  * names signed it; else 0. */
-uint64_t kz_examiner_unvouched(const struct kz_examiner *examiner);
+uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *examiner);
 
 /* Returns: the last one that vouched and has positions, in the same way. */
-const struct kz_vouched *kz_examiner_placed(const struct kz_examiner *examiner);
+const struct kz_vouched *
+kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *examiner);
 
 /* ---- In an image of the state, so that who starts there goes on examining ---- */
 
 /* Writes what EXAMINER noted, learned voters apart: it has no file. Allocates nothing. */
-void kz_examiner_save(const struct kz_examiner *examiner, struct kz_image_writer *writer);
+void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *examiner,
+                                 struct kz_image_writer *writer);
 
 /* Reads that into EXAMINER, which is new. Returns: false if it is damaged, or of another version of
  * the program; READER knows why. Then only destroy EXAMINER. */
-bool kz_examiner_restore(struct kz_examiner *examiner, struct kz_image_reader *reader);
+bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *examiner,
+                                    struct kz_image_reader *reader);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the lines of a proof. Each value has one spelling. Failure is sticky: after it nothing is
  * read, and who reads checks only once. */
-#ifndef KZ_PROOF_READER_H
-#define KZ_PROOF_READER_H
+#ifndef KZ_PROOF_PROOF_READER_H
+#define KZ_PROOF_PROOF_READER_H
 
 #include "log/merkle/proof.h"
 

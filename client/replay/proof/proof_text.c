@@ -172,7 +172,7 @@ static bool leads_to_root(const struct kz_proof_text *proof)
 }
 
 enum kz_status kz_proof_text_check(const struct kz_proof_text *proof,
-                                   const struct kz_known_cluster *known,
+                                   const struct kz_trusted_cluster *known,
                                    struct kz_signers *out_signers, struct kz_error *error)
 {
     enum kz_status status =

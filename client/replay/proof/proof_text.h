@@ -21,8 +21,8 @@
  *   <the signed checkpoint>
  *
  * A signed checkpoint alone is a proof of the whole ledger up to its entry. */
-#ifndef KZ_PROOF_TEXT_H
-#define KZ_PROOF_TEXT_H
+#ifndef KZ_PROOF_PROOF_TEXT_H
+#define KZ_PROOF_PROOF_TEXT_H
 
 #include "client/replay/proof/signed_checkpoint.h"
 #include "log/merkle/positions.h"
@@ -67,7 +67,7 @@ enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proo
 /* Checks all that PROOF says, by the keys of KNOWN. Errors: those of kz_signed_checkpoint_check();
  * KZ_CORRUPT when the hashes do not lead to what was signed; KZ_NO_MEMORY. */
 enum kz_status kz_proof_text_check(const struct kz_proof_text *proof,
-                                   const struct kz_known_cluster *known,
+                                   const struct kz_trusted_cluster *known,
                                    struct kz_signers *out_signers, struct kz_error *error);
 
 #endif

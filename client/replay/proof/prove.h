@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Makes proofs from a ledger and a state, for auditors, followers and gateways. */
-#ifndef KZ_PROVE_H
-#define KZ_PROVE_H
+#ifndef KZ_PROOF_PROVE_H
+#define KZ_PROOF_PROVE_H
 
 #include "client/replay/proof/proof_text.h"
 #include "log/tlog_tiles.h"

@@ -128,10 +128,10 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
 
 /* What became of the signatures. */
 struct tally {
-    uint64_t signers[KZ_KNOWN_NODES_MAX]; /* ids, each once */
+    uint64_t signers[KZ_TRUSTED_NODES_MAX]; /* ids, each once */
     unsigned count;
     unsigned known; /* signatures by keys of the cluster file, retired ones too */
-    const struct kz_known_node *retired; /* signed after its last index */
+    const struct kz_trusted_node *retired; /* signed after its last index */
 };
 
 static void note_signer(struct tally *tally, uint64_t id)
@@ -147,19 +147,19 @@ bool kz_signers_are_majority(const struct kz_signers *signers)
     return signers->nodes > 0 && 2 * signers->signers > signers->nodes;
 }
 
-static bool may_sign(const struct kz_known_node *node, uint64_t at)
+static bool may_sign(const struct kz_trusted_node *node, uint64_t at)
 {
     return node->until == 0 || at <= node->until;
 }
 
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
-                                   const struct kz_known_cluster *known)
+                                   const struct kz_trusted_cluster *known)
 {
     struct tally tally = {.count = 0};
     struct kz_signers signers = {0};
 
     for (unsigned i = 0; i < known->count; i++) {
-        const struct kz_known_node *node = &known->nodes[i];
+        const struct kz_trusted_node *node = &known->nodes[i];
         signers.nodes += node->until == 0;
         for (unsigned j = 0; j < checkpoint->count && may_sign(node, checkpoint->at); j++) {
             if (memcmp(checkpoint->signatures[j].key, node->key, KZ_KEY_SIZE) == 0)
@@ -172,7 +172,7 @@ struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint
 
 /* Looks for a signature by the key of NODE. Returns: false if it is there and wrong. */
 static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char *text,
-                       size_t text_size, const struct kz_known_node *node, struct tally *tally)
+                       size_t text_size, const struct kz_trusted_node *node, struct tally *tally)
 {
     char name[NAME_SIZE + 1];
     uint8_t key_id[KZ_KEY_ID_SIZE];
@@ -218,7 +218,7 @@ static enum kz_status too_few(const struct kz_signed_checkpoint *checkpoint,
 }
 
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
-                                          const struct kz_known_cluster *known,
+                                          const struct kz_trusted_cluster *known,
                                           struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
@@ -235,7 +235,7 @@ enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *che
                             kz_hex_write(known->id, KZ_ID_SIZE, other));
     }
     for (unsigned i = 0; i < known->count; i++) {
-        const struct kz_known_node *node = &known->nodes[i];
+        const struct kz_trusted_node *node = &known->nodes[i];
         signers.nodes += node->until == 0;
         if (check_node(checkpoint, text, size, node, &tally)) continue;
         return kz_error_set(error, KZ_CORRUPT,

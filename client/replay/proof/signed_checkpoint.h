@@ -7,8 +7,8 @@
  *
  * A key's id is the beginning of the SHA-256 of the name, a newline, the byte 1 and the public key.
  * Whoever checks needs a cluster file and nothing else. */
-#ifndef KZ_SIGNED_CHECKPOINT_H
-#define KZ_SIGNED_CHECKPOINT_H
+#ifndef KZ_PROOF_SIGNED_CHECKPOINT_H
+#define KZ_PROOF_SIGNED_CHECKPOINT_H
 
 #include "client/lib/trust/cluster_file.h"
 #include "client/replay/proof/proof_reader.h"
@@ -40,7 +40,7 @@ bool kz_signers_are_majority(const struct kz_signers *signers);
 /* Counts the nodes of KNOWN whose keys stand among CHECKPOINT's signatures, which are right. A
  * retired key counts up to its last index. */
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
-                                   const struct kz_known_cluster *known);
+                                   const struct kz_trusted_cluster *known);
 
 /* Writes CHECKPOINT of CLUSTER, and a closing zero. Returns: the size without the zero. */
 size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
@@ -57,7 +57,7 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
  * count: KZ_MISMATCH (it is of another cluster), KZ_CORRUPT (a signature is wrong, or there are too
  * few). OUT_SIGNERS is filled in unless there is a mismatch. */
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
-                                          const struct kz_known_cluster *known,
+                                          const struct kz_trusted_cluster *known,
                                           struct kz_signers *out_signers, struct kz_error *error);
 
 #endif

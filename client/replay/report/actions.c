@@ -12,8 +12,8 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_BEFORE;
 }
 
-bool kz_deeds_kindergarten(const struct kz_machine *machine, uint32_t number,
-                           struct kz_kindergarten_fields *out_kindergarten)
+bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten)
 {
     if (number == 0) return false;
     for (uint32_t place = 1; kz_machine_kindergarten_at(machine, place, out_kindergarten); place++)
@@ -30,14 +30,14 @@ static uint8_t paper_of(const uint8_t evidence[static KZ_ID_SIZE])
 }
 
 /* A privilege needs a paper. */
-static void take_category(struct kz_deed *deed, uint8_t category,
+static void take_category(struct kz_action *deed, uint8_t category,
                           const uint8_t evidence[static KZ_ID_SIZE])
 {
     deed->after = category;
     if (category != KZ_GENERAL) deed->paper = paper_of(evidence);
 }
 
-static void take_fields(struct kz_deed *deed, const struct kz_entry *entry)
+static void take_fields(struct kz_action *deed, const struct kz_entry *entry)
 {
     switch (entry->type) {
     case KZ_TERRITORY: deed->territory = entry->territory.territory; break;
@@ -93,14 +93,14 @@ static struct kz_machine_standing standing_before(const struct kz_machine *machi
 }
 
 /* Adds what is known of the deed's application. Returns: false without memory. */
-static bool take_application(struct kz_deeds *deeds, const struct kz_machine *machine,
-                             struct kz_deed *deed)
+static bool take_application(struct kz_actions *deeds, const struct kz_machine *machine,
+                             struct kz_action *deed)
 {
     struct kz_application_view view;
     if (deed->application == 0) return true;
     if (!kz_machine_application(machine, deed->application, &view)) return true;
     struct kz_machine_standing before = standing_before(machine, &view);
-    uint32_t *referral = kz_counts_at(&deeds->referrals, (uint32_t)deed->application);
+    uint32_t *referral = kz_count_map_at(&deeds->referrals, (uint32_t)deed->application);
     if (referral == NULL) return false;
 
     deed->territory = view.queue.territory;
@@ -111,24 +111,24 @@ static bool take_application(struct kz_deeds *deeds, const struct kz_machine *ma
     return true;
 }
 
-static void take_place(const struct kz_machine *machine, struct kz_deed *deed)
+static void take_place(const struct kz_machine *machine, struct kz_action *deed)
 {
     struct kz_kindergarten_fields kindergarten;
     struct kz_territory_fields territory = {0};
     struct kz_policy_fields policy;
     if (deed->territory == 0 && deed->kindergarten != 0 &&
-        kz_deeds_kindergarten(machine, deed->kindergarten, &kindergarten))
+        kz_actions_kindergarten(machine, deed->kindergarten, &kindergarten))
         deed->territory = kindergarten.territory;
     if (!kz_machine_territory(machine, deed->territory, &territory, &policy))
         (void)kz_machine_territory_at(machine, 1, &territory, &policy);
     deed->utc_offset_minutes = territory.utc_offset_minutes;
 }
 
-bool kz_deeds_read(struct kz_deeds *deeds, const struct kz_machine *machine,
-                   const struct kz_entry *entry, enum kz_result result,
-                   const struct kz_actor_fields *writer, struct kz_deed *out_deed)
+bool kz_actions_read(struct kz_actions *deeds, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result,
+                     const struct kz_actor_fields *writer, struct kz_action *out_deed)
 {
-    struct kz_deed deed = {
+    struct kz_action deed = {
         .index = kz_machine_applied(machine),
         .time = entry->time,
         .type = (uint8_t)entry->type,
@@ -148,7 +148,7 @@ bool kz_deeds_read(struct kz_deeds *deeds, const struct kz_machine *machine,
     return true;
 }
 
-void kz_deeds_finish(struct kz_deeds *deeds)
+void kz_actions_finish(struct kz_actions *deeds)
 {
-    kz_counts_finish(&deeds->referrals);
+    kz_count_map_finish(&deeds->referrals);
 }

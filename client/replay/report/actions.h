@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an entry did, and who wrote it: the facts of one row for people. */
-#ifndef KZ_DEEDS_H
-#define KZ_DEEDS_H
+#ifndef KZ_REPORT_ACTIONS_H
+#define KZ_REPORT_ACTIONS_H
 
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
@@ -24,7 +24,7 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
 enum kz_paper_shown { KZ_NO_PAPER_NEEDED, KZ_PAPER_SHOWN, KZ_PAPER_MISSING };
 
 /* A number that is 0 is not told. */
-struct kz_deed {
+struct kz_action {
     uint64_t index;
     int64_t time;
     int32_t utc_offset_minutes; /* of its territory, else of the ledger's first */
@@ -45,20 +45,20 @@ struct kz_deed {
 };
 
 /* What has to be remembered from one entry to the next. Zero is the state before the first. */
-struct kz_deeds {
+struct kz_actions {
     bool has_actors;
-    struct kz_counts referrals; /* application → kindergarten */
+    struct kz_count_map referrals; /* application → kindergarten */
 };
 
 /* Reads ENTRY, the last that MACHINE applied, with its RESULT. WRITER: as above. Returns: false
  * without memory. */
-bool kz_deeds_read(struct kz_deeds *deeds, const struct kz_machine *machine,
-                   const struct kz_entry *entry, enum kz_result result,
-                   const struct kz_actor_fields *writer, struct kz_deed *out_deed);
-void kz_deeds_finish(struct kz_deeds *deeds);
+bool kz_actions_read(struct kz_actions *deeds, const struct kz_machine *machine,
+                     const struct kz_entry *entry, enum kz_result result,
+                     const struct kz_actor_fields *writer, struct kz_action *out_deed);
+void kz_actions_finish(struct kz_actions *deeds);
 
 /* Finds the kindergarten NUMBER. Returns: false when there is none. O(kindergartens). */
-bool kz_deeds_kindergarten(const struct kz_machine *machine, uint32_t number,
-                           struct kz_kindergarten_fields *out_kindergarten);
+bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
+                             struct kz_kindergarten_fields *out_kindergarten);
 
 #endif

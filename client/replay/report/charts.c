@@ -15,14 +15,14 @@
 
 /* ---- Bars ---- */
 
-static void write_share(const struct kz_paper *paper, const char *name, uint64_t share)
+static void write_share(const struct kz_html *paper, const char *name, uint64_t share)
 {
     (void)fprintf(paper->out, " %s=\"%" PRIu64 ".%02" PRIu64 "%%\"", name, share / 100,
                   share % 100);
 }
 
-void kz_picture_bar(const struct kz_paper *paper, const struct kz_part *parts, size_t count,
-                    int height, bool is_labelled)
+void kz_chart_bar(const struct kz_html *paper, const struct kz_part *parts, size_t count,
+                  int height, bool is_labelled)
 {
     uint64_t sum = 0;
     uint64_t before = 0;
@@ -42,7 +42,7 @@ void kz_picture_bar(const struct kz_paper *paper, const struct kz_part *parts, s
         (void)fputs("/>\n", paper->out);
         if (!is_labelled || width < LABELLED_MIN) continue;
         char text[KZ_PHRASE_SIZE];
-        kz_paper_share(paper, parts[i].value, sum, text);
+        kz_html_share(paper, parts[i].value, sum, text);
         (void)fprintf(paper->out, "<text class=\"on%d\" y=\"%d\"", parts[i].tone, height / 2 + 6);
         write_share(paper, "x", from + width / 2);
         (void)fprintf(paper->out, ">%s</text>\n", text);
@@ -50,7 +50,7 @@ void kz_picture_bar(const struct kz_paper *paper, const struct kz_part *parts, s
     (void)fputs("</svg>\n", paper->out);
 }
 
-void kz_picture_tone(const struct kz_paper *paper, int tone)
+void kz_chart_tone(const struct kz_html *paper, int tone)
 {
     (void)fprintf(paper->out,
                   "<svg class=\"tone\" width=\"16\" height=\"16\" aria-hidden=\"true\">"
@@ -58,20 +58,20 @@ void kz_picture_tone(const struct kz_paper *paper, int tone)
                   tone);
 }
 
-void kz_picture_key(const struct kz_paper *paper, int tone, const char *group, const char *name)
+void kz_chart_key(const struct kz_html *paper, int tone, const char *group, const char *name)
 {
     char text[KZ_SENTENCE_SIZE];
     kz_catalogue_say(paper->catalogue, group, name, NULL, 0, text, sizeof text);
     (void)fputs("<span class=\"key\">", paper->out);
-    kz_picture_tone(paper, tone);
-    kz_paper_put(paper, "span", text);
+    kz_chart_tone(paper, tone);
+    kz_html_put(paper, "span", text);
     (void)fputs("</span>\n", paper->out);
 }
 
 /* ---- Columns ---- */
 
 /* Draws the column at X, of WIDTH (both of WHOLE), where MAX is the highest. */
-static void draw_column(const struct kz_paper *paper, const struct kz_column *column, uint64_t x,
+static void draw_column(const struct kz_html *paper, const struct kz_column *column, uint64_t x,
                         uint64_t width, uint64_t max)
 {
     uint64_t sum = column->lower + column->upper;
@@ -93,7 +93,7 @@ static void draw_column(const struct kz_paper *paper, const struct kz_column *co
         (void)fputs("/>\n", paper->out);
     }
     char number[KZ_PHRASE_SIZE];
-    kz_paper_number(paper, sum, number);
+    kz_html_number(paper, sum, number);
     (void)fprintf(paper->out, "<text class=\"value%s\" y=\"%" PRIu64 "\"", sum == max ? " top" : "",
                   bottom - whole - 6);
     write_share(paper, "x", x + width / 2);
@@ -103,8 +103,7 @@ static void draw_column(const struct kz_paper *paper, const struct kz_column *co
     (void)fprintf(paper->out, ">%s</text>\n", column->label);
 }
 
-void kz_picture_columns(const struct kz_paper *paper, const struct kz_column *columns,
-                        uint32_t count)
+void kz_chart_columns(const struct kz_html *paper, const struct kz_column *columns, uint32_t count)
 {
     uint64_t max = 0;
     for (uint32_t i = 0; i < count; i++) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Pictures as inline SVG. Widths are shares of the page's own, so text keeps its size on a phone
  * and on paper. style.css gives the tones. */
-#ifndef KZ_PICTURES_H
-#define KZ_PICTURES_H
+#ifndef KZ_REPORT_CHARTS_H
+#define KZ_REPORT_CHARTS_H
 
 #include "client/replay/report/html_writer.h"
 
@@ -18,14 +18,14 @@ struct kz_part {
 
 /* Draws a bar, HEIGHT pixels high, of COUNT parts. Parts that have room for it carry their share if
  * IS_LABELLED. */
-void kz_picture_bar(const struct kz_paper *paper, const struct kz_part *parts, size_t count,
-                    int height, bool is_labelled);
+void kz_chart_bar(const struct kz_html *paper, const struct kz_part *parts, size_t count,
+                  int height, bool is_labelled);
 
 /* Draws the small square that stands for a tone in a legend. */
-void kz_picture_tone(const struct kz_paper *paper, int tone);
+void kz_chart_tone(const struct kz_html *paper, int tone);
 
 /* Writes what a tone stands for: its square, and the sentence NAME of GROUP. */
-void kz_picture_key(const struct kz_paper *paper, int tone, const char *group, const char *name);
+void kz_chart_key(const struct kz_html *paper, int tone, const char *group, const char *name);
 
 struct kz_column {
     char label[KZ_PHRASE_SIZE];
@@ -34,7 +34,6 @@ struct kz_column {
 };
 
 /* Draws up to KZ_COLUMNS_MAX columns, with their sums above them. */
-void kz_picture_columns(const struct kz_paper *paper, const struct kz_column *columns,
-                        uint32_t count);
+void kz_chart_columns(const struct kz_html *paper, const struct kz_column *columns, uint32_t count);
 
 #endif

@@ -9,7 +9,7 @@
 #define CAPACITY_MIN 64
 
 /* Returns: the cell of KEY, or the empty one where it belongs. */
-static struct kz_count *find(const struct kz_counts *counts, uint32_t key)
+static struct kz_count *find(const struct kz_count_map *counts, uint32_t key)
 {
     uint32_t mask = counts->capacity - 1;
     uint32_t place = (uint32_t)((key * UINT64_C(0x9e3779b97f4a7c15)) >> 32) & mask;
@@ -19,13 +19,13 @@ static struct kz_count *find(const struct kz_counts *counts, uint32_t key)
 }
 
 /* Makes room for as many values again as there are now, without those that are 0. */
-static bool grow(struct kz_counts *counts)
+static bool grow(struct kz_count_map *counts)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < counts->capacity; i++)
         kept += counts->cells[i].value != 0;
 
-    struct kz_counts larger = {.capacity = CAPACITY_MIN};
+    struct kz_count_map larger = {.capacity = CAPACITY_MIN};
     while (larger.capacity / 4 < kept)
         larger.capacity *= 2;
     larger.cells = calloc(larger.capacity, sizeof *larger.cells);
@@ -41,7 +41,7 @@ static bool grow(struct kz_counts *counts)
     return true;
 }
 
-uint32_t *kz_counts_at(struct kz_counts *counts, uint32_t key)
+uint32_t *kz_count_map_at(struct kz_count_map *counts, uint32_t key)
 {
     KZ_ASSERT(key != 0);
     if (counts->used >= counts->capacity / 2 && !grow(counts)) return NULL;
@@ -53,8 +53,8 @@ uint32_t *kz_counts_at(struct kz_counts *counts, uint32_t key)
     return &cell->value;
 }
 
-void kz_counts_finish(struct kz_counts *counts)
+void kz_count_map_finish(struct kz_count_map *counts)
 {
     free(counts->cells);
-    *counts = (struct kz_counts){0};
+    *counts = (struct kz_count_map){0};
 }

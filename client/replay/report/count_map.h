@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A number for each key: a hash table with open addressing. Values that are 0 take no room for
  * long: they are dropped whenever the table grows. */
-#ifndef KZ_COUNTS_H
-#define KZ_COUNTS_H
+#ifndef KZ_REPORT_COUNT_MAP_H
+#define KZ_REPORT_COUNT_MAP_H
 
 #include <stdint.h>
 
@@ -12,7 +12,7 @@ struct kz_count {
 };
 
 /* Zero is an empty table. */
-struct kz_counts {
+struct kz_count_map {
     struct kz_count *cells;
     uint32_t used;
     uint32_t capacity; /* a power of two, or 0 */
@@ -20,7 +20,7 @@ struct kz_counts {
 
 /* Finds the value of KEY, which is not 0; a new one is 0. The pointer is valid until the next call.
  * Returns: NULL without memory. */
-uint32_t *kz_counts_at(struct kz_counts *counts, uint32_t key);
-void kz_counts_finish(struct kz_counts *counts);
+uint32_t *kz_count_map_at(struct kz_count_map *counts, uint32_t key);
+void kz_count_map_finish(struct kz_count_map *counts);
 
 #endif

@@ -15,23 +15,23 @@
 
 enum { FREE_DAY = 1, WORKING_DAY = 2 };
 
-const char *kz_notice_name(enum kz_notice_kind kind)
+const char *kz_finding_name(enum kz_finding_kind kind)
 {
-    static const char *const names[KZ_NOTICE_END] = {
-        [KZ_NOTICE_OLD_DATE] = "old_date",
-        [KZ_NOTICE_NO_PAPER] = "no_paper",
-        [KZ_NOTICE_OFF_HOURS] = "off_hours",
-        [KZ_NOTICE_REDATED] = "redated",
-        [KZ_NOTICE_RESTORED] = "restored",
-        [KZ_NOTICE_TWINS] = "twins",
-        [KZ_NOTICE_REVOKED] = "revoked",
-        [KZ_NOTICE_EXTENDED] = "extended",
-        [KZ_NOTICE_TAKEN_BACK] = "taken_back",
-        [KZ_NOTICE_DECLINED] = "declined",
-        [KZ_NOTICE_NOT_ALLOWED] = "not_allowed",
-        [KZ_NOTICE_REFUSED] = "refused",
-        [KZ_NOTICE_CLOCK_REFUSED] = "clock_refused",
-        [KZ_NOTICE_CLOCK_CHANGED] = "clock_changed",
+    static const char *const names[KZ_FINDING_END] = {
+        [KZ_FINDING_OLD_DATE] = "old_date",
+        [KZ_FINDING_NO_PAPER] = "no_paper",
+        [KZ_FINDING_OFF_HOURS] = "off_hours",
+        [KZ_FINDING_REDATED] = "redated",
+        [KZ_FINDING_RESTORED] = "restored",
+        [KZ_FINDING_TWINS] = "twins",
+        [KZ_FINDING_REVOKED] = "revoked",
+        [KZ_FINDING_EXTENDED] = "extended",
+        [KZ_FINDING_TAKEN_BACK] = "taken_back",
+        [KZ_FINDING_DECLINED] = "declined",
+        [KZ_FINDING_NOT_ALLOWED] = "not_allowed",
+        [KZ_FINDING_REFUSED] = "refused",
+        [KZ_FINDING_CLOCK_REFUSED] = "clock_refused",
+        [KZ_FINDING_CLOCK_CHANGED] = "clock_changed",
     };
     return names[kind];
 }
@@ -40,23 +40,24 @@ const char *kz_notice_name(enum kz_notice_kind kind)
 
 /* What one deed is looked at with. A failed allocation is remembered, and told in the end. */
 struct look {
-    struct kz_notices *notices;
+    struct kz_findings *notices;
     const struct kz_machine *machine;
     const struct kz_entry *entry;
-    const struct kz_deed *deed;
+    const struct kz_action *deed;
     uint32_t kinds;
     bool failed;
 };
 
-static void mark(struct look *look, enum kz_notice_kind kind)
+static void mark(struct look *look, enum kz_finding_kind kind)
 {
     look->kinds |= UINT32_C(1) << kind;
 }
 
 /* Sets the number of KEY. Returns: the one before it. */
-static uint32_t exchange(struct look *look, struct kz_counts *counts, uint32_t key, uint32_t number)
+static uint32_t exchange(struct look *look, struct kz_count_map *counts, uint32_t key,
+                         uint32_t number)
 {
-    uint32_t *value = kz_counts_at(counts, key);
+    uint32_t *value = kz_count_map_at(counts, key);
     look->failed |= value == NULL;
     if (value == NULL) return 0;
     uint32_t before = *value;
@@ -64,9 +65,9 @@ static uint32_t exchange(struct look *look, struct kz_counts *counts, uint32_t k
     return before;
 }
 
-static uint32_t read(struct look *look, struct kz_counts *counts, uint32_t key)
+static uint32_t read(struct look *look, struct kz_count_map *counts, uint32_t key)
 {
-    const uint32_t *value = kz_counts_at(counts, key);
+    const uint32_t *value = kz_count_map_at(counts, key);
     look->failed |= value == NULL;
     return value == NULL ? 0 : *value;
 }
@@ -83,31 +84,31 @@ static bool is_working_time(struct look *look)
 /* An application or a category, which may be a privilege. */
 static void look_at_category(struct look *look)
 {
-    const struct kz_deed *deed = look->deed;
+    const struct kz_action *deed = look->deed;
     if (deed->after == KZ_GENERAL || read(look, &look->notices->begun, deed->territory) == 0)
         return;
-    if (deed->paper == KZ_PAPER_MISSING) mark(look, KZ_NOTICE_NO_PAPER);
-    if (!is_working_time(look)) mark(look, KZ_NOTICE_OFF_HOURS);
+    if (deed->paper == KZ_PAPER_MISSING) mark(look, KZ_FINDING_NO_PAPER);
+    if (!is_working_time(look)) mark(look, KZ_FINDING_OFF_HOURS);
 }
 
 static void look_at_application(struct look *look)
 {
     int32_t minutes = 0;
-    const struct kz_deed *deed = look->deed;
-    struct kz_counts *begun = &look->notices->begun;
+    const struct kz_action *deed = look->deed;
+    struct kz_count_map *begun = &look->notices->begun;
     if (!look->entry->application.has_applied_at) {
         (void)exchange(look, begun, deed->territory, 1);
     } else if (read(look, begun, deed->territory) != 0 &&
                kz_date_at(deed->applied_at, deed->utc_offset_minutes, &minutes) <
                    kz_date_at(deed->time, deed->utc_offset_minutes, &minutes)) {
-        mark(look, KZ_NOTICE_OLD_DATE);
+        mark(look, KZ_FINDING_OLD_DATE);
     }
     look_at_category(look);
 }
 
 static void look_at_places(struct look *look)
 {
-    struct kz_notices *notices = look->notices;
+    struct kz_findings *notices = look->notices;
     const struct kz_places_fields *places = &look->entry->places;
     uint32_t now = (uint32_t)(look->deed->time / 1000);
     uint32_t home = read(look, &notices->homes, places->kindergarten);
@@ -121,7 +122,7 @@ static void look_at_places(struct look *look)
         (void)exchange(look, &notices->reported, key, now);
     } else {
         uint32_t before = read(look, &notices->reported, key);
-        if (before != 0 && now - before < DAY_S) mark(look, KZ_NOTICE_TAKEN_BACK);
+        if (before != 0 && now - before < DAY_S) mark(look, KZ_FINDING_TAKEN_BACK);
     }
 }
 
@@ -136,15 +137,15 @@ static void look_at_clock(struct look *look)
     if (before == 0 || before == offset) return;
     if (!kz_machine_territory(look->machine, look->deed->territory, &territory, &policy)) return;
     (void)kz_date_at(look->deed->time, (int32_t)before - OFFSET_SHIFT, &minutes);
-    if (minutes >= policy.morning && minutes < policy.evening) mark(look, KZ_NOTICE_CLOCK_CHANGED);
+    if (minutes >= policy.morning && minutes < policy.evening) mark(look, KZ_FINDING_CLOCK_CHANGED);
 }
 
 static void look_at_decline(struct look *look)
 {
-    struct kz_counts *declined = &look->notices->declined;
+    struct kz_count_map *declined = &look->notices->declined;
     uint32_t count = read(look, declined, (uint32_t)look->deed->application) + 1;
     (void)exchange(look, declined, (uint32_t)look->deed->application, count);
-    if (count >= REFERRALS) mark(look, KZ_NOTICE_DECLINED);
+    if (count >= REFERRALS) mark(look, KZ_FINDING_DECLINED);
 }
 
 static void look_at_accepted(struct look *look)
@@ -158,86 +159,86 @@ static void look_at_accepted(struct look *look)
         break;
     case KZ_APPLICATION: look_at_application(look); break;
     case KZ_RECLASSIFY: look_at_category(look); break;
-    case KZ_REINSTATE: mark(look, KZ_NOTICE_RESTORED); break;
+    case KZ_REINSTATE: mark(look, KZ_FINDING_RESTORED); break;
     case KZ_DECLINE: look_at_decline(look); break;
     case KZ_VACANCY:
     case KZ_RETRACT: look_at_places(look); break;
-    case KZ_TWIN: mark(look, KZ_NOTICE_TWINS); break;
-    case KZ_EXTEND: mark(look, KZ_NOTICE_EXTENDED); break;
-    case KZ_REVOKE: mark(look, KZ_NOTICE_REVOKED); break;
-    case KZ_REDATE: mark(look, KZ_NOTICE_REDATED); break;
+    case KZ_TWIN: mark(look, KZ_FINDING_TWINS); break;
+    case KZ_EXTEND: mark(look, KZ_FINDING_EXTENDED); break;
+    case KZ_REVOKE: mark(look, KZ_FINDING_REVOKED); break;
+    case KZ_REDATE: mark(look, KZ_FINDING_REDATED); break;
     default: break;
     }
 }
 
 static void look_at(struct look *look)
 {
-    const struct kz_deed *deed = look->deed;
+    const struct kz_action *deed = look->deed;
     if (deed->result == KZ_RESULT_OK)
         look_at_accepted(look);
     else if (deed->author == KZ_AUTHOR_CLOCK)
-        mark(look, KZ_NOTICE_CLOCK_REFUSED);
+        mark(look, KZ_FINDING_CLOCK_REFUSED);
     else if (deed->result == KZ_RESULT_NOT_ALLOWED)
-        mark(look, KZ_NOTICE_NOT_ALLOWED);
+        mark(look, KZ_FINDING_NOT_ALLOWED);
     else if (deed->result != KZ_RESULT_REPEATED)
-        mark(look, KZ_NOTICE_REFUSED);
+        mark(look, KZ_FINDING_REFUSED);
 }
 
 /* ---- Keeping ---- */
 
 /* Finds the notice that DEED belongs to, or begins one. Returns: NULL without memory. */
-static struct kz_notice *find(struct kz_notices *notices, enum kz_notice_kind kind,
-                              const struct kz_deed *deed)
+static struct kz_finding *find(struct kz_findings *notices, enum kz_finding_kind kind,
+                               const struct kz_action *deed)
 {
     for (size_t i = 0; i < notices->count; i++) {
-        struct kz_notice *notice = &notices->list[i];
-        const struct kz_deed *first = &notice->deeds[0];
+        struct kz_finding *notice = &notices->list[i];
+        const struct kz_action *first = &notice->deeds[0];
         if (notice->kind == kind && first->author == deed->author && first->actor == deed->actor &&
             first->type == deed->type && first->result == deed->result)
             return notice;
     }
-    struct kz_notice *list = realloc(notices->list, (notices->count + 1) * sizeof *list);
+    struct kz_finding *list = realloc(notices->list, (notices->count + 1) * sizeof *list);
     if (list == NULL) return NULL;
     notices->list = list;
-    list[notices->count] = (struct kz_notice){.kind = kind};
+    list[notices->count] = (struct kz_finding){.kind = kind};
     return &list[notices->count++];
 }
 
-bool kz_notices_take(struct kz_notices *notices, const struct kz_machine *machine,
-                     const struct kz_entry *entry, enum kz_result result,
-                     const struct kz_actor_fields *writer, struct kz_deed *out_deed,
-                     uint32_t *out_kinds)
+bool kz_findings_take(struct kz_findings *notices, const struct kz_machine *machine,
+                      const struct kz_entry *entry, enum kz_result result,
+                      const struct kz_actor_fields *writer, struct kz_action *out_deed,
+                      uint32_t *out_kinds)
 {
-    if (!kz_deeds_read(&notices->deeds, machine, entry, result, writer, out_deed)) return false;
+    if (!kz_actions_read(&notices->deeds, machine, entry, result, writer, out_deed)) return false;
     struct look look = {notices, machine, entry, out_deed, 0, false};
     look_at(&look);
     bool is_kept = notices->territory == 0 || notices->territory == out_deed->territory;
-    for (enum kz_notice_kind kind = 0; kind < KZ_NOTICE_END; kind++) {
+    for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         if (!is_kept || (look.kinds >> kind & 1) == 0) continue;
-        struct kz_notice *notice = find(notices, kind, out_deed);
+        struct kz_finding *notice = find(notices, kind, out_deed);
         if (notice == NULL) return false;
-        if (notice->count < KZ_NOTICE_DEEDS) notice->deeds[notice->count] = *out_deed;
+        if (notice->count < KZ_FINDING_DEEDS) notice->deeds[notice->count] = *out_deed;
         notice->count++;
     }
     *out_kinds = look.kinds;
     return !look.failed;
 }
 
-void kz_notices_begin(struct kz_notices *notices)
+void kz_findings_begin(struct kz_findings *notices)
 {
     free(notices->list);
     notices->list = NULL;
     notices->count = 0;
 }
 
-void kz_notices_finish(struct kz_notices *notices)
+void kz_findings_finish(struct kz_findings *notices)
 {
-    kz_notices_begin(notices);
-    kz_deeds_finish(&notices->deeds);
-    kz_counts_finish(&notices->begun);
-    kz_counts_finish(&notices->offsets);
-    kz_counts_finish(&notices->days);
-    kz_counts_finish(&notices->homes);
-    kz_counts_finish(&notices->reported);
-    kz_counts_finish(&notices->declined);
+    kz_findings_begin(notices);
+    kz_actions_finish(&notices->deeds);
+    kz_count_map_finish(&notices->begun);
+    kz_count_map_finish(&notices->offsets);
+    kz_count_map_finish(&notices->days);
+    kz_count_map_finish(&notices->homes);
+    kz_count_map_finish(&notices->reported);
+    kz_count_map_finish(&notices->declined);
 }

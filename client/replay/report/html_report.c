@@ -11,13 +11,13 @@
 #define DASH       "<path d=\"M4 12h16\"/>"
 #define CROSS      "<path d=\"M5 5l14 14M19 5L5 19\"/>"
 
-static void write_head(const struct kz_paper *paper, const char *language)
+static void write_head(const struct kz_html *paper, const char *language)
 {
     (void)fprintf(paper->out,
                   "<!DOCTYPE html>\n<html lang=\"%s\">\n<meta charset=\"utf-8\">\n"
                   "<meta name=\"viewport\" content=\"width=device-width\">\n",
                   language);
-    kz_paper_say(paper, "title", "title");
+    kz_html_say(paper, "title", "title");
     (void)fputs("<style>\n", paper->out);
     (void)fwrite(style, 1, sizeof style, paper->out);
     (void)fputs("</style>\n", paper->out);
@@ -26,7 +26,7 @@ static void write_head(const struct kz_paper *paper, const char *language)
 /* ---- The verdict ---- */
 
 /* Writes the time of an entry by the clock of the first territory. */
-static void write_time(const struct kz_paper *paper, const struct kz_findings *findings,
+static void write_time(const struct kz_html *paper, const struct kz_report_data *findings,
                        const char *name, int64_t time)
 {
     char date[KZ_PHRASE_SIZE];
@@ -35,30 +35,30 @@ static void write_time(const struct kz_paper *paper, const struct kz_findings *f
     struct kz_policy_fields policy;
     (void)kz_machine_territory_at(findings->machine, 1, &territory, &policy);
     int32_t minutes = 0;
-    kz_paper_date(paper, kz_date_at(time, territory.utc_offset_minutes, &minutes), date);
+    kz_html_date(paper, kz_date_at(time, territory.utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
     const struct kz_filling fillings[] = {{"date", date}, {"hour", hour}};
-    kz_paper_fill(paper, "p", name, fillings, 2);
+    kz_html_fill(paper, "p", name, fillings, 2);
 }
 
 /* Writes one thing that was checked: a sign, what, and a detail with a number. */
-static void write_check(const struct kz_paper *paper, const char *class, const char *sign,
+static void write_check(const struct kz_html *paper, const char *class, const char *sign,
                         const char *name, const char *detail, uint64_t number)
 {
     (void)fprintf(paper->out,
                   "<li class=\"%s\"><svg width=\"24\" height=\"24\" aria-hidden=\"true\">%s</svg>",
                   class, sign);
-    kz_paper_say(paper, "b", name);
+    kz_html_say(paper, "b", name);
     (void)fputs("<br>", paper->out);
-    kz_paper_count(paper, "small", detail, number);
+    kz_html_count(paper, "small", detail, number);
     (void)fputs("</li>\n", paper->out);
 }
 
-static void write_names(const struct kz_paper *paper, const struct kz_findings *findings)
+static void write_names(const struct kz_html *paper, const struct kz_report_data *findings)
 {
-    const struct kz_places *places = &findings->figures->places;
+    const struct kz_place_flow *places = &findings->figures->places;
     if (places->town_count != 1) {
-        kz_paper_count(paper, "p", "towns", places->town_count);
+        kz_html_count(paper, "p", "towns", places->town_count);
         return;
     }
     (void)fputs("<p>", paper->out);
@@ -67,13 +67,13 @@ static void write_names(const struct kz_paper *paper, const struct kz_findings *
 }
 
 /* Without signatures nothing is green: whoever rewrote a ledger made it add up. */
-static bool is_proven(const struct kz_findings *findings)
+static bool is_proven(const struct kz_report_data *findings)
 {
     return findings->signed_up_to >= findings->figures->last_index;
 }
 
 /* Writes the header's beginning, up to the headline. */
-static void write_headline(const struct kz_paper *paper, const struct kz_findings *findings,
+static void write_headline(const struct kz_html *paper, const struct kz_report_data *findings,
                            uint64_t lost)
 {
     bool is_signed = is_proven(findings);
@@ -83,13 +83,13 @@ static void write_headline(const struct kz_paper *paper, const struct kz_finding
                   "aria-hidden=\"true\"><circle cx=\"5\" cy=\"10\" r=\"4\"/><circle cx=\"19\" "
                   "cy=\"10\" r=\"4\"/><circle class=\"sun\" cx=\"38\" cy=\"10\" r=\"8\"/></svg>",
                   class);
-    kz_paper_say(paper, "span", "title");
+    kz_html_say(paper, "span", "title");
     (void)fputs("</div>\n", paper->out);
     write_names(paper, findings);
-    kz_paper_say(paper, "h1", lost > 0 ? "bad" : is_signed ? "good" : "unproven");
+    kz_html_say(paper, "h1", lost > 0 ? "bad" : is_signed ? "good" : "unproven");
 }
 
-static void write_signed(const struct kz_paper *paper, const struct kz_findings *findings)
+static void write_signed(const struct kz_html *paper, const struct kz_report_data *findings)
 {
     uint64_t signed_up_to = findings->signed_up_to;
     if (signed_up_to == 0)
@@ -100,9 +100,9 @@ static void write_signed(const struct kz_paper *paper, const struct kz_findings 
         write_check(paper, "yes", CHECK_MARK, "signed", "signed_detail", signed_up_to);
 }
 
-static void write_verdict(const struct kz_paper *paper, const struct kz_findings *findings)
+static void write_verdict(const struct kz_html *paper, const struct kz_report_data *findings)
 {
-    const struct kz_figures *figures = findings->figures;
+    const struct kz_statistics *figures = findings->figures;
     uint64_t lost = 0;
     struct kz_flow flow = kz_section_flow(findings, &lost);
     const char *right = is_proven(findings) ? "yes" : "open";
@@ -127,19 +127,19 @@ static void write_verdict(const struct kz_paper *paper, const struct kz_findings
 
 /* ---- All ---- */
 
-static void write_foot(const struct kz_paper *paper, const struct kz_findings *findings)
+static void write_foot(const struct kz_html *paper, const struct kz_report_data *findings)
 {
     (void)fputs("<footer>\n", paper->out);
-    kz_paper_say(paper, "h2", "check");
-    kz_paper_say(paper, "p", "check_note");
-    kz_paper_put(paper, "code", findings->root);
-    kz_paper_count(paper, "p", "check_entry", findings->figures->last_index);
-    kz_paper_say(paper, "p", "privacy");
+    kz_html_say(paper, "h2", "check");
+    kz_html_say(paper, "p", "check_note");
+    kz_html_put(paper, "code", findings->root);
+    kz_html_count(paper, "p", "check_entry", findings->figures->last_index);
+    kz_html_say(paper, "p", "privacy");
     (void)fputs("</footer>\n</html>\n", paper->out);
 }
 
-void kz_page_write(const struct kz_paper *paper, const char *language,
-                   const struct kz_findings *findings)
+void kz_page_write(const struct kz_html *paper, const char *language,
+                   const struct kz_report_data *findings)
 {
     write_head(paper, language);
     write_verdict(paper, findings);

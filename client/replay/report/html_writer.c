@@ -8,7 +8,7 @@
 
 /* ---- Phrases ---- */
 
-void kz_paper_number(const struct kz_paper *paper, uint64_t number, char out[static KZ_PHRASE_SIZE])
+void kz_html_number(const struct kz_html *paper, uint64_t number, char out[static KZ_PHRASE_SIZE])
 {
     uint64_t power = 1;
     while (number / power >= 1000)
@@ -25,7 +25,7 @@ void kz_paper_number(const struct kz_paper *paper, uint64_t number, char out[sta
     }
 }
 
-void kz_paper_date(const struct kz_paper *paper, int32_t date, char out[static KZ_PHRASE_SIZE])
+void kz_html_date(const struct kz_html *paper, int32_t date, char out[static KZ_PHRASE_SIZE])
 {
     int year = 0;
     int month = 0;
@@ -43,8 +43,8 @@ void kz_paper_date(const struct kz_paper *paper, int32_t date, char out[static K
     kz_catalogue_say(paper->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
 }
 
-void kz_paper_share(const struct kz_paper *paper, uint64_t part, uint64_t whole,
-                    char out[static KZ_PHRASE_SIZE])
+void kz_html_share(const struct kz_html *paper, uint64_t part, uint64_t whole,
+                   char out[static KZ_PHRASE_SIZE])
 {
     char percent[24];
     (void)snprintf(percent, sizeof percent, "%" PRIu64, (part * 200 + whole) / (2 * whole));
@@ -54,7 +54,7 @@ void kz_paper_share(const struct kz_paper *paper, uint64_t part, uint64_t whole,
 
 /* ---- Elements ---- */
 
-void kz_paper_text(const struct kz_paper *paper, const char *text, size_t size)
+void kz_html_text(const struct kz_html *paper, const char *text, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
         switch (text[i]) {
@@ -67,38 +67,37 @@ void kz_paper_text(const struct kz_paper *paper, const char *text, size_t size)
     }
 }
 
-void kz_paper_put(const struct kz_paper *paper, const char *tag, const char *text)
+void kz_html_put(const struct kz_html *paper, const char *tag, const char *text)
 {
     (void)fprintf(paper->out, "<%s>", tag);
-    kz_paper_text(paper, text, strlen(text));
+    kz_html_text(paper, text, strlen(text));
     (void)fprintf(paper->out, "</%.*s>\n", (int)strcspn(tag, " "), tag);
 }
 
-void kz_paper_figure(const struct kz_paper *paper, const char *tag, uint64_t number)
+void kz_html_figure(const struct kz_html *paper, const char *tag, uint64_t number)
 {
     char text[KZ_PHRASE_SIZE];
-    kz_paper_number(paper, number, text);
-    kz_paper_put(paper, tag, text);
+    kz_html_number(paper, number, text);
+    kz_html_put(paper, tag, text);
 }
 
-void kz_paper_fill(const struct kz_paper *paper, const char *tag, const char *name,
-                   const struct kz_filling *fillings, size_t count)
+void kz_html_fill(const struct kz_html *paper, const char *tag, const char *name,
+                  const struct kz_filling *fillings, size_t count)
 {
     char text[KZ_SENTENCE_SIZE];
     kz_catalogue_say(paper->catalogue, "report", name, fillings, count, text, sizeof text);
-    kz_paper_put(paper, tag, text);
+    kz_html_put(paper, tag, text);
 }
 
-void kz_paper_say(const struct kz_paper *paper, const char *tag, const char *name)
+void kz_html_say(const struct kz_html *paper, const char *tag, const char *name)
 {
-    kz_paper_fill(paper, tag, name, NULL, 0);
+    kz_html_fill(paper, tag, name, NULL, 0);
 }
 
-void kz_paper_count(const struct kz_paper *paper, const char *tag, const char *name,
-                    uint64_t number)
+void kz_html_count(const struct kz_html *paper, const char *tag, const char *name, uint64_t number)
 {
     char text[KZ_PHRASE_SIZE];
-    kz_paper_number(paper, number, text);
+    kz_html_number(paper, number, text);
     const struct kz_filling filling = {"n", text};
-    kz_paper_fill(paper, tag, name, &filling, 1);
+    kz_html_fill(paper, tag, name, &filling, 1);
 }

@@ -15,9 +15,9 @@ static void *extend(void *list, uint32_t count, size_t size)
     return realloc(list, (count == 0 ? 1 : 2 * (size_t)count) * size);
 }
 
-struct kz_town *kz_places_town(struct kz_places *places, uint32_t number)
+struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number)
 {
-    uint32_t *place = kz_counts_at(&places->town_of, number);
+    uint32_t *place = kz_count_map_at(&places->town_of, number);
     if (place == NULL) return NULL;
     if (*place == 0) {
         struct kz_town *towns = extend(places->towns, places->town_count, sizeof *towns);
@@ -30,19 +30,21 @@ struct kz_town *kz_places_town(struct kz_places *places, uint32_t number)
 }
 
 /* Takes a `kindergarten` entry. Closing takes back all free places (R13). */
-static bool take_home(struct kz_places *places, const struct kz_kindergarten_fields *fields)
+static bool take_home(struct kz_place_flow *places, const struct kz_kindergarten_fields *fields)
 {
-    struct kz_town *town = kz_places_town(places, fields->territory);
-    uint32_t *place = kz_counts_at(&places->home_of, fields->kindergarten);
+    struct kz_town *town = kz_place_flow_town(places, fields->territory);
+    uint32_t *place = kz_count_map_at(&places->home_of, fields->kindergarten);
     if (town == NULL || place == NULL) return false;
     if (*place == 0) {
-        struct kz_home *homes = extend(places->homes, places->home_count, sizeof *homes);
+        struct kz_place_flow_kindergarten *homes =
+            extend(places->homes, places->home_count, sizeof *homes);
         if (homes == NULL) return false;
         places->homes = homes;
-        homes[places->home_count++] = (struct kz_home){.town = (uint32_t)(town - places->towns)};
+        homes[places->home_count++] =
+            (struct kz_place_flow_kindergarten){.town = (uint32_t)(town - places->towns)};
         *place = places->home_count;
     }
-    struct kz_home *home = &places->homes[*place - 1];
+    struct kz_place_flow_kindergarten *home = &places->homes[*place - 1];
     home->is_open = fields->open;
     if (!home->is_open) {
         town->flow.free -= home->free;
@@ -55,14 +57,14 @@ static bool take_home(struct kz_places *places, const struct kz_kindergarten_fie
 /* ---- Places ---- */
 
 /* Takes a `vacancy` or a `retract`. */
-static bool take_report(struct kz_places *places, const struct kz_places_fields *fields,
+static bool take_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
                         bool is_retract)
 {
-    const uint32_t *place = kz_counts_at(&places->home_of, fields->kindergarten);
+    const uint32_t *place = kz_count_map_at(&places->home_of, fields->kindergarten);
     if (place == NULL) return false;
     KZ_ASSERT(*place != 0 && fields->places > 0);
 
-    struct kz_home *home = &places->homes[*place - 1];
+    struct kz_place_flow_kindergarten *home = &places->homes[*place - 1];
     struct kz_flow *flow = &places->towns[home->town].flow;
     uint64_t count = (uint64_t)fields->places;
     if (is_retract) {
@@ -78,18 +80,19 @@ static bool take_report(struct kz_places *places, const struct kz_places_fields 
 }
 
 /* A claim takes a place, and so does a call of somebody who has wishes. */
-static bool refer(struct kz_places *places, const struct kz_machine *machine, uint64_t application)
+static bool refer(struct kz_place_flow *places, const struct kz_machine *machine,
+                  uint64_t application)
 {
     struct kz_application_view view;
     if (!kz_machine_application(machine, application, &view) || view.state != KZ_REFERRED)
         return true;
-    const uint32_t *place = kz_counts_at(&places->home_of, view.kindergarten);
+    const uint32_t *place = kz_count_map_at(&places->home_of, view.kindergarten);
     if (place == NULL) return false;
     uint32_t number = *place;
-    uint32_t *referral = kz_counts_at(&places->referral, (uint32_t)application);
+    uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
     if (referral == NULL) return false;
 
-    struct kz_home *home = &places->homes[number - 1];
+    struct kz_place_flow_kindergarten *home = &places->homes[number - 1];
     struct kz_flow *flow = &places->towns[home->town].flow;
     *referral = number;
     home->free--;
@@ -100,14 +103,14 @@ static bool refer(struct kz_places *places, const struct kz_machine *machine, ui
 
 /* A referral ends: the child is enrolled, or the place goes back (R24), unless it never was
  * (R37). */
-static bool end_referral(struct kz_places *places, uint64_t application, bool is_enrolled,
+static bool end_referral(struct kz_place_flow *places, uint64_t application, bool is_enrolled,
                          bool is_revoked)
 {
-    uint32_t *referral = kz_counts_at(&places->referral, (uint32_t)application);
+    uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
     if (referral == NULL) return false;
     KZ_ASSERT(*referral != 0);
 
-    struct kz_home *home = &places->homes[*referral - 1];
+    struct kz_place_flow_kindergarten *home = &places->homes[*referral - 1];
     struct kz_flow *flow = &places->towns[home->town].flow;
     *referral = 0;
     flow->referred--;
@@ -122,7 +125,7 @@ static bool end_referral(struct kz_places *places, uint64_t application, bool is
     return true;
 }
 
-static bool end_referrals(struct kz_places *places, const struct kz_machine *machine,
+static bool end_referrals(struct kz_place_flow *places, const struct kz_machine *machine,
                           enum kz_entry_type type)
 {
     uint32_t cursor = 0;
@@ -137,11 +140,11 @@ static bool end_referrals(struct kz_places *places, const struct kz_machine *mac
     return true;
 }
 
-bool kz_places_take(struct kz_places *places, const struct kz_machine *machine,
-                    const struct kz_entry *entry)
+bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
+                        const struct kz_entry *entry)
 {
     switch (entry->type) {
-    case KZ_TERRITORY: return kz_places_town(places, entry->territory.territory) != NULL;
+    case KZ_TERRITORY: return kz_place_flow_town(places, entry->territory.territory) != NULL;
     case KZ_KINDERGARTEN: return take_home(places, &entry->kindergarten);
     case KZ_VACANCY: return take_report(places, &entry->places, false);
     case KZ_RETRACT: return take_report(places, &entry->places, true);
@@ -151,7 +154,7 @@ bool kz_places_take(struct kz_places *places, const struct kz_machine *machine,
     }
 }
 
-void kz_places_begin(struct kz_places *places)
+void kz_place_flow_begin(struct kz_place_flow *places)
 {
     for (uint32_t i = 0; i < places->town_count; i++) {
         struct kz_flow *flow = &places->towns[i].flow;
@@ -160,12 +163,12 @@ void kz_places_begin(struct kz_places *places)
     }
 }
 
-void kz_places_finish(struct kz_places *places)
+void kz_place_flow_finish(struct kz_place_flow *places)
 {
-    kz_counts_finish(&places->town_of);
-    kz_counts_finish(&places->home_of);
-    kz_counts_finish(&places->referral);
+    kz_count_map_finish(&places->town_of);
+    kz_count_map_finish(&places->home_of);
+    kz_count_map_finish(&places->referral);
     free(places->towns);
     free(places->homes);
-    *places = (struct kz_places){0};
+    *places = (struct kz_place_flow){0};
 }

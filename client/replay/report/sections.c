@@ -14,62 +14,62 @@
 
 static const enum kz_category categories[] = {KZ_OUT_OF_TURN, KZ_FIRST_PRIORITY, KZ_GENERAL};
 
-static void write_category(const struct kz_paper *paper, enum kz_category category)
+static void write_category(const struct kz_html *paper, enum kz_category category)
 {
     char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(paper->catalogue, "category", kz_word(&kz_category_words, category), NULL, 0,
-                     text, sizeof text);
-    kz_paper_put(paper, "td", text);
+    kz_catalogue_say(paper->catalogue, "category", kz_enum_name(&kz_category_words, category), NULL,
+                     0, text, sizeof text);
+    kz_html_put(paper, "td", text);
 }
 
-static void write_too_early(const struct kz_paper *paper, const char *tag)
+static void write_too_early(const struct kz_html *paper, const char *tag)
 {
     char text[KZ_SENTENCE_SIZE];
     kz_catalogue_say(paper->catalogue, "wait", "too_early", NULL, 0, text, sizeof text);
-    kz_paper_put(paper, tag, text);
+    kz_html_put(paper, tag, text);
 }
 
 /* ---- Whose turn came ---- */
 
 /* Writes the shares of first_priority, which has FIRST of WHOLE, and of general. */
-static void write_order(const struct kz_paper *paper, const char *name, uint64_t first,
+static void write_order(const struct kz_html *paper, const char *name, uint64_t first,
                         uint64_t whole)
 {
     const struct kz_part parts[] = {{first, 1}, {whole - first, 3}};
-    kz_paper_say(paper, "p class=\"quiet\"", name);
-    kz_picture_bar(paper, parts, 2, 36, true);
+    kz_html_say(paper, "p class=\"quiet\"", name);
+    kz_chart_bar(paper, parts, 2, 36, true);
 }
 
-void kz_section_turns(const struct kz_paper *paper, const struct kz_findings *findings)
+void kz_section_turns(const struct kz_html *paper, const struct kz_report_data *findings)
 {
-    const struct kz_figures *figures = findings->figures;
+    const struct kz_statistics *figures = findings->figures;
     const struct kz_period *period = &figures->period;
     (void)fputs("<section class=\"long\">\n<div class=\"keep\">\n", paper->out);
-    kz_paper_say(paper, "h2", "turns");
-    kz_paper_say(paper, "p", "turns_note");
+    kz_html_say(paper, "h2", "turns");
+    kz_html_say(paper, "p", "turns_note");
     (void)fputs("<table class=\"wide\">\n<tr><th></th>", paper->out);
-    kz_paper_say(paper, "th", "called");
-    kz_paper_say(paper, "th", "enrolled_short");
-    kz_paper_say(paper, "th", "waiting");
+    kz_html_say(paper, "th", "called");
+    kz_html_say(paper, "th", "enrolled_short");
+    kz_html_say(paper, "th", "waiting");
     (void)fputs("</tr>\n", paper->out);
     for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
         (void)fputs("<tr>", paper->out);
         write_category(paper, categories[i]);
-        kz_paper_figure(paper, "td", period->called[categories[i]]);
-        kz_paper_figure(paper, "td", period->enrolled[categories[i]]);
-        kz_paper_figure(paper, "td", figures->waiting[categories[i]]);
+        kz_html_figure(paper, "td", period->called[categories[i]]);
+        kz_html_figure(paper, "td", period->enrolled[categories[i]]);
+        kz_html_figure(paper, "td", figures->waiting[categories[i]]);
         (void)fputs("</tr>\n", paper->out);
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", paper->out);
-    kz_paper_say(paper, "h3", "order");
+    kz_html_say(paper, "h3", "order");
     if (period->in_turn < ENOUGH_IN_TURN * (uint64_t)figures->places.town_count) {
         write_too_early(paper, "p");
     } else {
-        kz_paper_count(paper, "p", "order_note", period->in_turn);
+        kz_html_count(paper, "p", "order_note", period->in_turn);
         write_order(paper, "by_rule", period->in_turn_by_rule, period->in_turn * KZ_SHARE_WHOLE);
         write_order(paper, "in_fact", period->in_turn_first, period->in_turn);
-        kz_picture_key(paper, 1, "category", "first_priority");
-        kz_picture_key(paper, 3, "category", "general");
+        kz_chart_key(paper, 1, "category", "first_priority");
+        kz_chart_key(paper, 3, "category", "general");
     }
     (void)fputs("</div>\n</section>\n", paper->out);
 }
@@ -77,18 +77,18 @@ void kz_section_turns(const struct kz_paper *paper, const struct kz_findings *fi
 /* ---- How long children waited ---- */
 
 /* Writes the element TAG with the months that TENTHS of the children waited less than. */
-static void write_wait(const struct kz_paper *paper, const char *tag, const char *name,
+static void write_wait(const struct kz_html *paper, const char *tag, const char *name,
                        const uint64_t waits[static KZ_WAITS], uint64_t tenths)
 {
-    uint32_t months = kz_figures_wait(waits, tenths);
+    uint32_t months = kz_statistics_wait(waits, tenths);
     if (months == 0)
-        kz_paper_put(paper, tag, "–");
+        kz_html_put(paper, tag, "–");
     else
-        kz_paper_count(paper, tag, name, months);
+        kz_html_count(paper, tag, name, months);
 }
 
 /* Draws WAITS, in columns of equal spans of months. */
-static void draw_waits(const struct kz_paper *paper, const uint64_t waits[static KZ_WAITS])
+static void draw_waits(const struct kz_html *paper, const uint64_t waits[static KZ_WAITS])
 {
     static const uint32_t spans[] = {1, 2, 3, 6, 12, 24, KZ_WAITS / KZ_COLUMNS_MAX};
     uint32_t end = KZ_WAITS;
@@ -109,10 +109,10 @@ static void draw_waits(const struct kz_paper *paper, const uint64_t waits[static
             (void)snprintf(column->label, sizeof column->label, "%" PRIu32 "–%" PRIu32, from,
                            from + span - 1);
     }
-    kz_picture_columns(paper, columns, count);
+    kz_chart_columns(paper, columns, count);
 }
 
-void kz_section_waits(const struct kz_paper *paper, const struct kz_findings *findings)
+void kz_section_waits(const struct kz_html *paper, const struct kz_report_data *findings)
 {
     const struct kz_period *period = &findings->figures->period;
     uint64_t all = 0;
@@ -122,19 +122,19 @@ void kz_section_waits(const struct kz_paper *paper, const struct kz_findings *fi
         all += period->waits[i / KZ_WAITS][i % KZ_WAITS];
     }
     (void)fputs("<section>\n", paper->out);
-    kz_paper_say(paper, "h2", "waits");
+    kz_html_say(paper, "h2", "waits");
     if (all < KZ_WAITS_ENOUGH) {
         write_too_early(paper, "p");
         (void)fputs("</section>\n", paper->out);
         return;
     }
-    kz_paper_say(paper, "p", "waits_half");
+    kz_html_say(paper, "p", "waits_half");
     write_wait(paper, "p class=\"figure\"", "months", waits, 5);
-    kz_paper_say(paper, "p class=\"quiet\"", "waits_note");
+    kz_html_say(paper, "p class=\"quiet\"", "waits_note");
     draw_waits(paper, waits);
     (void)fputs("<table class=\"wide\">\n<tr><th></th>", paper->out);
-    kz_paper_say(paper, "th", "half");
-    kz_paper_say(paper, "th", "nine_of_ten");
+    kz_html_say(paper, "th", "half");
+    kz_html_say(paper, "th", "nine_of_ten");
     (void)fputs("</tr>\n", paper->out);
     for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
         (void)fputs("<tr>", paper->out);
@@ -149,7 +149,7 @@ void kz_section_waits(const struct kz_paper *paper, const struct kz_findings *fi
 /* ---- Calls that nobody used ---- */
 
 /* Draws the calls by month, or by year where there are too many months. */
-static void draw_calls(const struct kz_paper *paper, const struct kz_month months[static KZ_MONTHS])
+static void draw_calls(const struct kz_html *paper, const struct kz_month months[static KZ_MONTHS])
 {
     uint32_t first = KZ_MONTHS;
     uint32_t last = 0;
@@ -178,12 +178,12 @@ static void draw_calls(const struct kz_paper *paper, const struct kz_month month
     uint32_t count = (last - first) / span + 1;
     const struct kz_part parts[] = {{columns[0].lower, 1}, {columns[0].upper, 5}};
     if (count == 1)
-        kz_picture_bar(paper, parts, 2, 48, true);
+        kz_chart_bar(paper, parts, 2, 48, true);
     else
-        kz_picture_columns(paper, columns, count);
+        kz_chart_columns(paper, columns, count);
 }
 
-void kz_section_unused(const struct kz_paper *paper, const struct kz_findings *findings)
+void kz_section_unused(const struct kz_html *paper, const struct kz_report_data *findings)
 {
     const struct kz_month *months = findings->figures->period.months;
     struct kz_month sum = {0};
@@ -193,23 +193,23 @@ void kz_section_unused(const struct kz_paper *paper, const struct kz_findings *f
     }
     uint64_t all = sum.used + sum.unused;
     (void)fputs("<section>\n", paper->out);
-    kz_paper_say(paper, "h2", "unused");
+    kz_html_say(paper, "h2", "unused");
     if (all == 0) {
-        kz_paper_say(paper, "p", "none");
+        kz_html_say(paper, "p", "none");
     } else {
         char unused[KZ_PHRASE_SIZE];
         char ended[KZ_PHRASE_SIZE];
         char share[KZ_PHRASE_SIZE];
-        kz_paper_number(paper, sum.unused, unused);
-        kz_paper_number(paper, all, ended);
-        kz_paper_share(paper, sum.unused, all, share);
+        kz_html_number(paper, sum.unused, unused);
+        kz_html_number(paper, all, ended);
+        kz_html_share(paper, sum.unused, all, share);
         const struct kz_filling fillings[] = {{"n", unused}, {"all", ended}};
-        kz_paper_put(paper, "p class=\"figure\"", share);
-        kz_paper_fill(paper, "p", "unused_of", fillings, 2);
-        if (sum.unused > 0) kz_paper_say(paper, "p class=\"quiet\"", "unused_note");
+        kz_html_put(paper, "p class=\"figure\"", share);
+        kz_html_fill(paper, "p", "unused_of", fillings, 2);
+        if (sum.unused > 0) kz_html_say(paper, "p class=\"quiet\"", "unused_note");
         draw_calls(paper, months);
-        kz_picture_key(paper, 1, "report", "used_call");
-        kz_picture_key(paper, 5, "report", "unused_call");
+        kz_chart_key(paper, 1, "report", "used_call");
+        kz_chart_key(paper, 5, "report", "unused_call");
     }
     (void)fputs("</section>\n", paper->out);
 }
@@ -232,45 +232,45 @@ static uint32_t find_latest(const struct kz_late_date dates[static KZ_DATES],
     return count;
 }
 
-static void write_late(const struct kz_paper *paper, int32_t day, const struct kz_late_date *late,
+static void write_late(const struct kz_html *paper, int32_t day, const struct kz_late_date *late,
                        bool has_towns)
 {
     char date[KZ_PHRASE_SIZE];
     char hours[12];
     char minutes[12];
-    kz_paper_date(paper, day, date);
+    kz_html_date(paper, day, date);
     (void)snprintf(hours, sizeof hours, "%" PRId32, late->minutes / 60);
     (void)snprintf(minutes, sizeof minutes, "%" PRId32, late->minutes % 60);
     const struct kz_filling fillings[] = {{"hours", hours}, {"minutes", minutes}};
     (void)fputs("<tr><td>", paper->out);
-    kz_paper_put(paper, "span", date);
+    kz_html_put(paper, "span", date);
     if (has_towns) {
         (void)fputs("<br>", paper->out);
-        kz_paper_count(paper, "small", "towns", late->towns);
+        kz_html_count(paper, "small", "towns", late->towns);
     }
     (void)fputs("</td>", paper->out);
-    kz_paper_fill(paper, "td", late->minutes < 60 ? "delay_minutes" : "delay", fillings, 2);
+    kz_html_fill(paper, "td", late->minutes < 60 ? "delay_minutes" : "delay", fillings, 2);
     (void)fputs("</tr>\n", paper->out);
 }
 
-void kz_section_mornings(const struct kz_paper *paper, const struct kz_findings *findings)
+void kz_section_mornings(const struct kz_html *paper, const struct kz_report_data *findings)
 {
     const struct kz_period *period = &findings->figures->period;
     bool has_towns = findings->figures->places.town_count > 1;
     char late[KZ_PHRASE_SIZE];
     char all[KZ_PHRASE_SIZE];
-    kz_paper_number(paper, period->late, late);
-    kz_paper_number(paper, period->mornings, all);
+    kz_html_number(paper, period->late, late);
+    kz_html_number(paper, period->mornings, all);
     const struct kz_filling fillings[] = {{"n", late}, {"all", all}};
 
     (void)fputs("<section>\n", paper->out);
-    kz_paper_say(paper, "h2", "mornings");
-    kz_paper_say(paper, "p", "on_time");
-    kz_paper_figure(paper, "p class=\"figure\"", period->mornings - period->late);
-    kz_paper_fill(paper, "p", "mornings_all", fillings, 2);
-    if (period->missed > 0) kz_paper_count(paper, "p", "missed", period->missed);
+    kz_html_say(paper, "h2", "mornings");
+    kz_html_say(paper, "p", "on_time");
+    kz_html_figure(paper, "p class=\"figure\"", period->mornings - period->late);
+    kz_html_fill(paper, "p", "mornings_all", fillings, 2);
+    if (period->missed > 0) kz_html_count(paper, "p", "missed", period->missed);
     if (period->late > 0) {
-        kz_paper_say(paper, "h3", "latest");
+        kz_html_say(paper, "h3", "latest");
         (void)fputs("<table>\n", paper->out);
         uint32_t latest[LATEST];
         uint32_t count = find_latest(period->late_dates, latest);

@@ -54,7 +54,7 @@ static void end_call(struct kz_period *period, const struct kz_machine_change *c
     if (type == KZ_MORNING) month->unused++;
 }
 
-static void take_change(struct kz_figures *figures, const struct kz_machine *machine,
+static void take_change(struct kz_statistics *figures, const struct kz_machine *machine,
                         const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     const struct kz_machine_standing *before = &change->before;
@@ -110,12 +110,12 @@ static void take_late(struct kz_period *period, int32_t date, int32_t minutes)
 }
 
 /* A territory's first morning is never late: its territory may be made in the middle of a day. */
-static bool take_morning(struct kz_figures *figures, const struct kz_machine *machine,
+static bool take_morning(struct kz_statistics *figures, const struct kz_machine *machine,
                          const struct kz_entry *entry)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    struct kz_town *town = kz_places_town(&figures->places, entry->clock.territory);
+    struct kz_town *town = kz_place_flow_town(&figures->places, entry->clock.territory);
     if (town == NULL) return false;
     if (!kz_machine_territory(machine, town->number, &territory, &policy)) return true;
 
@@ -134,8 +134,8 @@ static bool take_morning(struct kz_figures *figures, const struct kz_machine *ma
 
 /* ---- All ---- */
 
-bool kz_figures_take(struct kz_figures *figures, const struct kz_machine *machine,
-                     const struct kz_entry *entry, enum kz_result result)
+bool kz_statistics_take(struct kz_statistics *figures, const struct kz_machine *machine,
+                        const struct kz_entry *entry, enum kz_result result)
 {
     figures->last_index = kz_machine_applied(machine);
     figures->last_time = entry->time;
@@ -148,16 +148,16 @@ bool kz_figures_take(struct kz_figures *figures, const struct kz_machine *machin
         take_change(figures, machine, entry, &change);
     if (entry->type == KZ_GRANT) take_call(&figures->period, machine);
     if (entry->type == KZ_MORNING && !take_morning(figures, machine, entry)) return false;
-    return kz_places_take(&figures->places, machine, entry);
+    return kz_place_flow_take(&figures->places, machine, entry);
 }
 
-void kz_figures_begin(struct kz_figures *figures)
+void kz_statistics_begin(struct kz_statistics *figures)
 {
     memset(&figures->period, 0, sizeof figures->period);
-    kz_places_begin(&figures->places);
+    kz_place_flow_begin(&figures->places);
 }
 
-uint32_t kz_figures_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
+uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
 {
     uint64_t all = 0;
     uint32_t months = 0;
@@ -169,7 +169,7 @@ uint32_t kz_figures_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
     return months;
 }
 
-void kz_figures_finish(struct kz_figures *figures)
+void kz_statistics_finish(struct kz_statistics *figures)
 {
-    kz_places_finish(&figures->places);
+    kz_place_flow_finish(&figures->places);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All figures of a report, counted while the entries pass by. The memory follows the territories,
  * kindergartens, months and living referrals, not the ledger's length. */
-#ifndef KZ_FIGURES_H
-#define KZ_FIGURES_H
+#ifndef KZ_REPORT_STATISTICS_H
+#define KZ_REPORT_STATISTICS_H
 
 #include "client/replay/report/place_flow.h"
 #include "statemachine/record/date.h"
@@ -48,26 +48,26 @@ struct kz_period {
     struct kz_late_date late_dates[KZ_DATES];
 };
 
-struct kz_figures {
+struct kz_statistics {
     uint64_t last_index;
     int64_t last_time;
     uint64_t waiting[KZ_CATEGORY_END]; /* now */
-    struct kz_places places;
+    struct kz_place_flow places;
     struct kz_period period;
 };
 
 /* Takes ENTRY, the last that MACHINE applied, and its RESULT. The figures are zero before the first
  * entry. Returns: false without memory. */
-bool kz_figures_take(struct kz_figures *figures, const struct kz_machine *machine,
-                     const struct kz_entry *entry, enum kz_result result);
+bool kz_statistics_take(struct kz_statistics *figures, const struct kz_machine *machine,
+                        const struct kz_entry *entry, enum kz_result result);
 
 /* Begins the period with the next entry: forgets what was counted, but not how things stand. */
-void kz_figures_begin(struct kz_figures *figures);
+void kz_statistics_begin(struct kz_statistics *figures);
 
 /* Returns: the months that TENTHS of the children waited less than, where WAITS are theirs by
  * months; 0: there are too few. */
-uint32_t kz_figures_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths);
+uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths);
 
-void kz_figures_finish(struct kz_figures *figures);
+void kz_statistics_finish(struct kz_statistics *figures);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Answers to the commands of SUBMITs. */
-#ifndef KZ_CORE_ANSWERS_H
-#define KZ_CORE_ANSWERS_H
+#ifndef KZ_CLIENTS_ANSWERS_H
+#define KZ_CLIENTS_ANSWERS_H
 
 #include "node/core/clients/inflight.h"
 #include "node/core/core.h"

@@ -33,11 +33,11 @@ static bool is_chief(const struct kz_actor_fields *actor)
     return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
 }
 
-static struct kz_asker look_up(const struct kz_core *core,
-                               const uint8_t key_hash[static KZ_HASH_SIZE])
+static struct kz_principal look_up(const struct kz_core *core,
+                                   const uint8_t key_hash[static KZ_HASH_SIZE])
 {
-    struct kz_asker asker = {.as_of = core->actors_index,
-                             .has_actors = kz_machine_has_actors(core->machine)};
+    struct kz_principal asker = {.as_of = core->actors_index,
+                                 .has_actors = kz_machine_has_actors(core->machine)};
     struct kz_actor_fields actor = {.number = 0};
     while (kz_machine_next_actor_of_key(core->machine, key_hash, actor.number, &actor)) {
         if (asker.actors++ == 0) {
@@ -54,13 +54,14 @@ static struct kz_asker look_up(const struct kz_core *core,
     return asker;
 }
 
-const struct kz_asker *kz_askers_who(const struct kz_core *core, struct kz_link_state *link)
+const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
+                                                      struct kz_link_state *link)
 {
     if (link->asker.as_of != core->actors_index) link->asker = look_up(core, link->key_hash);
     return &link->asker;
 }
 
-static bool is_known(const struct kz_asker *asker, bool is_local)
+static bool is_known(const struct kz_principal *asker, bool is_local)
 {
     return asker->has_actors ? asker->actors > 0 : is_local;
 }
@@ -72,27 +73,28 @@ bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_
 
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER) return false;
     kz_key_hash(key, hash);
-    const struct kz_asker asker = look_up(core, hash);
+    const struct kz_principal asker = look_up(core, hash);
     return is_known(&asker, is_local);
 }
 
-uint32_t kz_askers_share(const struct kz_core *core, struct kz_link_state *link, uint32_t bound)
+uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
+                                uint32_t bound)
 {
-    return is_known(kz_askers_who(core, link), link->is_local) ? bound : bound / 4;
+    return is_known(kz_authorization_principal(core, link), link->is_local) ? bound : bound / 4;
 }
 
 /* ---- Questions, entries, members ---- */
 
-enum kz_reason kz_askers_demand(struct kz_core *core, struct kz_link_state *link,
-                                enum kz_right right)
+enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
+                                       enum kz_right right)
 {
-    const struct kz_asker *asker = kz_askers_who(core, link);
+    const struct kz_principal *asker = kz_authorization_principal(core, link);
     if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* not all actors are known yet */
     if (asker->has_actors ? (asker->rights & right) != 0 : link->is_local) return KZ_REASON_NONE;
 
     enum kz_reason reason = asker->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
     if (!asker->has_actors) reason = KZ_REASON_NOT_LOCAL;
-    kz_askers_refused(core, link, asker->actor, reason);
+    kz_authorization_refused(core, link, asker->actor, reason);
     return reason;
 }
 
@@ -171,10 +173,11 @@ static struct kz_objection judge_actor(const struct kz_core *core, const struct 
     }
 }
 
-struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_state *link,
-                                     const struct kz_submitted *asked, const struct kz_entry *entry)
+struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
+                                          const struct kz_submitted *asked,
+                                          const struct kz_entry *entry)
 {
-    const struct kz_asker *asker = kz_askers_who(core, link);
+    const struct kz_principal *asker = kz_authorization_principal(core, link);
     struct kz_objection objection = none;
     if (!asker->has_actors && !link->is_local) return object(KZ_REASON_NOT_LOCAL);
     if (asker->has_actors && asker->actors == 0) return object(KZ_REASON_NO_ACTOR);
@@ -185,8 +188,8 @@ struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_
 
 /* ---- Refused ---- */
 
-void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, uint32_t actor,
-                       enum kz_reason reason)
+void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
+                              uint32_t actor, enum kz_reason reason)
 {
     struct kz_refused_askers *refused = &core->refused_askers;
     core->figures.refused_askers[reason]++;
@@ -195,7 +198,7 @@ void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, u
 
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* as `kezek actor list` begins it */
-    kz_core_notice(core, KZ_NOTICE_WARNING,
+    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                    "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
                    (unsigned long long)refused->untold, actor, key, link->is_local ? "yes" : "no",
                    kz_reason_text((uint8_t)reason));

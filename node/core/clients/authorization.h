@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who asks. A client is known by the key of its connection, and may do what any actor with this key
  * may do (PROTOCOL.md, "Who asks"). Before the first actor, who is on this machine may do all. */
-#ifndef KZ_ASKERS_H
-#define KZ_ASKERS_H
+#ifndef KZ_CLIENTS_AUTHORIZATION_H
+#define KZ_CLIENTS_AUTHORIZATION_H
 
 #include "node/core/core.h"
 
-struct kz_asker;
+struct kz_principal;
 struct kz_link_state;
 struct kz_submitted;
 
@@ -20,17 +20,19 @@ enum kz_right {
 };
 
 /* Returns: who is at the other end of the client's LINK; valid until the next entry is applied. */
-const struct kz_asker *kz_askers_who(const struct kz_core *core, struct kz_link_state *link);
+const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
+                                                      struct kz_link_state *link);
 
 /* Returns: why LINK lacks RIGHT, which is counted as a refusal; NONE: it has it; STARTING: the node
  * does not know yet. */
-enum kz_reason kz_askers_demand(struct kz_core *core, struct kz_link_state *link,
-                                enum kz_right right);
+enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
+                                       enum kz_right right);
 
 /* Returns: how much of a BOUND that all clients share LINK may fill: all of it, or a quarter if
  * nobody knows the client: it is no actor, or before the first one not on this machine. So
  * strangers keep nobody else out. */
-uint32_t kz_askers_share(const struct kz_core *core, struct kz_link_state *link, uint32_t bound);
+uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
+                                uint32_t bound);
 
 struct kz_objection {
     enum kz_reason reason; /* NONE: see `result` */
@@ -40,9 +42,9 @@ struct kz_objection {
 
 /* Returns: why LINK may not ask for the command ASKED, which is ENTRY. The rules judge it besides.
  */
-struct kz_objection kz_askers_object(const struct kz_core *core, struct kz_link_state *link,
-                                     const struct kz_submitted *asked,
-                                     const struct kz_entry *entry);
+struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
+                                          const struct kz_submitted *asked,
+                                          const struct kz_entry *entry);
 
 /* What the journal was not told yet, so that nobody fills it. */
 struct kz_refused_askers {
@@ -51,8 +53,8 @@ struct kz_refused_askers {
 };
 
 /* Counts a refusal of who asks, and tells it in the journal. ACTOR: who the client says to be. */
-void kz_askers_refused(struct kz_core *core, const struct kz_link_state *link, uint32_t actor,
-                       enum kz_reason reason);
+void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
+                              uint32_t actor, enum kz_reason reason);
 
 /* ---- Quotas ---- */
 

@@ -29,7 +29,7 @@ static void notice_ledger_size(struct kz_core *core, uint64_t last_index)
     if (core->ledger_noticed || last_index <= core->options.entries_max / 2) return;
     core->ledger_noticed = true;
     kz_core_notice(
-        core, KZ_NOTICE_WARNING,
+        core, KZ_LOG_EVENT_WARNING,
         "ledger_large last_index=%llu max=%llu hint=\"at the largest nothing is taken any more\"",
         (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
 }
@@ -37,7 +37,7 @@ static void notice_ledger_size(struct kz_core *core, uint64_t last_index)
 /* Returns: what any node knows to stand in the way of the present leader. */
 static struct kz_gate gate_of_cluster(struct kz_core *core)
 {
-    uint64_t full = kz_storing_full_node(core);
+    uint64_t full = kz_storage_full_node(core);
     if (full != 0) return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, KZ_REASON_DISK_FULL, full};
     if (kz_driver_last_index(core->driver) >= core->options.entries_max)
         return closed(KZ_REASON_LEDGER_FULL);
@@ -145,7 +145,7 @@ static void tell_leaderless(struct kz_core *core, struct kz_health *out)
 static uint64_t lateness_ms(struct kz_core *core)
 {
     const struct kz_peer *leader = kz_peers_find(core, core->leader);
-    uint64_t late_ms = leader == NULL ? 0 : kz_distance_lateness(&leader->distance, core->now_ms);
+    uint64_t late_ms = leader == NULL ? 0 : kz_round_trip_lateness(&leader->distance, core->now_ms);
     return late_ms > KZ_CLOCK_FRESH_MS ? late_ms : 0;
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whether this node and its cluster take writes, and if not, why: as a gate for commands, and in
  * words by kz_core_health() of core.h. */
-#ifndef KZ_HEALTH_H
-#define KZ_HEALTH_H
+#ifndef KZ_CLIENTS_HEALTH_H
+#define KZ_CLIENTS_HEALTH_H
 
 #include "node/core/core.h"
 

@@ -15,8 +15,8 @@
  * 2. A submission is answered once, when each of its slots has its answer.
  * 3. Waiters and deferred commands together are at most `capacity`.
  * 4. `changing` counts the waiters that change an actor, by its number modulo the counters. */
-#ifndef KZ_INFLIGHT_H
-#define KZ_INFLIGHT_H
+#ifndef KZ_CLIENTS_INFLIGHT_H
+#define KZ_CLIENTS_INFLIGHT_H
 
 #include "client/common/protocol/messages.h"
 #include "node/core/core.h"

@@ -123,7 +123,8 @@ static struct kz_changed change_to(struct kz_core *core, uint32_t actor,
     if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver))
         return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING);
 
-    struct kz_entry entry = {.type = KZ_MEMBERSHIP, .time = kz_stamping_last(core), .actor = actor};
+    struct kz_entry entry = {
+        .type = KZ_MEMBERSHIP, .time = kz_timestamps_last(core), .actor = actor};
     entry.membership = *next;
     return propose(core, &entry);
 }
@@ -134,7 +135,7 @@ static struct kz_changed move_leader(struct kz_core *core, uint64_t node)
     if (!kz_driver_transfer(core->driver, core->now_ms, node))
         return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
 
-    kz_succession_on_moved(core, node);
+    kz_leader_preference_on_moved(core, node);
     return done(0);
 }
 
@@ -145,7 +146,7 @@ static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
         return not_now(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
 
     struct kz_entry entry = {
-        .type = KZ_VERSION_ENTRY, .time = kz_stamping_time(core), .actor = actor};
+        .type = KZ_VERSION_ENTRY, .time = kz_timestamps_time(core), .actor = actor};
     entry.version.rules = kz_machine_rules(core->machine);
     return propose(core, &entry);
 }
@@ -167,15 +168,16 @@ static struct kz_changed judge(struct kz_core *core, struct kz_link_state *link,
         return not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
 
     bool is_of_clock = change->what == KZ_CHANGE_CLOCK;
-    reason = kz_askers_demand(core, link, is_of_clock ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+    reason =
+        kz_authorization_demand(core, link, is_of_clock ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
     if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
 
-    const struct kz_asker *asker = kz_askers_who(core, link);
+    const struct kz_principal *asker = kz_authorization_principal(core, link);
     uint32_t actor = asker->operator_number != 0 ? asker->operator_number : asker->chief_number;
     if (is_of_clock) return accept_clock(core, actor);
 
-    struct kz_verdict verdict;
-    kz_verdicts_judge(core, change, &verdict);
+    struct kz_membership_check_result verdict;
+    kz_membership_check(core, change, &verdict);
     memcpy(sentence, verdict.sentence, sizeof(verdict.sentence));
     reason = verdict.reason;
     if (reason == KZ_REASON_BEHIND || reason == KZ_REASON_CHANGING || reason == KZ_REASON_NO_LEADER)
@@ -202,10 +204,10 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const str
                                                     change.what == KZ_CHANGE_LEADER);
     if (!is_refused && !is_under_way) {
         answer(core, &asked, asked.changed, asked.sentence);
-    } else if (changes->waiting_count >= kz_askers_share(core, link, KZ_CHANGES_MAX)) {
+    } else if (changes->waiting_count >= kz_authorization_share(core, link, KZ_CHANGES_MAX)) {
         answer(core, &asked, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING), asked.sentence);
     } else {
-        uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_distance_to(core, change.node);
+        uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_round_trip_to(core, change.node);
         asked.deadline_ms =
             core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
         if (is_refused) asked.round = kz_reads_order_round(core);
@@ -236,7 +238,7 @@ void kz_changes_complete(struct kz_core *core)
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;
     if (!kz_driver_established(core->driver)) return;
 
-    struct kz_entry entry = {.time = kz_stamping_last(core)};
+    struct kz_entry entry = {.time = kz_timestamps_last(core)};
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS) {
         entry.type = KZ_VERSION_ENTRY;
         entry.version.rules = KZ_RULES_WITH_CHECKPOINTS;

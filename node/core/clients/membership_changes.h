@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Changes of the cluster: those that an operator wants by CHANGE, and those that a leader makes by
  * itself. */
-#ifndef KZ_CORE_CHANGES_H
-#define KZ_CORE_CHANGES_H
+#ifndef KZ_CLIENTS_MEMBERSHIP_CHANGES_H
+#define KZ_CLIENTS_MEMBERSHIP_CHANGES_H
 
 #include "client/common/protocol/membership_messages.h"
 #include "node/core/core.h"

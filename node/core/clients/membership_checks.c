@@ -26,7 +26,7 @@ struct question {
     const struct kz_membership_fields *present;
     const struct kz_member *member; /* of `present`, whom the change is about; NULL: it is none */
     const struct kz_peer *peer;     /* the same node; NULL: it was not met */
-    struct kz_verdict *out;
+    struct kz_membership_check_result *out;
 };
 
 /* Writes the verdict that REASON is against the change. Returns: false. */
@@ -301,7 +301,7 @@ static void take_out(const struct question *it)
         if (!check_signed(it) || !check_majority(it)) return;
     }
     if (member->id == core->options.id) { /* a leader is removed by its successor */
-        kz_driver_transfer(core->driver, core->now_ms, kz_succession_find(core));
+        kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
         object(it, KZ_REASON_NO_LEADER, "%s", "");
         return;
     }
@@ -359,15 +359,15 @@ static void move_leader(const struct question *it)
         object(it, KZ_REASON_MEMBERS, GIVES_BACK "it has lead = never in its kezekd.conf", id);
 }
 
-void kz_verdicts_judge(struct kz_core *core, const struct kz_change *change,
-                       struct kz_verdict *out_verdict)
+void kz_membership_check(struct kz_core *core, const struct kz_change *change,
+                         struct kz_membership_check_result *out_verdict)
 {
     const struct kz_membership_fields *present = kz_driver_membership(core->driver);
     const struct kz_member *member = kz_member_find(present, change->node);
     const struct kz_peer *peer = kz_peers_find(core, change->node);
     const struct question it = {core, change, present, member, peer, out_verdict};
     bool adds = change->what == KZ_CHANGE_ADD || change->what == KZ_CHANGE_FIND;
-    *out_verdict = (struct kz_verdict){.reason = KZ_REASON_NONE};
+    *out_verdict = (struct kz_membership_check_result){.reason = KZ_REASON_NONE};
     if (it.member == NULL) {
         if (adds)
             add(&it);

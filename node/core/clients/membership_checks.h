@@ -8,13 +8,13 @@
  * 3. A voter is not demoted, and a leader does not remove itself: so a lone voter is the leader.
  *    Otherwise a node that alone has this entry would neither stand for election nor vote for the
  *    nodes without it. Another voter may be removed, since it is not sent the entry. */
-#ifndef KZ_VERDICTS_H
-#define KZ_VERDICTS_H
+#ifndef KZ_CLIENTS_MEMBERSHIP_CHECKS_H
+#define KZ_CLIENTS_MEMBERSHIP_CHECKS_H
 
 #include "client/common/protocol/membership_messages.h"
 #include "node/core/core.h"
 
-struct kz_verdict {
+struct kz_membership_check_result {
     enum kz_reason reason;                      /* what is against the change; NONE: nothing */
     char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX]; /* the same in words; may be empty */
     /* To be appended; count 0: nothing. Its texts are those of the change and of the driver. */
@@ -22,7 +22,7 @@ struct kz_verdict {
 };
 
 /* Judges CHANGE, any but a CLOCK, by what this leader knows. */
-void kz_verdicts_judge(struct kz_core *core, const struct kz_change *change,
-                       struct kz_verdict *out_verdict);
+void kz_membership_check(struct kz_core *core, const struct kz_change *change,
+                         struct kz_membership_check_result *out_verdict);
 
 #endif

@@ -40,7 +40,7 @@ static void member_figures(const struct kz_core *core, struct kz_core_figures *o
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         out->standbys += member->role == KZ_STANDBY;
-        uint32_t trip_ms = kz_distance_to(core, member->id);
+        uint32_t trip_ms = kz_round_trip_to(core, member->id);
         if (trip_ms > 0) out->trips[out->trip_count++] = (struct kz_trip){member->id, trip_ms};
     }
 }
@@ -57,8 +57,8 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_fig
     out_figures->pending_commands = kz_inflight_count(&core->inflight);
     out_figures->pending_reads = core->reads.count;
     out_figures->ledger_time = kz_machine_time(core->machine);
-    out_figures->ledger_ahead_ms = kz_stamping_ahead(core);
-    out_figures->clock_off_ms = kz_stamping_off(core);
+    out_figures->ledger_ahead_ms = kz_timestamps_ahead(core);
+    out_figures->clock_off_ms = kz_timestamps_off(core);
     out_figures->serves = serves(core);
     out_figures->clock_trouble = core->clock_trouble;
     out_figures->disk_full = core->own.disk_full;
@@ -67,7 +67,7 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_fig
     out_figures->damaged_index = core->repairing.repair.fault.index;
     out_figures->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;
     out_figures->replay_target = core->options.ledger.applied;
-    kz_agreement_figures(core, out_figures);
+    kz_state_comparison_metrics(core, out_figures);
     kz_machine_figures(core->machine, &out_figures->machine);
     out_figures->machine.bytes += core->image_size;
 }

@@ -180,7 +180,7 @@ static struct kz_objection object(struct kz_core *core, const struct command *co
                                   const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
-    struct kz_objection objection = kz_askers_object(core, command->link, submitted, entry);
+    struct kz_objection objection = kz_authorization_deny(core, command->link, submitted, entry);
     if (objection.result != KZ_RESULT_OK || !submitted->command.independent) return objection;
     return (struct kz_objection){KZ_REASON_NONE, kz_machine_judge(core->machine, entry), true};
 }
@@ -190,7 +190,7 @@ static struct kz_answer refused(struct kz_core *core, const struct command *comm
 {
     core->figures.refused_without_entry++;
     if (objection.reason != KZ_REASON_NONE)
-        kz_askers_refused(core, command->link, entry->actor, objection.reason);
+        kz_authorization_refused(core, command->link, entry->actor, objection.reason);
     return (struct kz_answer){.code = KZ_ANSWER_REFUSED,
                               .result = (uint8_t)objection.result,
                               .reason = (uint8_t)objection.reason,
@@ -210,7 +210,8 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
                                const struct command *command, const struct kz_entry *entry)
 {
     struct kz_inflight *inflight = &core->inflight;
-    if (kz_inflight_count(inflight) >= kz_askers_share(core, command->link, inflight->capacity))
+    if (kz_inflight_count(inflight) >=
+        kz_authorization_share(core, command->link, inflight->capacity))
         return turned_away(core);
     if (command->status != KZ_OK) return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_RECORD, 0);
     if (kz_type_is_clock(entry->type) || kz_type_is_cluster(entry->type))
@@ -401,14 +402,14 @@ static void measure(const struct kz_core *core, struct proposal *proposal, uint3
  * commands. */
 static void propose_all(struct kz_core *core, const struct kz_gate *gate)
 {
-    struct proposal proposal = begin(core, kz_stamping_time(core));
-    proposal.lacks_memory = kz_storing_lacks_memory(core);
-    proposal.lacks_reserve = kz_storing_lacks_reserve(core);
+    struct proposal proposal = begin(core, kz_timestamps_time(core));
+    proposal.lacks_memory = kz_storage_lacks_memory(core);
+    proposal.lacks_reserve = kz_storage_lacks_reserve(core);
     proposal.confirmed = kz_reads_confirmed_round(core);
-    uint32_t due = kz_clockwork_due(core, proposal.time);
+    uint32_t due = kz_scheduled_entries_due(core, proposal.time);
     uint64_t last_due = proposal.last_index + due;
     struct kz_entry agreed;
-    bool has_agreed = kz_agreement_due(core, &agreed);
+    bool has_agreed = kz_state_comparison_due(core, &agreed);
     if (!has_agreed) proposal.size_max = 0; /* no spare room: batches stay in memory */
     measure(core, &proposal, due);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a leader appends in one step: the clock's entries, a checkpoint, and clients' commands, all
  * in one batch and with the same time. Changes of the cluster have batches of their own. */
-#ifndef KZ_PROPOSALS_H
-#define KZ_PROPOSALS_H
+#ifndef KZ_CLIENTS_PROPOSALS_H
+#define KZ_CLIENTS_PROPOSALS_H
 
 #include "node/core/core.h"
 

@@ -75,7 +75,7 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
         view->member.client = kz_peers_client(core, id);
         view->connected = kz_peers_is_connected(core, id);
         view->match = match_of(core, id);
-        view->trip_ms = kz_distance_to(core, id);
+        view->trip_ms = kz_round_trip_to(core, id);
         const struct kz_clock_reading *clock = kz_clock_read(&core->clock, core->now_ms, id);
         if (clock == NULL) continue;
         view->clock_ms = core->wall_ms + clock->ahead_ms;
@@ -146,7 +146,7 @@ void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_
     }
     enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_ASK;
     enum kz_reason reason =
-        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_askers_demand(core, link, right);
+        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_authorization_demand(core, link, right);
     if (reason == KZ_REASON_NONE) {
         const struct kz_answer_header header = {.code = KZ_ANSWER_APPLIED, .what = query.what};
         reply(core, link, tag, header, &query);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The answer to a query, from the machine as it is now. read_requests.h says when it may be asked.
  */
-#ifndef KZ_QUERIES_H
-#define KZ_QUERIES_H
+#ifndef KZ_CLIENTS_QUERIES_H
+#define KZ_CLIENTS_QUERIES_H
 
 #include "client/common/protocol/messages.h"
 #include "node/core/core.h"

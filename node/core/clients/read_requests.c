@@ -65,8 +65,8 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
                 const struct kz_frame *frame, uint32_t lookups)
 {
     struct kz_reads *reads = &core->reads;
-    if (reads->count >= kz_askers_share(core, link, core->options.pending_max) ||
-        reads->bytes >= kz_askers_share(core, link, KZ_PENDING_READS_SIZE) ||
+    if (reads->count >= kz_authorization_share(core, link, core->options.pending_max) ||
+        reads->bytes >= kz_authorization_share(core, link, KZ_PENDING_READS_SIZE) ||
         link->pending >= KZ_PENDING_PER_LINK_MAX)
         return false;
     uint64_t patience_ms = 4 * (uint64_t)core->options.election_timeout_ms + 500;

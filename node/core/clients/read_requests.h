@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Queries. A local one is answered from the applied state, any other once a majority confirmed the
  * leader. One step looks up at most some KZ_STEP_LOOKUPS_MAX things; the next one goes on. */
-#ifndef KZ_READS_H
-#define KZ_READS_H
+#ifndef KZ_CLIENTS_READ_REQUESTS_H
+#define KZ_CLIENTS_READ_REQUESTS_H
 
 #include "client/common/protocol/frame.h"
 #include "node/core/peers/peers.h"

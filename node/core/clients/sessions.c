@@ -27,7 +27,7 @@ void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const
 
 bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
 {
-    enum kz_reason reason = kz_askers_demand(core, link, KZ_MAY_WATCH);
+    enum kz_reason reason = kz_authorization_demand(core, link, KZ_MAY_WATCH);
     if (reason == KZ_REASON_NONE || reason == KZ_REASON_STARTING) return true;
 
     dismiss(core, link, tag, kz_reason_text((uint8_t)reason));
@@ -36,7 +36,7 @@ bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, u
 
 static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
 {
-    const struct kz_asker *asker = kz_askers_who(core, link);
+    const struct kz_principal *asker = kz_authorization_principal(core, link);
     const uint8_t *leader_key = kz_pins_key(core, core->leader);
     struct kz_welcome message = {
         .node = core->options.id,
@@ -87,8 +87,8 @@ void kz_sessions_welcome_all(struct kz_core *core)
 /* Tells LINK who it is now if that has changed, and ends a watch that it may not have any more. */
 static void follow_actors(struct kz_core *core, struct kz_link_state *link)
 {
-    const struct kz_asker *told = &link->told;
-    const struct kz_asker *now = kz_askers_who(core, link);
+    const struct kz_principal *told = &link->told;
+    const struct kz_principal *now = kz_authorization_principal(core, link);
     bool is_same = now->actor == told->actor && now->actors == told->actors &&
                    now->role == told->role && now->has_actors == told->has_actors;
     if (!is_same) welcome(core, link, 0);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A client's connection: its greeting and its end. */
-#ifndef KZ_SESSIONS_H
-#define KZ_SESSIONS_H
+#ifndef KZ_CLIENTS_SESSIONS_H
+#define KZ_CLIENTS_SESSIONS_H
 
 #include "client/common/protocol/frame.h"
 #include "node/core/core.h"

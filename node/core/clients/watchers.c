@@ -80,7 +80,7 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
         uint8_t result;
         if (results != NULL)
             result = results[i];
-        else if (!kz_storing_result_of(core, batch->first_index + i, &result))
+        else if (!kz_storage_result_of(core, batch->first_index + i, &result))
             break;
         if (!kz_entries_add(&entries, kz_batch_term(batch, i), result, record, size)) break;
     }
@@ -108,7 +108,7 @@ static uint32_t send_from_memory(struct kz_core *core, struct kz_link_state *lin
     uint64_t next = link->watch.next;
     uint8_t result;
     const struct kz_batch *batch = kz_driver_cached(core->driver, next);
-    if (batch == NULL || !kz_storing_result_of(core, next, &result)) return 0;
+    if (batch == NULL || !kz_storage_result_of(core, next, &result)) return 0;
 
     uint64_t to = core->applied + 1 - batch->first_index;
     return send_entries(core, link, batch, (uint32_t)(next - batch->first_index),
@@ -127,7 +127,7 @@ static void load(struct kz_core *core, struct kz_link_state *link)
                   .count_max = left < LOAD_COUNT ? (uint32_t)left : LOAD_COUNT,
                   .size_max = LOAD_SIZE,
                   .with_results = true}};
-    link->watch.load = kz_storing_load(core, &order);
+    link->watch.load = kz_storage_load(core, &order);
 }
 
 void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *load_done,

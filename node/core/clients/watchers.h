@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* WATCH: a client is sent every applied entry with its result, from an index on. */
-#ifndef KZ_WATCHERS_H
-#define KZ_WATCHERS_H
+#ifndef KZ_CLIENTS_WATCHERS_H
+#define KZ_CLIENTS_WATCHERS_H
 
 #include "client/common/protocol/frame.h"
 #include "node/core/ledger/storage_requests.h"

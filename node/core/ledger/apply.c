@@ -23,8 +23,8 @@ static void halt_at(struct kz_core *core, uint64_t index, enum kz_status status)
                  (unsigned long long)index, kz_status_text(status));
 }
 
-uint32_t kz_applying_decode(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
-                            uint32_t to, struct kz_entry out_entries[static KZ_AHEAD])
+uint32_t kz_apply_decode(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
+                         uint32_t to, struct kz_entry out_entries[static KZ_AHEAD])
 {
     uint32_t count = to - from < KZ_AHEAD ? to - from : KZ_AHEAD;
     for (uint32_t i = 0; i < count; i++) {
@@ -39,8 +39,8 @@ uint32_t kz_applying_decode(struct kz_core *core, const struct kz_batch *batch, 
     return count;
 }
 
-bool kz_applying_apply(struct kz_core *core, uint64_t index, uint64_t term,
-                       const struct kz_entry *entry, struct kz_outcome *out_outcome)
+bool kz_apply_entry(struct kz_core *core, uint64_t index, uint64_t term,
+                    const struct kz_entry *entry, struct kz_outcome *out_outcome)
 {
     enum kz_status status = kz_machine_apply(core->machine, index, entry, out_outcome);
     if (status != KZ_OK) {
@@ -51,5 +51,5 @@ bool kz_applying_apply(struct kz_core *core, uint64_t index, uint64_t term,
     core->applied_term = term;
     if (entry->type == KZ_ACTOR) core->actors_index = index;
     if (entry->type == KZ_MEMBERSHIP) kz_members_on_applied(core, index, &entry->membership);
-    return kz_agreement_applied(core, index, entry, out_outcome->result);
+    return kz_state_comparison_applied(core, index, entry, out_outcome->result);
 }

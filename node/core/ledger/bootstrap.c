@@ -106,7 +106,7 @@ static void sink_vote(void *context, const struct kz_vote *vote)
 
 static void sink_write(void *context, uint64_t drop_from, struct kz_batch *batch)
 {
-    kz_storing_write(context, drop_from, batch);
+    kz_storage_write(context, drop_from, batch);
 }
 
 static void sink_send(void *context, uint64_t peer, const uint8_t *frame, size_t size)
@@ -119,7 +119,7 @@ static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t 
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_DRIVER,
         .order = {.first = first, .count_max = count_max, .size_max = size_max}};
-    uint64_t ticket = kz_storing_load(context, &load);
+    uint64_t ticket = kz_storage_load(context, &load);
     KZ_ASSERT(ticket != 0); /* one for each peer at most */
 }
 
@@ -206,9 +206,9 @@ static void found(struct kz_core *core, const struct kz_membership_fields *membe
     if (core->vote.term == 0) core->vote = (struct kz_vote){.term = 1, .voted_for = 0};
     core->vote_changed = true;
     core->phase = KZ_STORING;
-    kz_storing_write(core, 0, batch);
+    kz_storage_write(core, 0, batch);
     kz_batch_release(batch);
-    kz_core_notice(core, KZ_NOTICE_INFO, "founding members=%u", members->count);
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "founding members=%u", members->count);
 }
 
 static void tell_waiting(struct kz_core *core)
@@ -216,7 +216,7 @@ static void tell_waiting(struct kz_core *core)
     const struct kz_member *self = &core->options.self;
     if (core->join_noticed) return;
     core->join_noticed = true;
-    kz_core_notice(core, KZ_NOTICE_INFO,
+    kz_core_notice(core, KZ_LOG_EVENT_INFO,
                    "waiting_to_be_added hint=\"type: kezek member add %llu=%.*s --client %.*s\"",
                    (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
                    (int)self->client.size, self->client.bytes);
@@ -224,7 +224,7 @@ static void tell_waiting(struct kz_core *core)
 
 void kz_bootstrap_run(struct kz_core *core)
 {
-    if (core->phase != KZ_FOUNDING) return;
+    if (core->phase != KZ_BOOTSTRAPPING) return;
     if (core->options.join) {
         tell_waiting(core);
         return;
@@ -259,11 +259,11 @@ void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer)
 void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *frame)
 {
     struct kz_membership_fields members;
-    if (core->phase != KZ_FOUNDING) return;
+    if (core->phase != KZ_BOOTSTRAPPING) return;
     if (kz_peer_first_entry_decode(frame, &members) != KZ_OK) return;
 
     if (members.count == 0 || core->options.join) { /* raft brings everything */
-        kz_core_notice(core, KZ_NOTICE_INFO, "joining");
+        kz_core_notice(core, KZ_LOG_EVENT_INFO, "joining");
         kz_bootstrap_start_raft(core, &(struct kz_driver_start){.vote = core->vote});
     } else if (kz_member_find(&members, core->options.id) != NULL) {
         found(core, &members);

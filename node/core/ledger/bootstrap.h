@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How raft comes to run, and the first start: founding a cluster, or joining one. */
-#ifndef KZ_BOOTSTRAP_H
-#define KZ_BOOTSTRAP_H
+#ifndef KZ_LEDGER_BOOTSTRAP_H
+#define KZ_LEDGER_BOOTSTRAP_H
 
 #include "node/core/core.h"
 

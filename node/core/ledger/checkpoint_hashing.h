@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the runner does for a kz_hash_order, on a thread of its own. It is no part of the core. */
-#ifndef KZ_HASHING_H
-#define KZ_HASHING_H
+#ifndef KZ_LEDGER_CHECKPOINT_HASHING_H
+#define KZ_LEDGER_CHECKPOINT_HASHING_H
 
 #include "log/merkle/tree.h"
 #include "node/core/core.h"

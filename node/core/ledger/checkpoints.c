@@ -53,7 +53,7 @@ static void begin_point(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     if (is_lost(core))
-        kz_core_notice(core, KZ_NOTICE_WARNING,
+        kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                        "checkpoint_missing at=%llu hint=\"another one is begun; if this comes "
                        "again, look for hash_failed in the journals of the nodes\"",
                        (unsigned long long)checkpoints->point);
@@ -101,7 +101,7 @@ bool kz_checkpoints_want_point(const struct kz_core *core)
     if (core->checkpoints.point == 0) return true;
     if (is_open(core)) return is_lost(core);
     if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_UNPROVEN_MS) return true;
-    if (kz_digests_has_moved(digests)) return kz_clockwork_rests(core);
+    if (kz_digests_has_moved(digests)) return kz_scheduled_entries_rests(core);
     return kz_digests_is_due(digests);
 }
 
@@ -124,7 +124,7 @@ void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
         .order = {.first = first,
                   .count_max = KZ_HASHED_AT_ONCE,
                   .size_max = (size_t)KZ_HASHED_AT_ONCE * KZ_RECORD_SIZE_MAX}};
-    if (core->checkpoints.load == 0) core->checkpoints.load = kz_storing_load(core, &load);
+    if (core->checkpoints.load == 0) core->checkpoints.load = kz_storage_load(core, &load);
 }
 
 /* ---- Signatures ---- */

@@ -2,8 +2,8 @@
 /* What a checkpoint needs beyond a digest: a barrier to be about, the ledger's Merkle root and that
  * of all positions, and the voters' signatures. state_comparison.h has the rest, since both are
  * agreed on in the same way. */
-#ifndef KZ_CHECKPOINTS_H
-#define KZ_CHECKPOINTS_H
+#ifndef KZ_LEDGER_CHECKPOINTS_H
+#define KZ_LEDGER_CHECKPOINTS_H
 
 #include "log/digests.h"
 #include "node/core/core.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How far this node's ledger reaches, whether raft runs or the ledger is still being read. */
-#ifndef KZ_EXTENT_H
-#define KZ_EXTENT_H
+#ifndef KZ_LEDGER_EXTENT_H
+#define KZ_LEDGER_EXTENT_H
 
 #include "node/core/core.h"
 

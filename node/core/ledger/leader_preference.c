@@ -34,7 +34,7 @@ static bool is_before(struct kz_core *core, const struct kz_peer *a, const struc
     return kz_driver_match(core->driver, a->id) > kz_driver_match(core->driver, b->id);
 }
 
-uint64_t kz_succession_find(struct kz_core *core)
+uint64_t kz_leader_preference_find(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     const struct kz_peer *best = NULL;
@@ -46,22 +46,22 @@ uint64_t kz_succession_find(struct kz_core *core)
     return best == NULL ? 0 : best->id;
 }
 
-bool kz_succession_give_way(struct kz_core *core)
+bool kz_leader_preference_yield(struct kz_core *core)
 {
-    uint64_t successor = kz_succession_find(core);
+    uint64_t successor = kz_leader_preference_find(core);
     if (successor == 0 || core->now_ms < core->succession.give_way_ms) return false;
     core->succession.give_way_ms = core->now_ms + GIVE_WAY_MS;
     return kz_driver_transfer(core->driver, core->now_ms, successor);
 }
 
-void kz_succession_on_moved(struct kz_core *core, uint64_t node)
+void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node)
 {
     core->succession.moved_to = node;
     core->succession.moved_until = core->now_ms + MOVED_MS;
     core->greeted_ms = 0; /* NODE hears of it before it leads */
 }
 
-bool kz_succession_keeps_leader(const struct kz_core *core)
+bool kz_leader_preference_keeps_leader(const struct kz_core *core)
 {
     return core->succession.moved_to != 0 && core->now_ms < core->succession.moved_until;
 }
@@ -74,14 +74,14 @@ static bool is_kept(const struct kz_core *core)
     return false;
 }
 
-void kz_succession_run(struct kz_core *core)
+void kz_leader_preference_run(struct kz_core *core)
 {
-    struct kz_succession *succession = &core->succession;
+    struct kz_leader_preference *succession = &core->succession;
     if (core->role != KZ_LEADER || core->options.lead == KZ_LEAD_PREFER) return;
     if (core->stopping || !kz_driver_established(core->driver)) return;
     if (core->now_ms < succession->again_ms || is_kept(core)) return;
 
-    uint64_t successor = kz_succession_find(core);
+    uint64_t successor = kz_leader_preference_find(core);
     if (successor == 0) return;
     enum kz_lead lead = kz_peers_find(core, successor)->state.lead;
     if (lead <= core->options.lead) return;
@@ -91,7 +91,7 @@ void kz_succession_run(struct kz_core *core)
         succession->pause_ms = PAUSE_MS;
     if (succession->pause_ms > CALM_MS) succession->pause_ms = CALM_MS;
     succession->again_ms = core->now_ms + succession->pause_ms;
-    kz_core_notice(core, KZ_NOTICE_INFO, "leader_hands_over to=%llu why=\"%s\"",
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader_hands_over to=%llu why=\"%s\"",
                    (unsigned long long)successor,
                    lead == KZ_LEAD_PREFER ? "it has lead = prefer" : "this node has lead = never");
     kz_driver_transfer(core->driver, core->now_ms, successor);

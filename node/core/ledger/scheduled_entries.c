@@ -14,9 +14,9 @@ static bool in_flight(const struct kz_core *core)
     return core->clockwork.last_index > core->applied;
 }
 
-uint32_t kz_clockwork_due(struct kz_core *core, int64_t time)
+uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
 {
-    struct kz_clockwork *clockwork = &core->clockwork;
+    struct kz_scheduled_entries *clockwork = &core->clockwork;
     if (in_flight(core) || core->now_ms < clockwork->not_before_ms) return 0;
     if (!clockwork->look && time < clockwork->next_due) return 0;
 
@@ -29,15 +29,15 @@ uint32_t kz_clockwork_due(struct kz_core *core, int64_t time)
     return due;
 }
 
-bool kz_clockwork_rests(const struct kz_core *core)
+bool kz_scheduled_entries_rests(const struct kz_core *core)
 {
     return !in_flight(core) && !core->clockwork.look;
 }
 
-void kz_clockwork_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,
-                          enum kz_result result)
+void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,
+                                  enum kz_result result)
 {
-    struct kz_clockwork *clockwork = &core->clockwork;
+    struct kz_scheduled_entries *clockwork = &core->clockwork;
     clockwork->look |= type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
                        kz_machine_is_calling(core->machine); /* by wishes, at any hour */
     if (!kz_type_is_clock(type)) return;

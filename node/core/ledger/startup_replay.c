@@ -38,11 +38,11 @@ static void load_next(struct kz_core *core)
                   .size_max = STRIDE_SIZE,
                   .with_results = with_results}};
     if (left == 0) return;
-    uint64_t ticket = kz_storing_load(core, &load);
+    uint64_t ticket = kz_storage_load(core, &load);
     KZ_ASSERT(ticket != 0);
 }
 
-static void keep_tail(struct kz_replay *replay, struct kz_batch *batch)
+static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 {
     replay->tail = kz_memory_room(replay->tail, replay->tail_count, &replay->tail_capacity,
                                   sizeof(struct kz_batch *));
@@ -57,22 +57,21 @@ static void replay_batch(struct kz_core *core, const struct kz_batch *batch, con
         uint64_t index = batch->first_index + i;
         uint32_t at = i % KZ_AHEAD;
         struct kz_outcome outcome;
-        if (at == 0 && kz_applying_decode(core, batch, i, batch->count, entries) == 0) return;
-        if (!kz_applying_apply(core, index, kz_batch_term(batch, i), &entries[at], &outcome))
-            return;
+        if (at == 0 && kz_apply_decode(core, batch, i, batch->count, entries) == 0) return;
+        if (!kz_apply_entry(core, index, kz_batch_term(batch, i), &entries[at], &outcome)) return;
         if (outcome.result == results[i]) continue;
         kz_core_halt(core, KZ_CORRUPT,
                      "entry %llu gives %s, and the ledger says %s: run kezek-audit verify on this "
                      "node's directory",
-                     (unsigned long long)index, kz_word(&kz_result_words, outcome.result),
-                     kz_word(&kz_result_words, results[i]));
+                     (unsigned long long)index, kz_enum_name(&kz_result_words, outcome.result),
+                     kz_enum_name(&kz_result_words, results[i]));
         return;
     }
 }
 
 static void finish_replay(struct kz_core *core)
 {
-    struct kz_replay *replay = &core->replay;
+    struct kz_startup_replay *replay = &core->replay;
     const struct kz_core_ledger *ledger = &core->options.ledger;
     const struct kz_driver_start start = {
         .vote = core->vote,
@@ -87,10 +86,10 @@ static void finish_replay(struct kz_core *core)
         .tail = replay->tail,
         .tail_count = replay->tail_count,
     };
-    kz_core_notice(core, KZ_NOTICE_INFO, "replayed applied=%llu last=%llu",
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "replayed applied=%llu last=%llu",
                    (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
     kz_bootstrap_start_raft(core, &start);
-    kz_replaying_finish(core);
+    kz_startup_replay_finish(core);
 }
 
 /* Tells the journal how far a long replay is, every few seconds. */
@@ -100,14 +99,15 @@ static void tell_progress(struct kz_core *core)
     if (core->now_ms < core->replay.told_ms + PROGRESS_MS) return;
 
     core->replay.told_ms = core->now_ms;
-    kz_core_notice(core, KZ_NOTICE_INFO, "replaying applied=%llu last=%llu percent=%llu",
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "replaying applied=%llu last=%llu percent=%llu",
                    (unsigned long long)core->applied, (unsigned long long)last,
                    (unsigned long long)(100 * core->applied / last));
 }
 
-void kz_replaying_on_loaded(struct kz_core *core, struct kz_batch *batch, const uint8_t *results)
+void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
+                                 const uint8_t *results)
 {
-    struct kz_replay *replay = &core->replay;
+    struct kz_startup_replay *replay = &core->replay;
     uint64_t first = replay->next;
     if (batch == NULL || batch->first_index != first) {
         kz_core_halt(core, KZ_IO, "the ledger can not be read from entry %llu on: look at the disk",
@@ -139,9 +139,9 @@ static bool is_judged(struct kz_core *core)
     return true;
 }
 
-void kz_replaying_run(struct kz_core *core)
+void kz_startup_replay_run(struct kz_core *core)
 {
-    struct kz_replay *replay = &core->replay;
+    struct kz_startup_replay *replay = &core->replay;
     if (core->phase != KZ_REPLAYING) return;
     if (replay->next == 0) {
         replay->next = core->applied + 1;
@@ -153,9 +153,9 @@ void kz_replaying_run(struct kz_core *core)
     if (replay->next > core->options.ledger.last_index) finish_replay(core);
 }
 
-void kz_replaying_finish(struct kz_core *core)
+void kz_startup_replay_finish(struct kz_core *core)
 {
-    struct kz_replay *replay = &core->replay;
+    struct kz_startup_replay *replay = &core->replay;
     for (uint32_t i = 0; i < replay->tail_count; i++)
         kz_batch_release(replay->tail[i]);
     free(replay->tail);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The start of a node that has a ledger. */
-#ifndef KZ_REPLAYING_H
-#define KZ_REPLAYING_H
+#ifndef KZ_LEDGER_STARTUP_REPLAY_H
+#define KZ_LEDGER_STARTUP_REPLAY_H
 
 #include "node/core/core.h"
 
-struct kz_replay {
+struct kz_startup_replay {
     uint64_t next;          /* the entry to take next; 0: it has not begun */
     uint64_t begun_ms;      /* … and when it did */
     uint64_t told_ms;       /* when the journal was last told how far it is */
@@ -15,9 +15,10 @@ struct kz_replay {
 };
 
 /* Begins to read the ledger; starts raft when all was read and the other nodes had their say. */
-void kz_replaying_run(struct kz_core *core);
+void kz_startup_replay_run(struct kz_core *core);
 /* BATCH, the next entries, came with its RESULTS if it is applied; NULL: it can not be read. */
-void kz_replaying_on_loaded(struct kz_core *core, struct kz_batch *batch, const uint8_t *results);
-void kz_replaying_finish(struct kz_core *core);
+void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
+                                 const uint8_t *results);
+void kz_startup_replay_finish(struct kz_core *core);
 
 #endif

@@ -40,7 +40,7 @@
 
 #define LAST_WORDS_MS 200 /* until what a halting node sent in earlier steps has arrived */
 
-struct kz_digests *kz_agreement_digests(const struct kz_core_options *options)
+struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options)
 {
     return kz_digests_create(options->digest_interval > 0 ? options->digest_interval
                                                           : KZ_DIGEST_INTERVAL);
@@ -108,12 +108,12 @@ static bool judge_hashes(struct kz_core *core)
 static bool judge_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                         const struct kz_digest_fields *claim)
 {
-    struct kz_agreement *agreement = &core->agreement;
+    struct kz_state_comparison *agreement = &core->agreement;
     struct kz_digest_value own;
     agreement->stale = true;
     enum kz_digest_verdict verdict = kz_digests_judge(agreement->digests, claim, &own);
     if (verdict == KZ_DIGEST_UNKNOWN) {
-        kz_core_notice(core, KZ_NOTICE_WARNING, "digest_not_compared entry=%llu at=%llu",
+        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "digest_not_compared entry=%llu at=%llu",
                        (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
@@ -126,8 +126,8 @@ static bool judge_entry(struct kz_core *core, uint64_t index, const struct kz_en
     return judge_hashes(core);
 }
 
-bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
-                          enum kz_result result)
+bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
+                                 enum kz_result result)
 {
     struct kz_digests *digests = core->agreement.digests;
     const struct kz_digest_fields claim = kz_digests_claim(entry);
@@ -164,7 +164,7 @@ static const struct kz_digest_value *difference(const struct kz_core *core,
     return NULL;
 }
 
-void kz_agreement_on_hashed(struct kz_core *core, const struct kz_hashes *hashes)
+void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes)
 {
     if (hashes->unread > 0) {
         kz_checkpoints_on_unread(core, hashes->unread);
@@ -175,8 +175,8 @@ void kz_agreement_on_hashed(struct kz_core *core, const struct kz_hashes *hashes
     judge_hashes(core); /* late: the others agreed without this node */
 }
 
-void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, struct kz_peer *peer,
-                            const struct kz_frame *frame)
+void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
+                                   struct kz_peer *peer, const struct kz_frame *frame)
 {
     struct kz_digest_value reported;
     if (kz_peer_digest_report_decode(frame, &reported, peer->signature) != KZ_OK) {
@@ -187,7 +187,7 @@ void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, st
     core->agreement.look = true;
     const struct kz_digest_value *own = difference(core, peer);
     if (own == NULL) return;
-    kz_core_notice(core, KZ_NOTICE_ERROR,
+    kz_core_notice(core, KZ_LOG_EVENT_ERROR,
                    "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
                    (unsigned long long)reported.at, (unsigned long long)peer->id,
                    words_of(own).text, words_of(&reported).text);
@@ -197,7 +197,7 @@ void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, st
 static void report_to(struct kz_core *core, const struct kz_peer *peer)
 {
     static const uint8_t none[KZ_SIGNATURE_SIZE];
-    const struct kz_agreement *agreement = &core->agreement;
+    const struct kz_state_comparison *agreement = &core->agreement;
     if (peer->dialed == NULL || !is_voter(core, peer->id)) return;
 
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
@@ -210,9 +210,9 @@ static void report_to(struct kz_core *core, const struct kz_peer *peer)
         peer->dialed->report_hash = hash;
 }
 
-void kz_agreement_run(struct kz_core *core)
+void kz_state_comparison_run(struct kz_core *core)
 {
-    struct kz_agreement *agreement = &core->agreement;
+    struct kz_state_comparison *agreement = &core->agreement;
     struct kz_digest_value *own = &agreement->own;
     if (agreement->stale) {
         agreement->stale = false;
@@ -268,9 +268,9 @@ static const struct kz_digest_value *majority_of(const struct tally *tally)
     return NULL;
 }
 
-void kz_agreement_judge(struct kz_core *core)
+void kz_state_comparison_evaluate(struct kz_core *core)
 {
-    struct kz_agreement *agreement = &core->agreement;
+    struct kz_state_comparison *agreement = &core->agreement;
     if (!agreement->look) return;
     agreement->look = false;
     if (agreement->own.at == 0 || !is_voter(core, core->options.id)) return;
@@ -309,9 +309,9 @@ static uint32_t common_rules(struct kz_core *core)
     return common;
 }
 
-bool kz_agreement_due(struct kz_core *core, struct kz_entry *out_entry)
+bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
 {
-    const struct kz_agreement *agreement = &core->agreement;
+    const struct kz_state_comparison *agreement = &core->agreement;
     if (agreement->appended_index > core->applied ||
         kz_driver_membership_index(core->driver) > core->applied)
         return false;
@@ -333,7 +333,7 @@ bool kz_agreement_due(struct kz_core *core, struct kz_entry *out_entry)
     return true;
 }
 
-void kz_agreement_figures(const struct kz_core *core, struct kz_core_figures *out_figures)
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_figures)
 {
     out_figures->digest_at = kz_digests_last(core->agreement.digests);
     out_figures->digests_due = kz_digests_points(core->agreement.digests);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the nodes have to agree on: their states and their rules (state_comparison.c says how). */
-#ifndef KZ_AGREEMENT_H
-#define KZ_AGREEMENT_H
+#ifndef KZ_LEDGER_STATE_COMPARISON_H
+#define KZ_LEDGER_STATE_COMPARISON_H
 
 #include "client/common/protocol/frame.h"
 #include "log/digests.h"
@@ -10,7 +10,7 @@
 struct kz_link_state;
 struct kz_peer;
 
-struct kz_agreement {
+struct kz_state_comparison {
     struct kz_digests *digests;
     struct kz_digest_value own;    /* of the next checkpoint, as this node has it; at 0: none */
     struct kz_digest_value judged; /* of the last one; at 0: none */
@@ -22,21 +22,21 @@ struct kz_agreement {
 };
 
 /* Returns: the notes of a node that applied nothing. */
-struct kz_digests *kz_agreement_digests(const struct kz_core_options *options);
+struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
 /* Entry INDEX was applied with RESULT. Returns: false when the node halted. */
-bool kz_agreement_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
-                          enum kz_result result);
+bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
+                                 enum kz_result result);
 /* The runner worked out what it was ordered to (checkpoints.h). */
-void kz_agreement_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
-void kz_agreement_on_report(struct kz_core *core, struct kz_link_state *link, struct kz_peer *peer,
-                            const struct kz_frame *frame);
+void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
+void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
+                                   struct kz_peer *peer, const struct kz_frame *frame);
 /* Compares what the voters reported; halts a node that differs. Before anything is answered. */
-void kz_agreement_judge(struct kz_core *core);
+void kz_state_comparison_evaluate(struct kz_core *core);
 /* Fills in the `checkpoint`, `barrier` or `version` entry that this leader is to append now.
  * Returns: false for none. */
-bool kz_agreement_due(struct kz_core *core, struct kz_entry *out_entry);
+bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry);
 /* Reports to the voters what is new. */
-void kz_agreement_run(struct kz_core *core);
-void kz_agreement_figures(const struct kz_core *core, struct kz_core_figures *out_figures);
+void kz_state_comparison_run(struct kz_core *core);
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_figures);
 
 #endif

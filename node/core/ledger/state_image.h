@@ -10,8 +10,8 @@
  *    stored. (Equal index and term: raft makes all entries before equal too.)
  * 2. Every byte of it is under a checksum that is compared before it is used.
  * 3. An image that is refused changes nothing: the node replays. */
-#ifndef KZ_CORE_IMAGE_H
-#define KZ_CORE_IMAGE_H
+#ifndef KZ_LEDGER_STATE_IMAGE_H
+#define KZ_LEDGER_STATE_IMAGE_H
 
 #include "node/core/core.h"
 

@@ -17,7 +17,7 @@
 #define LOOK_MS         1000 /* between two looks for room on a full disk */
 #define LOADS_RESERVED  20   /* places that watchers and peers leave to raft and the scrub */
 
-void kz_storing_init(struct kz_core *core, uint64_t applied)
+void kz_storage_init(struct kz_core *core, uint64_t applied)
 {
     core->results.ring = kz_memory_resize(NULL, RESULTS_RING);
     memset(core->results.ring, KZ_RESULT_NONE, RESULTS_RING);
@@ -25,7 +25,7 @@ void kz_storing_init(struct kz_core *core, uint64_t applied)
     core->results.stored = applied;
 }
 
-void kz_storing_finish(struct kz_core *core)
+void kz_storage_finish(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->storing.write_count; i++)
         kz_batch_release(core->storing.writes[i].batch);
@@ -34,7 +34,7 @@ void kz_storing_finish(struct kz_core *core)
     free(core->results.ring);
 }
 
-void kz_storing_begin_step(struct kz_core *core)
+void kz_storage_begin_step(struct kz_core *core)
 {
     core->storing.order_count = 0;
     core->storing.load_order_count = 0;
@@ -42,9 +42,9 @@ void kz_storing_begin_step(struct kz_core *core)
 
 /* ---- Writes ---- */
 
-void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
+void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     storing->orders = kz_memory_room(storing->orders, storing->order_count,
                                      &storing->order_capacity, sizeof(storing->orders[0]));
     storing->writes = kz_memory_room(storing->writes, storing->write_count,
@@ -65,17 +65,17 @@ static void set_disk_full(struct kz_core *core, bool full, bool stands)
     core->own.disk_full = full;
     core->storing.looked_ms = core->now_ms;
     if (full) {
-        kz_core_notice(core, KZ_NOTICE_ERROR,
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
                        "disk_full hint=\"make room on this node's disk; new commands are refused "
                        "while the disks of most nodes are full\"");
     } else {
-        kz_core_notice(core, KZ_NOTICE_INFO, "disk_has_room");
+        kz_core_notice(core, KZ_LOG_EVENT_INFO, "disk_has_room");
     }
 }
 
-struct kz_batch *kz_storing_on_stored(struct kz_core *core, const struct kz_event *event)
+struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     struct kz_batch *last = NULL;
     uint32_t done = 0;
     while (done < storing->write_count && storing->writes[done].ticket <= event->ticket) {
@@ -93,7 +93,7 @@ struct kz_batch *kz_storing_on_stored(struct kz_core *core, const struct kz_even
     return last;
 }
 
-void kz_storing_on_failed(struct kz_core *core, const struct kz_event *event)
+void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event)
 {
     if (event->status != KZ_NO_SPACE) {
         kz_core_halt(core, event->status,
@@ -120,13 +120,13 @@ static void check_memory(struct kz_core *core)
 
     core->own.memory_full = full;
     if (full) {
-        kz_core_notice(core, KZ_NOTICE_ERROR,
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
                        "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
                        "everything else goes on: give this machine more memory, or raise "
                        "--state-memory\"",
                        (unsigned long long)used, (unsigned long long)max);
     } else {
-        kz_core_notice(core, KZ_NOTICE_INFO, "memory_has_room");
+        kz_core_notice(core, KZ_LOG_EVENT_INFO, "memory_has_room");
     }
 }
 
@@ -141,7 +141,7 @@ static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
 /* A leader without room hands over (leader_preference.h). What is kept of the disks is for entries
  * in flight and elections: so new ones wait while a majority uses it, or can not store them at all.
  */
-uint64_t kz_storing_full_node(struct kz_core *core)
+uint64_t kz_storage_full_node(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     const struct kz_peer_state *leader = state_of(core, core->leader);
@@ -164,7 +164,7 @@ uint64_t kz_storing_full_node(struct kz_core *core)
     return storing < majority ? standing : 0;
 }
 
-bool kz_storing_lacks_memory(struct kz_core *core)
+bool kz_storage_lacks_memory(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     unsigned voters = kz_member_voters(members);
@@ -177,28 +177,28 @@ bool kz_storing_lacks_memory(struct kz_core *core)
     return full > 0 && voters - full < voters / 2 + 1;
 }
 
-bool kz_storing_lacks_reserve(const struct kz_core *core)
+bool kz_storage_lacks_reserve(const struct kz_core *core)
 {
     uint64_t max = core->options.state_bytes_max;
     return max != 0 && state_bytes(core) >= max + max / 2;
 }
 
-void kz_storing_check(struct kz_core *core)
+void kz_storage_check(struct kz_core *core)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
-    if (full && kz_driver_established(core->driver)) kz_succession_give_way(core);
+    if (full && kz_driver_established(core->driver)) kz_leader_preference_yield(core);
     if (!core->own.disk_full) return;
 
     if (storing->write_count > 0 || core->now_ms - storing->looked_ms < LOOK_MS) return;
     storing->looked_ms = core->now_ms;
-    kz_storing_write(core, 0, NULL);
+    kz_storage_write(core, 0, NULL);
 }
 
 /* ---- Results ---- */
 
-void kz_storing_result(struct kz_core *core, uint64_t index, enum kz_result result)
+void kz_storage_result(struct kz_core *core, uint64_t index, enum kz_result result)
 {
     struct kz_results *results = &core->results;
     KZ_ASSERT(index - results->ordered < RESULTS_RING);
@@ -206,22 +206,22 @@ void kz_storing_result(struct kz_core *core, uint64_t index, enum kz_result resu
     results->ring[index % RESULTS_RING] = (uint8_t)result;
 }
 
-bool kz_storing_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result)
+bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result)
 {
     if (index > core->applied || core->applied - index >= RESULTS_RING) return false;
     *out_result = core->results.ring[index % RESULTS_RING];
     return *out_result != KZ_RESULT_NONE;
 }
 
-void kz_storing_flush(struct kz_core *core, bool now)
+void kz_storage_flush(struct kz_core *core, bool now)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     struct kz_results *results = &core->results;
     uint64_t count = core->applied - results->ordered;
     if (core->phase != KZ_RUNNING || count == 0) return;
     if (storing->order_count == 0) {
         if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
-        kz_storing_write(core, 0, NULL);
+        kz_storage_write(core, 0, NULL);
     }
     struct kz_write_order *order = &storing->orders[storing->order_count - 1];
     uint64_t first = results->ordered + 1;
@@ -236,9 +236,9 @@ void kz_storing_flush(struct kz_core *core, bool now)
 
 /* ---- Loads ---- */
 
-uint64_t kz_storing_load(struct kz_core *core, const struct kz_load_underway *load)
+uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     struct kz_load_underway *place = storing->loads;
     const struct kz_load_underway *end = place + KZ_LOADS_MAX;
     if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
@@ -252,7 +252,7 @@ uint64_t kz_storing_load(struct kz_core *core, const struct kz_load_underway *lo
     return place->order.ticket;
 }
 
-struct kz_load_underway *kz_storing_find_load(struct kz_core *core, uint64_t ticket)
+struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket)
 {
     struct kz_load_underway *load = core->storing.loads;
     while (load->order.ticket != ticket) {
@@ -262,9 +262,9 @@ struct kz_load_underway *kz_storing_find_load(struct kz_core *core, uint64_t tic
     return load;
 }
 
-void kz_storing_repeat_load(struct kz_core *core, struct kz_load_underway *load)
+void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load)
 {
-    struct kz_storing *storing = &core->storing;
+    struct kz_storage *storing = &core->storing;
     KZ_ASSERT(storing->load_order_count < KZ_LOADS_MAX); /* one for each place */
     load->waits = false;
     storing->load_orders[storing->load_order_count++] = load->order;

@@ -4,8 +4,8 @@
  *
  * Invariant: results are ordered to be written in order of index, and only for applied entries,
  * which are stored or stand in the same write or an earlier one. */
-#ifndef KZ_STORING_H
-#define KZ_STORING_H
+#ifndef KZ_LEDGER_STORAGE_REQUESTS_H
+#define KZ_LEDGER_STORAGE_REQUESTS_H
 
 #include "node/core/core.h"
 #include "node/core/peers/peer_messages.h"
@@ -38,7 +38,7 @@ struct kz_load_underway {
     bool waits;                 /* for its repair */
 };
 
-struct kz_storing {
+struct kz_storage {
     uint64_t last_ticket; /* of the writes */
     uint64_t last_load;
     struct kz_write_underway *writes; /* in order of ticket */
@@ -62,43 +62,43 @@ struct kz_results {
 };
 
 /* APPLIED: results up to it are in the ledger. */
-void kz_storing_init(struct kz_core *core, uint64_t applied);
-void kz_storing_finish(struct kz_core *core);
-void kz_storing_begin_step(struct kz_core *core);
+void kz_storage_init(struct kz_core *core, uint64_t applied);
+void kz_storage_finish(struct kz_core *core);
+void kz_storage_begin_step(struct kz_core *core);
 
 /* Orders to drop the entries from DROP_FROM on (0: none), then to append BATCH (NULL: none). */
-void kz_storing_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch);
+void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch);
 /* The writes up to EVENT's ticket are durable. Returns: the last batch among them, which the caller
  * releases; NULL when they were results alone. */
-struct kz_batch *kz_storing_on_stored(struct kz_core *core, const struct kz_event *event);
-void kz_storing_on_failed(struct kz_core *core, const struct kz_event *event);
+struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_event *event);
+void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event);
 
 /* Returns: a node whose full disk keeps the cluster from taking new entries, as far as this node
  * knows; 0: there is room. */
-uint64_t kz_storing_full_node(struct kz_core *core);
+uint64_t kz_storage_full_node(struct kz_core *core);
 /* Returns: whether the memory for the state is full here, or on so many other voters that no
  * majority can take new applications. */
-bool kz_storing_lacks_memory(struct kz_core *core);
+bool kz_storage_lacks_memory(struct kz_core *core);
 /* Returns: whether this node's state has also used up what is kept for all other commands: half as
  * much again. Each of them takes memory too, since its request id is remembered. */
-bool kz_storing_lacks_reserve(const struct kz_core *core);
+bool kz_storage_lacks_reserve(const struct kz_core *core);
 /* When the disk or the memory is full: hands leadership over once, to a node that may have room. On
  * a full disk: looks for room. */
-void kz_storing_check(struct kz_core *core);
+void kz_storage_check(struct kz_core *core);
 
 /* Keeps entry INDEX's RESULT. */
-void kz_storing_result(struct kz_core *core, uint64_t index, enum kz_result result);
+void kz_storage_result(struct kz_core *core, uint64_t index, enum kz_result result);
 /* Returns: whether the result of entry INDEX is in memory; if so it is in OUT_RESULT. */
-bool kz_storing_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result);
+bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result);
 /* Orders to write the results that wait: with a write of this step, or when they waited long
  * enough. NOW: at once. */
-void kz_storing_flush(struct kz_core *core, bool now);
+void kz_storage_flush(struct kz_core *core, bool now);
 
 /* Orders LOAD. Returns: its ticket; 0 when too many loads are under way. */
-uint64_t kz_storing_load(struct kz_core *core, const struct kz_load_underway *load);
+uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load);
 /* Orders LOAD again, which waited for a repair. */
-void kz_storing_repeat_load(struct kz_core *core, struct kz_load_underway *load);
+void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load);
 /* Returns: the load with that TICKET, which is under way. */
-struct kz_load_underway *kz_storing_find_load(struct kz_core *core, uint64_t ticket);
+struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket);
 
 #endif

@@ -23,15 +23,15 @@
 #define PATIENCE_MS 1000 /* of a leader whose clock is not trusted, before it hands over */
 #define LASTING_MS  5000 /* until the journal tells what may pass by itself */
 
-int64_t kz_stamping_last(const struct kz_core *core)
+int64_t kz_timestamps_last(const struct kz_core *core)
 {
     int64_t applied = kz_machine_time(core->machine);
     return core->stamped > applied ? core->stamped : applied;
 }
 
-int64_t kz_stamping_time(const struct kz_core *core)
+int64_t kz_timestamps_time(const struct kz_core *core)
 {
-    int64_t last = kz_stamping_last(core);
+    int64_t last = kz_timestamps_last(core);
     return core->wall_ms > last ? core->wall_ms : last;
 }
 
@@ -43,7 +43,7 @@ static enum kz_reason judge(const struct kz_core *core)
     if (leader == 0) return KZ_REASON_NONE;
     if (!kz_clock_agrees(clock, core->now_ms, members, leader, false)) return KZ_REASON_CLOCK;
 
-    int64_t last = kz_stamping_last(core);
+    int64_t last = kz_timestamps_last(core);
     int64_t wall = core->wall_ms + kz_clock_read(clock, core->now_ms, leader)->ahead_ms;
     if (last == 0 || core->options.demo_clock || wall - last <= KZ_STEP_MS_MAX)
         return KZ_REASON_NONE;
@@ -51,7 +51,7 @@ static enum kz_reason judge(const struct kz_core *core)
                                                                        : KZ_REASON_CLOCK_STEP;
 }
 
-int64_t kz_stamping_limit(const struct kz_core *core)
+int64_t kz_timestamps_limit(const struct kz_core *core)
 {
     if (core->options.demo_clock) return INT64_MAX;
     int64_t time =
@@ -59,11 +59,11 @@ int64_t kz_stamping_limit(const struct kz_core *core)
     return time < INT64_MAX - KZ_STEP_MS_MAX ? time + KZ_STEP_MS_MAX : INT64_MAX;
 }
 
-void kz_stamping_follow(struct kz_core *core)
+void kz_timestamps_follow(struct kz_core *core)
 {
     int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
     if (jumped == 0) return;
-    kz_core_notice(core, KZ_NOTICE_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
+    kz_core_notice(core, KZ_LOG_EVENT_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
     for (uint32_t i = 0; i < core->peer_count; i++)
         core->peers[i].clock_asked_ms = 0;
 }
@@ -80,13 +80,13 @@ static int64_t distance(const struct kz_core *core, int64_t time)
     return time - clocks > tolerance || clocks - time > tolerance ? time - clocks : 0;
 }
 
-int64_t kz_stamping_ahead(const struct kz_core *core)
+int64_t kz_timestamps_ahead(const struct kz_core *core)
 {
-    int64_t ahead = distance(core, kz_stamping_last(core));
+    int64_t ahead = distance(core, kz_timestamps_last(core));
     return ahead > 0 ? ahead : 0;
 }
 
-int64_t kz_stamping_off(const struct kz_core *core)
+int64_t kz_timestamps_off(const struct kz_core *core)
 {
     return distance(core, core->wall_ms);
 }
@@ -103,17 +103,17 @@ static bool begins_to_last(const struct kz_core *core, struct kz_lasting *lastin
 
 static void tell_distances(struct kz_core *core)
 {
-    int64_t ahead = kz_stamping_ahead(core);
-    int64_t off = kz_stamping_off(core);
+    int64_t ahead = kz_timestamps_ahead(core);
+    int64_t off = kz_timestamps_off(core);
     if (begins_to_last(core, &core->ledger_ahead, ahead != 0)) {
-        kz_core_notice(core, KZ_NOTICE_ERROR,
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
                        "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now: "
                        "until they reach the last entry, each new one gets its time, and no "
                        "evening or morning comes: type `kezek clock show`\"",
                        (long long)ahead / 1000);
     }
     if (begins_to_last(core, &core->clock_off, off != 0)) {
-        kz_core_notice(core, KZ_NOTICE_WARNING,
+        kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                        "clock_off ahead_s=%lld hint=\"this node's clock differs from most others: "
                        "type `kezek clock show`, and set the wrong ones right\"",
                        (long long)off / 1000);
@@ -122,14 +122,14 @@ static void tell_distances(struct kz_core *core)
 
 /* ---- Each step ---- */
 
-void kz_stamping_check(struct kz_core *core)
+void kz_timestamps_check(struct kz_core *core)
 {
     enum kz_reason before = core->clock_trouble;
     core->clock_trouble = judge(core);
     tell_distances(core);
     if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
-        kz_core_notice(core, KZ_NOTICE_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
-                       (long long)kz_stamping_last(core), (long long)core->wall_ms,
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
+                       (long long)kz_timestamps_last(core), (long long)core->wall_ms,
                        kz_reason_text(KZ_REASON_CLOCK_STEP));
     }
     if (core->role != KZ_LEADER || core->clock_trouble != KZ_REASON_CLOCK) {
@@ -138,7 +138,7 @@ void kz_stamping_check(struct kz_core *core)
     }
     if (core->untrusted_since_ms == 0) core->untrusted_since_ms = core->now_ms;
     if (core->now_ms - core->untrusted_since_ms < PATIENCE_MS) return;
-    if (kz_succession_give_way(core))
-        kz_core_notice(core, KZ_NOTICE_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
+    if (kz_leader_preference_yield(core))
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
                        kz_reason_text(KZ_REASON_CLOCK));
 }

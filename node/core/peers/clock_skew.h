@@ -9,8 +9,8 @@
  * 1. A reading counts for KZ_CLOCK_FRESH_MS after it was taken, and never after a jump of our own
  *    wall clock.
  * 2. Nothing here reads a clock. */
-#ifndef KZ_CLOCK_H
-#define KZ_CLOCK_H
+#ifndef KZ_PEERS_CLOCK_SKEW_H
+#define KZ_PEERS_CLOCK_SKEW_H
 
 #include "statemachine/record/record.h"
 

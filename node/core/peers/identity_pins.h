@@ -11,8 +11,8 @@
  * The mark is this node's pin of itself. It is set as soon as an entry is durable here. From then
  * on an empty ledger is a loss, and the node does not start. A spoiled mark is all zero: the
  * directory is an older copy of itself, and no process may start from it. */
-#ifndef KZ_PINS_H
-#define KZ_PINS_H
+#ifndef KZ_PEERS_IDENTITY_PINS_H
+#define KZ_PEERS_IDENTITY_PINS_H
 
 #include "node/core/core.h"
 

@@ -5,8 +5,8 @@
  * Invariants:
  * 1. A link is found by its number until either side closes it.
  * 2. Frames are in a link's buffer whole, in the order in which they were written. */
-#ifndef KZ_LINKS_H
-#define KZ_LINKS_H
+#ifndef KZ_PEERS_LINKS_H
+#define KZ_PEERS_LINKS_H
 
 #include "node/core/core.h"
 #include "statemachine/base/bytes.h"
@@ -35,7 +35,7 @@ struct kz_watch {
 
 /* Who is at the other end of a client's link: the actors that have its key
  * (clients/authorization.h). */
-struct kz_asker {
+struct kz_principal {
     uint64_t as_of;           /* the `actor` entry that this reflects */
     uint32_t actor;           /* the lowest number; 0: nobody */
     uint32_t actors;          /* how many */
@@ -52,10 +52,10 @@ struct kz_link_state {
     const uint8_t *key;             /* the other side's public key; the runner's */
     bool is_local;                  /* the other side is on this machine */
     uint8_t key_hash[KZ_HASH_SIZE]; /* as an actor entry names it */
-    struct kz_asker asker;
-    struct kz_asker told; /* what its last WELCOME said of it */
-    bool greeted;         /* its hello was accepted (DIALED: ours was sent) */
-    uint32_t version;     /* of a client's link: the newest of the messages that it knows */
+    struct kz_principal asker;
+    struct kz_principal told; /* what its last WELCOME said of it */
+    bool greeted;             /* its hello was accepted (DIALED: ours was sent) */
+    uint32_t version;         /* of a client's link: the newest of the messages that it knows */
     bool tell_drained;
     size_t unread;        /* bytes for a client, since the runner last said that all had drained */
     uint64_t peer;        /* of a peer's link: its raft id, 0 before its hello */

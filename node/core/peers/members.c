@@ -137,7 +137,8 @@ struct kz_members_hint kz_members_hint(const struct kz_core *core, uint64_t id, 
                                        struct kz_text client)
 {
     struct kz_members_hint hint = {""};
-    kz_lost_hint(core->identity.cluster, id, kz_members_next_id(core), peer, client, hint.text);
+    kz_replacement_hint(core->identity.cluster, id, kz_members_next_id(core), peer, client,
+                        hint.text);
     return hint;
 }
 

@@ -12,8 +12,8 @@
  * A node dials the known members. Until raft runs it dials those of the last membership that can be
  * read in its ledger, or of --cluster. If a peer tells of a newer membership, its members are
  * dialed too until that one is applied here. */
-#ifndef KZ_MEMBERS_H
-#define KZ_MEMBERS_H
+#ifndef KZ_PEERS_MEMBERS_H
+#define KZ_PEERS_MEMBERS_H
 
 #include "node/core/core.h"
 #include "node/core/peers/replacement_hint.h"
@@ -49,7 +49,7 @@ void kz_members_follow(struct kz_core *core);
 uint64_t kz_members_next_id(const struct kz_core *core);
 
 struct kz_members_hint {
-    char text[KZ_LOST_HINT_SIZE];
+    char text[KZ_REPLACEMENT_HINT_SIZE];
 };
 
 /* Returns: what to type to replace node ID, at PEER and CLIENT (replacement_hint.h). */

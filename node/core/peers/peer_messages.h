@@ -69,8 +69,8 @@
  * A hello comes again on a link when the speaker's state has changed. It can grow: what follows the
  * fields that a node knows is passed over, and so are flags that it does not know; a field that is
  * added one day is zero where an older node left it out. */
-#ifndef KZ_PEER_MESSAGES_H
-#define KZ_PEER_MESSAGES_H
+#ifndef KZ_PEERS_PEER_MESSAGES_H
+#define KZ_PEERS_PEER_MESSAGES_H
 
 #include "client/common/protocol/frame.h"
 #include "log/batch.h"

@@ -3,8 +3,8 @@
  * the newest one that it accepted.
  *
  * Invariant: messages of a link are numbered from 1 in their tags. */
-#ifndef KZ_PEERS_H
-#define KZ_PEERS_H
+#ifndef KZ_PEERS_PEERS_H
+#define KZ_PEERS_PEERS_H
 
 #include "client/common/protocol/membership_messages.h"
 #include "log/digests.h"
@@ -30,7 +30,7 @@ struct kz_peer {
     char addresses[2][KZ_ADDRESS_SIZE_MAX]; /* … which stand here */
     uint64_t confirmed;                     /* the last round of reads that it confirmed */
     uint64_t clock_asked_ms;                /* 0: not yet on this link */
-    struct kz_distance distance;            /* by the answers */
+    struct kz_round_trip distance;          /* by the answers */
     struct kz_digest_value reported;        /* its last digest report on this link; at 0: none */
     uint8_t signature[KZ_SIGNATURE_SIZE];   /* in that report, all zero: none */
 };

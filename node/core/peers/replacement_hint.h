@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What an operator types to replace a node that lost its disk, or its term and vote. Such a node
  * must never vote under its old id again. Pure. */
-#ifndef KZ_LOST_H
-#define KZ_LOST_H
+#ifndef KZ_PEERS_REPLACEMENT_HINT_H
+#define KZ_PEERS_REPLACEMENT_HINT_H
 
 #include "statemachine/record/record.h"
 
 #include <stdint.h>
 
-#define KZ_LOST_HINT_SIZE 432
+#define KZ_REPLACEMENT_HINT_SIZE 432
 
 /* Writes how node ID of CLUSTER, at PEER and CLIENT, is replaced by one with the id NEW_ID on the
  * same machine. */
-void kz_lost_hint(const uint8_t cluster[static KZ_ID_SIZE], uint64_t id, uint64_t new_id,
-                  struct kz_text peer, struct kz_text client, char out[static KZ_LOST_HINT_SIZE]);
+void kz_replacement_hint(const uint8_t cluster[static KZ_ID_SIZE], uint64_t id, uint64_t new_id,
+                         struct kz_text peer, struct kz_text client,
+                         char out[static KZ_REPLACEMENT_HINT_SIZE]);
 
 #endif

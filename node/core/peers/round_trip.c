@@ -12,13 +12,13 @@
 #define FULL_MS    2000 /* no way is so long: messages wait on the link … */
 #define FULL_LOOKS 2    /* … if it is so again a second later: the peer may have stood still */
 
-static void stop_waiting(struct kz_distance *distance)
+static void stop_waiting(struct kz_round_trip *distance)
 {
     distance->is_asked = false;
     distance->waited_ms = 0;
 }
 
-void kz_distance_asked(struct kz_distance *distance, uint64_t now_ms, bool is_first)
+void kz_round_trip_asked(struct kz_round_trip *distance, uint64_t now_ms, bool is_first)
 {
     if (is_first) stop_waiting(distance);
     if (distance->is_asked) return;
@@ -33,7 +33,7 @@ static int compare_trips(const void *one, const void *other)
     return (*a > *b) - (*a < *b);
 }
 
-void kz_distance_answered(struct kz_distance *distance, uint64_t sent_ms, uint64_t now_ms)
+void kz_round_trip_answered(struct kz_round_trip *distance, uint64_t sent_ms, uint64_t now_ms)
 {
     if (sent_ms > now_ms) return;
     if (sent_ms > distance->answered_ms) distance->answered_ms = sent_ms;
@@ -42,34 +42,34 @@ void kz_distance_answered(struct kz_distance *distance, uint64_t sent_ms, uint64
     uint64_t trip_ms = now_ms - sent_ms;
     if (trip_ms == 0) trip_ms = 1;
     if (trip_ms > UINT32_MAX) trip_ms = UINT32_MAX;
-    distance->trips_ms[distance->count++ % KZ_DISTANCE_SAMPLES] = (uint32_t)trip_ms;
+    distance->trips_ms[distance->count++ % KZ_ROUND_TRIP_SAMPLES] = (uint32_t)trip_ms;
     stop_waiting(distance);
 
-    uint32_t sorted[KZ_DISTANCE_SAMPLES];
+    uint32_t sorted[KZ_ROUND_TRIP_SAMPLES];
     unsigned count =
-        distance->count < KZ_DISTANCE_SAMPLES ? (unsigned)distance->count : KZ_DISTANCE_SAMPLES;
+        distance->count < KZ_ROUND_TRIP_SAMPLES ? (unsigned)distance->count : KZ_ROUND_TRIP_SAMPLES;
     memcpy(sorted, distance->trips_ms, sizeof(sorted));
     qsort(sorted, count, sizeof(sorted[0]), compare_trips);
     distance->usual_ms = sorted[count / 2];
     distance->longest_ms = sorted[count > 2 ? count - 2 : count - 1];
 }
 
-void kz_distance_heard(struct kz_distance *distance, uint64_t now_ms)
+void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms)
 {
     if (!distance->is_asked) return;
     uint64_t waited_ms = now_ms - distance->asked_ms;
     distance->waited_ms = waited_ms < UINT32_MAX ? (uint32_t)waited_ms : UINT32_MAX;
 }
 
-uint64_t kz_distance_lateness(const struct kz_distance *distance, uint64_t now_ms)
+uint64_t kz_round_trip_lateness(const struct kz_round_trip *distance, uint64_t now_ms)
 {
     return distance->count > 0 ? now_ms - distance->answered_ms : 0;
 }
 
-uint32_t kz_distance_to(const struct kz_core *core, uint64_t id)
+uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id)
 {
     for (uint32_t i = 0; i < core->peer_count; i++) {
-        const struct kz_distance *distance = &core->peers[i].distance;
+        const struct kz_round_trip *distance = &core->peers[i].distance;
         if (core->peers[i].id != id) continue;
         return distance->waited_ms > distance->usual_ms ? distance->waited_ms : distance->usual_ms;
     }
@@ -80,7 +80,7 @@ uint32_t kz_distance_to(const struct kz_core *core, uint64_t id)
 static uint32_t longest_to(const struct kz_peer *peer)
 {
     if (peer == NULL) return 0;
-    const struct kz_distance *distance = &peer->distance;
+    const struct kz_round_trip *distance = &peer->distance;
     return distance->waited_ms > distance->longest_ms ? distance->waited_ms : distance->longest_ms;
 }
 
@@ -105,7 +105,7 @@ static const struct kz_peer *last_of_majority(struct kz_core *core)
     return wanted > 0 ? sorted[wanted - 1] : NULL;
 }
 
-void kz_distance_tell_raft(struct kz_core *core)
+void kz_round_trip_update_raft(struct kz_core *core)
 {
     const struct kz_peer *leader = kz_peers_find(core, kz_driver_leader(core->driver));
     const struct kz_peer *successor = kz_peers_find(core, kz_driver_successor(core->driver));
@@ -118,16 +118,16 @@ void kz_distance_tell_raft(struct kz_core *core)
 
 static void judge_link(struct kz_core *core, struct kz_peer *peer)
 {
-    struct kz_distance *distance = &peer->distance;
+    struct kz_round_trip *distance = &peer->distance;
     uint32_t now_ms = distance->waited_ms;
     if (distance->count > 0) {
-        uint32_t last_ms = distance->trips_ms[(distance->count - 1) % KZ_DISTANCE_SAMPLES];
+        uint32_t last_ms = distance->trips_ms[(distance->count - 1) % KZ_ROUND_TRIP_SAMPLES];
         if (last_ms > now_ms) now_ms = last_ms;
     }
     if (now_ms < FULL_MS / 2) distance->full_looks = 0;
     if (now_ms < FULL_MS || ++distance->full_looks != FULL_LOOKS) return;
     kz_core_notice(
-        core, KZ_NOTICE_WARNING,
+        core, KZ_LOG_EVENT_WARNING,
         "link_full peer=%llu round_trip_ms=%u hint=\"messages wait on the link: more is "
         "sent between this node and node %llu than it carries, and the one behind it gets "
         "the ledger late. Give it more bandwidth\"",
@@ -143,7 +143,7 @@ static void judge_voters(struct kz_core *core)
     if (core->role != KZ_LEADER) core->is_far_told = false;
     if (core->role != KZ_LEADER || core->is_far_told || needed_ms <= least_ms) return;
     core->is_far_told = true;
-    kz_core_notice(core, KZ_NOTICE_WARNING,
+    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                    "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
                    "need the vote of node %llu, and nothing is written for some %u.%u s. With more "
                    "voters near each other it takes less than one\"",
@@ -152,7 +152,7 @@ static void judge_voters(struct kz_core *core)
                    (2 * least_ms + needed_ms) / 100 % 10);
 }
 
-void kz_distance_judge(struct kz_core *core, struct kz_peer *peer)
+void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)
 {
     judge_link(core, peer);
     if (core->phase == KZ_RUNNING) judge_voters(core);

@@ -12,8 +12,8 @@
  * 4. raft believes that entries are durable only after kz_driver_stored().
  * 5. InstallSnapshot is never sent, and a start does not walk the log. A follower is sent entries
  *    however far behind it is, from the tail cache or by loads. */
-#ifndef KZ_DRIVER_H
-#define KZ_DRIVER_H
+#ifndef KZ_RAFT_DRIVER_H
+#define KZ_RAFT_DRIVER_H
 
 #include "client/common/protocol/frame.h"
 #include "log/batch.h"

@@ -7,8 +7,8 @@
  *   driver_step.c      raft_step() and everything that has to follow it
  *   driver_append_entries.c      messages become frames, with entries from the cache or by loads
  *   driver_terms.c     the terms of the log, and libraft's record of them */
-#ifndef KZ_DRIVER_STATE_H
-#define KZ_DRIVER_STATE_H
+#ifndef KZ_RAFT_DRIVER_INTERNAL_H
+#define KZ_RAFT_DRIVER_INTERNAL_H
 
 #include "node/core/raft/driver.h"
 #include "node/core/raft/membership.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The members in a membership. Pure. */
-#ifndef KZ_MEMBER_H
-#define KZ_MEMBER_H
+#ifndef KZ_RAFT_MEMBER_H
+#define KZ_RAFT_MEMBER_H
 
 #include "statemachine/record/record.h"
 

@@ -6,8 +6,8 @@
  * 1. The memberships held are the last one known to be committed and all after it, in order.
  * 2. A membership that no cluster can have (an import has no members) becomes an empty
  *    configuration. A node with such a one waits until a leader sends it entries. */
-#ifndef KZ_MEMBERSHIP_H
-#define KZ_MEMBERSHIP_H
+#ifndef KZ_RAFT_MEMBERSHIP_H
+#define KZ_RAFT_MEMBERSHIP_H
 
 #include "log/batch.h"
 #include "statemachine/record/record.h"

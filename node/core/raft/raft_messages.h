@@ -30,8 +30,8 @@
  *    message. libraft asserts it.
  * 2. A membership is the first entry of its append: libraft gives it the index of the first one.
  * 3. Indexes and terms fit into 63 bits, so that sums do not wrap. */
-#ifndef KZ_RAFT_MESSAGES_H
-#define KZ_RAFT_MESSAGES_H
+#ifndef KZ_RAFT_RAFT_MESSAGES_H
+#define KZ_RAFT_RAFT_MESSAGES_H
 
 #include "client/common/protocol/frame.h"
 #include "log/batch.h"

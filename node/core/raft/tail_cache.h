@@ -10,8 +10,8 @@
  * 2. Entries above the index that kz_tail_cache_trim() was told are always there.
  * 3. `floor_time` is the time of entry `floor`. So the last entry's time is known even when the
  *    cache is empty. */
-#ifndef KZ_TAIL_CACHE_H
-#define KZ_TAIL_CACHE_H
+#ifndef KZ_RAFT_TAIL_CACHE_H
+#define KZ_RAFT_TAIL_CACHE_H
 
 #include "log/batch.h"
 

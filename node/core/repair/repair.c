@@ -38,7 +38,7 @@ static void answer_entry(struct kz_core *core, uint64_t peer, const struct kz_pe
            kz_batch_offset(batch, i + 1) - batch->offsets[i]);
 }
 
-void kz_repairing_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame)
+void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame)
 {
     struct kz_peer_fetch fetch;
     if (kz_peer_fetch_decode(frame, &fetch) != KZ_OK) {
@@ -67,11 +67,11 @@ void kz_repairing_on_fetch(struct kz_core *core, struct kz_peer *peer, const str
         .purpose = KZ_LOAD_PEER,
         .peer = peer->id,
         .fetch = fetch};
-    kz_storing_load(core, &load); /* too many under way: the peer asks again */
+    kz_storage_load(core, &load); /* too many under way: the peer asks again */
 }
 
-void kz_repairing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
-                            const struct kz_batch *batch, const uint8_t *results)
+void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                         const struct kz_batch *batch, const uint8_t *results)
 {
     const struct kz_peer_fetch *fetch = &load->fetch;
     if (batch != NULL && !fetch->results && kz_batch_term(batch, 0) == fetch->term)
@@ -95,23 +95,23 @@ static void answer_damaged(struct kz_core *core, struct kz_load_underway *load,
 
 /* ---- The one repair ---- */
 
-static bool is_of_results(const struct kz_repair *repair)
+static bool is_of_results(const struct kz_current_repair *repair)
 {
     return repair->fault.damage == KZ_DAMAGE_RESULTS;
 }
 
-void kz_repairing_finish(struct kz_core *core)
+void kz_repair_finish(struct kz_core *core)
 {
-    struct kz_repair *repair = &core->repairing.repair;
+    struct kz_current_repair *repair = &core->repairing.repair;
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         kz_batch_release(repair->helps[i].entry);
         free(repair->helps[i].results);
     }
-    *repair = (struct kz_repair){0};
+    *repair = (struct kz_current_repair){0};
 }
 
 /* Returns: what PEER said of REPAIR, added when it is new; NULL when there is no room. */
-static struct kz_help *help_of(struct kz_repair *repair, uint64_t peer)
+static struct kz_help *help_of(struct kz_current_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_help *help = &repair->helps[i];
@@ -125,18 +125,18 @@ static struct kz_help *help_of(struct kz_repair *repair, uint64_t peer)
 static void end(struct kz_core *core)
 {
     uint64_t index = core->repairing.repair.fault.index;
-    kz_repairing_finish(core);
+    kz_repair_finish(core);
     for (uint32_t i = 0; i < KZ_LOADS_MAX; i++) {
         struct kz_load_underway *load = &core->storing.loads[i];
         if (load->order.ticket == 0 || !load->waits) continue;
         if (load->fault != index) load->times = 0;
-        kz_storing_repeat_load(core, load);
+        kz_storage_repeat_load(core, load);
     }
 }
 
 /* ---- Finding damage ---- */
 
-static const char *place_text(const struct kz_repair *repair)
+static const char *place_text(const struct kz_current_repair *repair)
 {
     return is_of_results(repair) ? "results" : "entry";
 }
@@ -155,11 +155,11 @@ static void halt_beyond_repair(struct kz_core *core, uint64_t index)
 
 static void begin(struct kz_core *core, const struct kz_fault *fault)
 {
-    struct kz_repair *repair = &core->repairing.repair;
-    *repair =
-        (struct kz_repair){.fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
+    struct kz_current_repair *repair = &core->repairing.repair;
+    *repair = (struct kz_current_repair){
+        .fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
     core->figures.damaged++;
-    kz_core_notice(core, KZ_NOTICE_ERROR, "entry_damaged index=%llu place=%s",
+    kz_core_notice(core, KZ_LOG_EVENT_ERROR, "entry_damaged index=%llu place=%s",
                    (unsigned long long)fault->index, place_text(repair));
 
     /* This node helps itself, if the entry is still in memory. */
@@ -172,8 +172,8 @@ static void begin(struct kz_core *core, const struct kz_fault *fault)
                          .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
 }
 
-void kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
-                           const struct kz_fault *fault)
+void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
+                        const struct kz_fault *fault)
 {
     load->times = load->fault == fault->index ? load->times + 1 : 1;
     load->fault = fault->index;
@@ -183,7 +183,7 @@ void kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
     } else if (load->times > TIMES_MAX) { /* something else is wrong */
         halt_beyond_repair(core, fault->index);
     } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
-        kz_storing_repeat_load(core, load); /* it was repaired, or dropped, meanwhile */
+        kz_storage_repeat_load(core, load); /* it was repaired, or dropped, meanwhile */
     } else {
         if (core->repairing.repair.fault.index == 0) begin(core, fault);
         if (load->purpose == KZ_LOAD_PEER) answer_damaged(core, load, fault);
@@ -200,7 +200,8 @@ static const struct kz_membership_fields *members_of(const struct kz_core *core)
 }
 
 /* Returns: what the others are asked for. */
-static struct kz_peer_fetch fetch_of(const struct kz_core *core, const struct kz_repair *repair)
+static struct kz_peer_fetch fetch_of(const struct kz_core *core,
+                                     const struct kz_current_repair *repair)
 {
     struct kz_peer_fetch fetch = {.index = repair->fault.index, .count = repair->fault.count};
     fetch.results = is_of_results(repair);
@@ -208,7 +209,7 @@ static struct kz_peer_fetch fetch_of(const struct kz_core *core, const struct kz
     return fetch;
 }
 
-static void ask(struct kz_core *core, struct kz_repair *repair)
+static void ask(struct kz_core *core, struct kz_current_repair *repair)
 {
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
@@ -242,15 +243,15 @@ static void take_content(struct kz_help *help, const struct kz_peer_fetched *fet
     *help = (struct kz_help){.peer = help->peer, .state = KZ_HELP_DAMAGED};
 }
 
-void kz_repairing_on_fetched(struct kz_core *core, const struct kz_peer *peer,
-                             const struct kz_frame *frame)
+void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
+                          const struct kz_frame *frame)
 {
     struct kz_peer_fetched fetched;
     if (kz_peer_fetched_decode(frame, &fetched) != KZ_OK) {
         kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED, "a fetched is malformed");
         return;
     }
-    struct kz_repair *repair = &core->repairing.repair;
+    struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index != fetched.fetch.index || repair->is_ordered) return;
     const struct kz_peer_fetch asked = fetch_of(core, repair);
     if (fetched.fetch.count != asked.count || fetched.fetch.term != asked.term) return;
@@ -275,7 +276,7 @@ struct tally {
 };
 
 /* Returns: whether B brought the same as A, which brought something. */
-static bool is_alike(const struct kz_repair *repair, const struct kz_help *a,
+static bool is_alike(const struct kz_current_repair *repair, const struct kz_help *a,
                      const struct kz_help *b)
 {
     if (b->state != KZ_HELP_GIVEN) return false;
@@ -285,7 +286,7 @@ static bool is_alike(const struct kz_repair *repair, const struct kz_help *a,
 }
 
 /* LIKE may be NULL. */
-static struct tally count(const struct kz_core *core, struct kz_repair *repair,
+static struct tally count(const struct kz_core *core, struct kz_current_repair *repair,
                           const struct kz_help *like)
 {
     struct tally tally = {0};
@@ -307,7 +308,7 @@ static struct tally count(const struct kz_core *core, struct kz_repair *repair,
 }
 
 /* Returns: an answer that may be taken; NULL when there is none (yet). */
-static const struct kz_help *choose(const struct kz_core *core, struct kz_repair *repair)
+static const struct kz_help *choose(const struct kz_core *core, struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         const struct kz_help *help = &repair->helps[i];
@@ -319,7 +320,8 @@ static const struct kz_help *choose(const struct kz_core *core, struct kz_repair
     return NULL;
 }
 
-static void order(struct kz_core *core, struct kz_repair *repair, const struct kz_help *help)
+static void order(struct kz_core *core, struct kz_current_repair *repair,
+                  const struct kz_help *help)
 {
     repair->is_ordered = true;
     repair->giver = help->peer;
@@ -330,7 +332,7 @@ static void order(struct kz_core *core, struct kz_repair *repair, const struct k
 }
 
 /* Returns: whether so many voters lack the entry that no majority can have had it. */
-static bool is_of_no_majority(const struct kz_core *core, const struct kz_repair *repair,
+static bool is_of_no_majority(const struct kz_core *core, const struct kz_current_repair *repair,
                               const struct tally *said)
 {
     return !is_of_results(repair) && repair->fault.index > kz_extent_committed(core) &&
@@ -339,7 +341,7 @@ static bool is_of_no_majority(const struct kz_core *core, const struct kz_repair
 
 /* Returns: whether waiting changes nothing. Results come to who lacks them once a majority of the
  * voters goes on. */
-static bool is_hopeless(const struct kz_core *core, const struct kz_repair *repair,
+static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
                         const struct tally *said)
 {
     if (said->voters == 0) return false;
@@ -349,7 +351,7 @@ static bool is_hopeless(const struct kz_core *core, const struct kz_repair *repa
 
 /* Returns: whether that has been so for a second. A node that connects late still needs this node's
  * answer, or it would wait for ever. */
-static bool is_given_up(const struct kz_core *core, struct kz_repair *repair,
+static bool is_given_up(const struct kz_core *core, struct kz_current_repair *repair,
                         const struct tally *said)
 {
     if (!is_hopeless(core, repair, said)) {
@@ -360,7 +362,8 @@ static bool is_given_up(const struct kz_core *core, struct kz_repair *repair,
     return members_of(core)->count == 1 || core->now_ms - repair->hopeless_ms >= GRACE_MS;
 }
 
-static void halt_hopeless(struct kz_core *core, struct kz_repair *repair, const struct tally *said)
+static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair,
+                          const struct tally *said)
 {
     unsigned long long index = repair->fault.index;
     if (said->given > 0) {
@@ -388,11 +391,11 @@ static void halt_hopeless(struct kz_core *core, struct kz_repair *repair, const 
 }
 
 /* Tells the journal now and then what is waited for. */
-static void tell(struct kz_core *core, struct kz_repair *repair, const struct tally *said)
+static void tell(struct kz_core *core, struct kz_current_repair *repair, const struct tally *said)
 {
     if (core->now_ms - repair->told_ms < TELL_MS) return;
     repair->told_ms = core->now_ms;
-    kz_core_notice(core, KZ_NOTICE_WARNING,
+    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                    "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
                    (unsigned long long)repair->fault.index, place_text(repair), said->silent,
                    said->absent, said->damaged,
@@ -401,9 +404,9 @@ static void tell(struct kz_core *core, struct kz_repair *repair, const struct ta
                                     : "the others have no results there yet");
 }
 
-void kz_repairing_run(struct kz_core *core)
+void kz_repair_run(struct kz_core *core)
 {
-    struct kz_repair *repair = &core->repairing.repair;
+    struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index == 0 || repair->is_ordered) return;
     const struct kz_help *help = choose(core, repair);
     const struct tally said = count(core, repair, NULL);
@@ -419,14 +422,14 @@ void kz_repairing_run(struct kz_core *core)
 
 /* ---- Done ---- */
 
-void kz_repairing_on_repaired(struct kz_core *core, const struct kz_event *event)
+void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_repair *repair = &core->repairing.repair;
+    struct kz_current_repair *repair = &core->repairing.repair;
     KZ_ASSERT(repair->is_ordered && event->ticket == core->repairing.order.ticket);
     repair->is_ordered = false;
     switch (event->status) {
     case KZ_OK:
-        kz_core_notice(core, KZ_NOTICE_WARNING, "entry_repaired index=%llu place=%s from=%llu",
+        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "entry_repaired index=%llu place=%s from=%llu",
                        (unsigned long long)repair->fault.index, place_text(repair),
                        (unsigned long long)repair->giver);
         core->figures.repaired++;
@@ -436,6 +439,6 @@ void kz_repairing_on_repaired(struct kz_core *core, const struct kz_event *event
     case KZ_NO_SPACE:
     case KZ_NO_MEMORY: repair->asked_ms = core->now_ms; break;
     case KZ_CORRUPT: halt_beyond_repair(core, repair->fault.index); break;
-    default: kz_storing_on_failed(core, event); break;
+    default: kz_storage_on_failed(core, event); break;
     }
 }

@@ -14,8 +14,8 @@
  * 2. A node gives others only sound entries.
  * 3. The node halts and names the entry when nobody can bring it: all voters answered, and none has
  *    it; or so many lack it that it was never committed. Then this node has to be replaced. */
-#ifndef KZ_REPAIRING_H
-#define KZ_REPAIRING_H
+#ifndef KZ_REPAIR_REPAIR_H
+#define KZ_REPAIR_REPAIR_H
 
 #include "node/core/core.h"
 #include "node/core/ledger/storage_requests.h"
@@ -36,7 +36,7 @@ struct kz_help {
     uint8_t *results;
 };
 
-struct kz_repair {
+struct kz_current_repair {
     struct kz_fault fault; /* index 0: nothing known is damaged */
     bool is_ordered;       /* the runner is at it */
     uint64_t giver;        /* whose answer it has */
@@ -47,29 +47,28 @@ struct kz_repair {
     struct kz_help helps[KZ_MEMBERS_MAX];
 };
 
-struct kz_repairing {
-    struct kz_repair repair;
+struct kz_repair {
+    struct kz_current_repair repair;
     struct kz_repair_order order; /* the last one; of this step, if the count is 1 */
     uint32_t order_count;
 };
 
-void kz_repairing_finish(struct kz_core *core);
+void kz_repair_finish(struct kz_core *core);
 
 /* LOAD found FAULT. It waits for the repair, unless it is for a peer. */
-void kz_repairing_on_fault(struct kz_core *core, struct kz_load_underway *load,
-                           const struct kz_fault *fault);
-void kz_repairing_on_repaired(struct kz_core *core, const struct kz_event *event);
-void kz_repairing_on_fetched(struct kz_core *core, const struct kz_peer *peer,
-                             const struct kz_frame *frame);
+void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
+                        const struct kz_fault *fault);
+void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event);
+void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
+                          const struct kz_frame *frame);
 
 /* PEER asks for an entry or for results. */
-void kz_repairing_on_fetch(struct kz_core *core, struct kz_peer *peer,
-                           const struct kz_frame *frame);
+void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame);
 /* LOAD read BATCH for a peer; NULL: there is no such entry. */
-void kz_repairing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
-                            const struct kz_batch *batch, const uint8_t *results);
+void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                         const struct kz_batch *batch, const uint8_t *results);
 
 /* Asks again, decides, orders. */
-void kz_repairing_run(struct kz_core *core);
+void kz_repair_run(struct kz_core *core);
 
 #endif

@@ -19,7 +19,7 @@ static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
     return at_rate < wait ? at_rate : wait;
 }
 
-void kz_scrubbing_run(struct kz_core *core)
+void kz_scrub_run(struct kz_core *core)
 {
     struct kz_scrub *scrub = &core->scrub;
     bool is_on = core->options.scrub_pass_ms > 0 || core->options.scrub_bytes_per_s > 0;
@@ -34,12 +34,12 @@ void kz_scrubbing_run(struct kz_core *core)
                   .count_max = left < PIECE_COUNT ? (uint32_t)left : PIECE_COUNT,
                   .size_max = PIECE_SIZE,
                   .with_results = true}};
-    scrub->ticket = kz_storing_load(core, &load);
+    scrub->ticket = kz_storage_load(core, &load);
     if (scrub->ticket == 0) scrub->due_ms = core->now_ms + AGAIN_MS;
 }
 
-void kz_scrubbing_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
-                            const struct kz_batch *batch)
+void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+                        const struct kz_batch *batch)
 {
     struct kz_scrub *scrub = &core->scrub;
     KZ_ASSERT(scrub->ticket == load->order.ticket);

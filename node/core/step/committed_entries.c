@@ -17,10 +17,10 @@ static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32
     uint64_t index = batch->first_index + i;
     uint64_t term = kz_batch_term(batch, i);
     struct kz_outcome outcome;
-    if (!kz_applying_apply(core, index, term, entry, &outcome)) return false;
+    if (!kz_apply_entry(core, index, term, entry, &outcome)) return false;
 
-    kz_storing_result(core, index, outcome.result);
-    kz_clockwork_applied(core, index, entry->type, outcome.result);
+    kz_storage_result(core, index, outcome.result);
+    kz_scheduled_entries_applied(core, index, entry->type, outcome.result);
     kz_answers_on_applied(core, index, term, entry, &outcome);
     return true;
 }
@@ -31,7 +31,7 @@ static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32
 {
     struct kz_entry entries[KZ_AHEAD];
     while (from < to) {
-        uint32_t count = kz_applying_decode(core, batch, from, to, entries);
+        uint32_t count = kz_apply_decode(core, batch, from, to, entries);
         if (count == 0) return;
         for (uint32_t i = 0; i < count; i++)
             if (!apply_one(core, batch, from + i, &entries[i])) return;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Committed entries. */
-#ifndef KZ_COMMITTED_H
-#define KZ_COMMITTED_H
+#ifndef KZ_STEP_COMMITTED_ENTRIES_H
+#define KZ_STEP_COMMITTED_ENTRIES_H
 
 #include "node/core/core.h"
 

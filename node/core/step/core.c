@@ -64,12 +64,12 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
     kz_quota_init(&core->quota, core->options.refusals_per_minute);
     kz_clock_init(&core->clock, options->id, options->demo_clock ? options->demo_rate : 1);
     kz_reads_init(core);
-    kz_storing_init(core, options->ledger.applied);
+    kz_storage_init(core, options->ledger.applied);
     if (options->image != NULL) {
         kz_core_image_take(core, options->image);
     } else {
         core->machine = kz_machine_create(options->allocator, options->seed);
-        core->agreement.digests = kz_agreement_digests(&core->options);
+        core->agreement.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
     core->actors_told = UINT64_MAX; /* who came while it started is judged as soon as it runs */
@@ -98,7 +98,7 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
         return status;
     }
     init_parts(core, options);
-    core->phase = options->ledger.last_index == 0 ? KZ_FOUNDING : KZ_REPLAYING;
+    core->phase = options->ledger.last_index == 0 ? KZ_BOOTSTRAPPING : KZ_REPLAYING;
     *out_core = core;
     return KZ_OK;
 }
@@ -106,12 +106,12 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
 void kz_core_destroy(struct kz_core *core)
 {
     if (core == NULL) return;
-    kz_replaying_finish(core);
-    kz_repairing_finish(core);
+    kz_startup_replay_finish(core);
+    kz_repair_finish(core);
     kz_reads_finish(core);
     kz_inflight_finish(&core->inflight);
     kz_driver_destroy(core->driver);
-    kz_storing_finish(core);
+    kz_storage_finish(core);
     kz_digests_destroy(core->agreement.digests);
     kz_machine_destroy(core->machine);
     kz_links_finish(&core->links);
@@ -125,12 +125,12 @@ void kz_core_destroy(struct kz_core *core)
 static void on_leader_found(struct kz_core *core)
 {
     if (core->leader != core->succession.moved_to) core->succession.moved_to = 0;
-    kz_core_notice(core, KZ_NOTICE_INFO, "leader id=%llu term=%llu",
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader id=%llu term=%llu",
                    (unsigned long long)core->leader, (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_elsewhere(core, elsewhere);
     if (elsewhere[0] != '\0')
-        kz_core_notice(core, KZ_NOTICE_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
+        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
 /* Once in a term. A leader names no leader while it hands over; if that fails it is found again,
@@ -155,7 +155,7 @@ static void watch_leader(struct kz_core *core)
     core->is_leaderless = true;
     struct kz_health health;
     kz_core_health(core, &health);
-    kz_core_notice(core, KZ_NOTICE_WARNING,
+    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
                    "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
                    "lost, FAILURES.md beside the operator's guide has the way back\"",
                    (unsigned long long)(core->now_ms - core->led_ms), health.text);
@@ -171,7 +171,7 @@ static void follow_leadership(struct kz_core *core)
     bool moved = won || leader != core->leader;
 
     if (leader == 0 && core->leader != 0)
-        kz_core_notice(core, KZ_NOTICE_INFO, "leader_lost id=%llu",
+        kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader_lost id=%llu",
                        (unsigned long long)core->leader);
     core->role = role;
     core->term = term;
@@ -202,24 +202,24 @@ static void run_stopping(struct kz_core *core)
 {
     if (!core->stopping) return;
     bool drained = kz_inflight_count(&core->inflight) == 0 && !waits_for_successor(core);
-    if (drained) kz_storing_flush(core, true);
+    if (drained) kz_storage_flush(core, true);
     drained = drained && core->storing.write_count == 0;
     core->stopped = drained || core->now_ms >= core->stop_deadline_ms;
 }
 
 static void run_parts(struct kz_core *core)
 {
-    kz_replaying_run(core);
-    kz_repairing_run(core);
-    kz_scrubbing_run(core);
+    kz_startup_replay_run(core);
+    kz_repair_run(core);
+    kz_scrub_run(core);
     kz_bootstrap_run(core);
     if (core->phase == KZ_RUNNING && !core->halted) {
         follow_leadership(core);
         watch_leader(core);
-        kz_agreement_judge(core);
+        kz_state_comparison_evaluate(core);
         if (!core->halted) kz_committed_run(core);
-        kz_stamping_check(core);
-        kz_storing_check(core);
+        kz_timestamps_check(core);
+        kz_storage_check(core);
     }
     if (!core->halted) kz_proposals_run(core);
     if (!core->halted) kz_changes_settle(core, false);
@@ -231,10 +231,10 @@ static void run_parts(struct kz_core *core)
     }
     if (!core->halted) kz_reads_run(core);
     if (core->halted) return;
-    if (core->phase == KZ_RUNNING) kz_succession_run(core);
-    kz_hellos_run(core);
-    if (core->phase == KZ_RUNNING) kz_agreement_run(core);
-    kz_storing_flush(core, false);
+    if (core->phase == KZ_RUNNING) kz_leader_preference_run(core);
+    kz_peer_admission_run(core);
+    if (core->phase == KZ_RUNNING) kz_state_comparison_run(core);
+    kz_storage_flush(core, false);
     run_stopping(core);
 }
 
@@ -252,7 +252,7 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     core->identity_changed = false;
     core->vote_changed = false;
     kz_links_begin_step(&core->links);
-    kz_storing_begin_step(core);
+    kz_storage_begin_step(core);
     core->checkpoints.order = (struct kz_hash_order){.at = 0}; /* the runner has it */
 }
 
@@ -316,7 +316,7 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update)
 {
     begin_step(core, now_ms, wall_ms);
-    kz_stamping_follow(core); /* before a leader's entries are compared with the clocks */
+    kz_timestamps_follow(core); /* before a leader's entries are compared with the clocks */
     for (uint32_t i = 0; i < count; i++) {
         if (!core->halted)
             kz_events_take(core, &events[i]);
@@ -324,7 +324,7 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
             kz_batch_release(events[i].batch);
     }
     if (!core->halted && core->phase == KZ_RUNNING) {
-        kz_distance_tell_raft(core);
+        kz_round_trip_update_raft(core);
         kz_driver_tick(core->driver, core->now_ms);
     }
     if (!core->halted) run_parts(core);

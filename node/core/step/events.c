@@ -41,7 +41,7 @@ static void on_raft(struct kz_core *core, struct kz_link_state *link, const stru
     if (core->phase != KZ_RUNNING) return; /* raft sends again */
 
     struct kz_error error;
-    const struct kz_entry_limits limits = {kz_stamping_limit(core), kz_rules_known()};
+    const struct kz_entry_limits limits = {kz_timestamps_limit(core), kz_rules_known()};
     enum kz_status status =
         kz_driver_receive(core->driver, core->now_ms, link->peer, frame, &limits, &error);
     if (status == KZ_MALFORMED || status == KZ_NEWER || status == KZ_MISMATCH)
@@ -60,7 +60,7 @@ static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_fra
         break;
     case KZ_PEER_CLOCK_ANSWER:
         peer->has_answered |= pair.first == peer->clock_asked_ms;
-        kz_distance_answered(&peer->distance, pair.first, core->now_ms);
+        kz_round_trip_answered(&peer->distance, pair.first, core->now_ms);
         kz_clock_measured(&core->clock, peer->id, peer->state.synchronized, pair.first,
                           core->now_ms, core->wall_ms, (int64_t)pair.second);
         break;
@@ -82,13 +82,13 @@ static void on_greeted_frame(struct kz_core *core, struct kz_link_state *link,
     struct kz_peer *peer = kz_peers_find(core, link->peer);
     KZ_ASSERT(peer != NULL && peer->accepted == link); /* a newer one closed this one */
 
-    kz_distance_heard(&peer->distance, core->now_ms);
+    kz_round_trip_on_message(&peer->distance, core->now_ms);
     switch (frame->type) {
-    case KZ_PEER_HELLO: kz_hellos_take(core, link, frame); return;
+    case KZ_PEER_HELLO: kz_peer_admission_take(core, link, frame); return;
     case KZ_PEER_FIRST_ENTRY: kz_bootstrap_on_first_entry(core, frame); return;
-    case KZ_PEER_DIGEST_REPORT: kz_agreement_on_report(core, link, peer, frame); return;
-    case KZ_PEER_FETCH: kz_repairing_on_fetch(core, peer, frame); return;
-    case KZ_PEER_FETCHED: kz_repairing_on_fetched(core, peer, frame); return;
+    case KZ_PEER_DIGEST_REPORT: kz_state_comparison_on_report(core, link, peer, frame); return;
+    case KZ_PEER_FETCH: kz_repair_on_fetch(core, peer, frame); return;
+    case KZ_PEER_FETCHED: kz_repair_on_fetched(core, peer, frame); return;
     default: break;
     }
     struct kz_peer_pair pair;
@@ -114,7 +114,7 @@ static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
     if (link->greeted)
         on_greeted_frame(core, link, frame);
     else if (frame->type == KZ_PEER_HELLO)
-        kz_hellos_take(core, link, frame);
+        kz_peer_admission_take(core, link, frame);
     else
         kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the first message is a hello");
 }
@@ -152,7 +152,7 @@ static void on_bad_frame(struct kz_core *core, struct kz_link_state *link, enum 
 
 static void on_stored(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_batch *last = kz_storing_on_stored(core, event);
+    struct kz_batch *last = kz_storage_on_stored(core, event);
     if (last == NULL) return;
 
     if (core->phase == KZ_STORING)
@@ -165,9 +165,9 @@ static void on_stored(struct kz_core *core, const struct kz_event *event)
 
 static void on_loaded(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_load_underway *place = kz_storing_find_load(core, event->ticket);
+    struct kz_load_underway *place = kz_storage_find_load(core, event->ticket);
     if (event->status == KZ_CORRUPT) {
-        kz_repairing_on_fault(core, place, &event->fault);
+        kz_repair_on_fault(core, place, &event->fault);
         kz_batch_release(event->batch);
         return;
     }
@@ -179,12 +179,12 @@ static void on_loaded(struct kz_core *core, const struct kz_event *event)
         kz_driver_loaded(core->driver, core->now_ms, load.order.first, batch);
         break;
     case KZ_LOAD_WATCH: kz_watchers_on_loaded(core, &load, batch, event->results); break;
-    case KZ_LOAD_REPLAY: kz_replaying_on_loaded(core, batch, event->results); break;
+    case KZ_LOAD_REPLAY: kz_startup_replay_on_loaded(core, batch, event->results); break;
     case KZ_LOAD_PEER:
         if (event->status == KZ_OK || event->status == KZ_NOT_FOUND)
-            kz_repairing_on_loaded(core, &load, batch, event->results);
+            kz_repair_on_loaded(core, &load, batch, event->results);
         break; /* else the peer asks again */
-    case KZ_LOAD_SCRUB: kz_scrubbing_on_loaded(core, &load, batch); break;
+    case KZ_LOAD_SCRUB: kz_scrub_on_loaded(core, &load, batch); break;
     case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* the next point is hashed again */
     }
     kz_batch_release(event->batch);
@@ -213,7 +213,7 @@ static void on_link_event(struct kz_core *core, const struct kz_event *event)
         if (link->kind == KZ_LINK_CLIENT)
             on_client_frame(core, link, event);
         else if (link->kind == KZ_LINK_DIALED)
-            kz_hellos_on_refused(core, link, &event->frame);
+            kz_peer_admission_on_refused(core, link, &event->frame);
         else
             on_peer_frame(core, link, &event->frame);
         break;
@@ -231,11 +231,11 @@ static void on_stop(struct kz_core *core)
     if (core->stopping) return;
     core->stopping = true;
     core->stop_deadline_ms = core->now_ms + KZ_STOP_MS;
-    kz_core_notice(core, KZ_NOTICE_INFO, "draining applied=%llu",
+    kz_core_notice(core, KZ_LOG_EVENT_INFO, "draining applied=%llu",
                    (unsigned long long)core->applied);
     if (core->phase == KZ_RUNNING && core->role == KZ_LEADER)
         core->handing_over =
-            kz_driver_transfer(core->driver, core->now_ms, kz_succession_find(core));
+            kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
 }
 
 void kz_events_take(struct kz_core *core, const struct kz_event *event)
@@ -251,11 +251,11 @@ void kz_events_take(struct kz_core *core, const struct kz_event *event)
     case KZ_EVENT_DRAINED:
     case KZ_EVENT_CLOSED: on_link_event(core, event); break;
     case KZ_EVENT_STORED: on_stored(core, event); break;
-    case KZ_EVENT_STORE_FAILED: kz_storing_on_failed(core, event); break;
+    case KZ_EVENT_STORE_FAILED: kz_storage_on_failed(core, event); break;
     case KZ_EVENT_LOADED: on_loaded(core, event); break;
-    case KZ_EVENT_REPAIRED: kz_repairing_on_repaired(core, event); break;
+    case KZ_EVENT_REPAIRED: kz_repair_on_repaired(core, event); break;
     case KZ_EVENT_CLOCK: core->clock.own.synchronized = event->synchronized; break;
-    case KZ_EVENT_HASHED: kz_agreement_on_hashed(core, event->hashes); break;
+    case KZ_EVENT_HASHED: kz_state_comparison_on_hashed(core, event->hashes); break;
     case KZ_EVENT_STOP: on_stop(core); break;
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The events of a step. */
-#ifndef KZ_EVENTS_H
-#define KZ_EVENTS_H
+#ifndef KZ_STEP_EVENTS_H
+#define KZ_STEP_EVENTS_H
 
 #include "node/core/core.h"
 

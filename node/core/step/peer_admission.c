@@ -103,7 +103,7 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
     kz_core_notice(
-        core, KZ_NOTICE_WARNING,
+        core, KZ_LOG_EVENT_WARNING,
         "peer_unknown peer=%llu hint=\"it says that it was added since node %llu was last "
         "here; unless a member whom node %llu knows says so too, start node %llu with "
         "--cluster %llu=%.*s#KEY, the key being that of node %llu\"",
@@ -155,7 +155,7 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     return true;
 }
 
-struct kz_durable kz_hellos_heard_of(const struct kz_core *core, const struct kz_peer *peer)
+struct kz_durable kz_peer_admission_heard_of(const struct kz_core *core, const struct kz_peer *peer)
 {
     struct kz_durable heard = peer->state.durable;
     if (core->phase != KZ_RUNNING) return heard;
@@ -172,7 +172,7 @@ static void remember(struct kz_core *core)
 {
     if (core->role != KZ_LEADER) return;
     for (uint32_t i = 0; i < core->peer_count; i++)
-        core->peers[i].state.durable = kz_hellos_heard_of(core, &core->peers[i]);
+        core->peers[i].state.durable = kz_peer_admission_heard_of(core, &core->peers[i]);
 }
 
 /* Returns: whether the peer's disk holds all that it said; else LINK was refused. */
@@ -182,7 +182,7 @@ static bool holds_its_word(struct kz_core *core, struct kz_link_state *link,
     const struct kz_peer *peer = kz_peers_find(core, hello->id);
     if (peer == NULL) return true;
     const struct kz_durable *now = &hello->state.durable;
-    const struct kz_durable heard = kz_hellos_heard_of(core, peer);
+    const struct kz_durable heard = kz_peer_admission_heard_of(core, peer);
     if (!kz_durable_has_fallen(now, &heard)) return true;
 
     return kz_peers_refuse(
@@ -225,7 +225,7 @@ static bool may_be_heard(struct kz_core *core, struct kz_link_state *link,
     if (!kz_pins_match(core, hello->id, link->key, why))
         return kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH, "%s", why);
     if (!holds_its_word(core, link, hello)) return false;
-    if (core->phase == KZ_FOUNDING || core->phase == KZ_STORING)
+    if (core->phase == KZ_BOOTSTRAPPING || core->phase == KZ_STORING)
         return hello->state.empty ? lists_match(core, link, hello)
                                   : may_teach(core, link, hello, pinned != NULL);
     return is_admitted(core, link, hello, pinned != NULL);
@@ -235,7 +235,8 @@ static bool may_be_heard(struct kz_core *core, struct kz_link_state *link,
  * we must not vote. Its refusal would come too late: the first entry may follow this hello. */
 static void check_known(struct kz_core *core, const struct kz_peer_hello *hello)
 {
-    if (core->phase != KZ_FOUNDING || hello->state.empty || !kz_has_request(hello->known)) return;
+    if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
+        return;
     if (memcmp(hello->known, core->identity.incarnation, KZ_ID_SIZE) == 0) return;
     kz_core_halt(core, KZ_MISMATCH,
                  "node %llu has a ledger, and knows node %llu with another directory than this "
@@ -270,7 +271,8 @@ static void take(struct kz_core *core, struct kz_link_state *link,
     check_known(core, hello);
 }
 
-void kz_hellos_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+void kz_peer_admission_take(struct kz_core *core, struct kz_link_state *link,
+                            const struct kz_frame *frame)
 {
     struct kz_peer_hello hello;
     if (kz_peer_hello_decode(frame, &hello) != KZ_OK) {
@@ -314,7 +316,7 @@ static bool is_older_by_majority(const struct kz_core *core)
 static void on_called_older(struct kz_core *core, struct kz_peer *peer, struct kz_text sentence)
 {
     if (peer->has_answered) {
-        kz_core_notice(core, KZ_NOTICE_ERROR,
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
                        "peer_contradicts_itself peer=%llu hint=\"it took this node's hello before: "
                        "look at node %llu\" why=\"%.*s\"",
                        (unsigned long long)peer->id, (unsigned long long)peer->id,
@@ -332,8 +334,8 @@ static void on_called_older(struct kz_core *core, struct kz_peer *peer, struct k
 
 /* Only a node that was greeted on LINK can refuse us. Before that, it may be anybody (find_key()
  * in membership_checks.c). */
-void kz_hellos_on_refused(struct kz_core *core, const struct kz_link_state *link,
-                          const struct kz_frame *frame)
+void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_state *link,
+                                  const struct kz_frame *frame)
 {
     enum kz_refusal why;
     struct kz_text sentence;
@@ -348,7 +350,7 @@ void kz_hellos_on_refused(struct kz_core *core, const struct kz_link_state *link
                      (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
     } else {
         if (why == KZ_REFUSED_REMOVED) on_removed(core, sentence);
-        kz_core_notice(core, KZ_NOTICE_ERROR, "refused_by peer=%llu why=\"%.*s\"",
+        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "refused_by peer=%llu why=\"%.*s\"",
                        (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
     }
 }
@@ -381,7 +383,7 @@ static void make_hello(struct kz_core *core, uint64_t id, struct kz_writer *writ
     hello.state.empty = kz_bootstrap_is_empty(core);
     hello.state.synchronized = core->clock.own.synchronized;
     hello.state.lead = health.ready ? core->options.lead : KZ_LEAD_NOT_NOW;
-    hello.state.keeps_leader = kz_succession_keeps_leader(core);
+    hello.state.keeps_leader = kz_leader_preference_keeps_leader(core);
     hello.state.rules = (uint8_t)kz_rules_known();
     memcpy(hello.cluster, core->identity.cluster, KZ_ID_SIZE);
     memcpy(hello.incarnation, core->identity.incarnation, KZ_ID_SIZE);
@@ -421,7 +423,7 @@ static void dismiss_removed(struct kz_core *core)
     }
 }
 
-void kz_hellos_run(struct kz_core *core)
+void kz_peer_admission_run(struct kz_core *core)
 {
     bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->greeted_ms >= GREET_MS;
     if (is_due) {
@@ -439,8 +441,8 @@ void kz_hellos_run(struct kz_core *core)
         if (!asks) continue;
         kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK, (struct kz_peer_pair){core->now_ms, 0});
         peer->clock_asked_ms = core->now_ms > 0 ? core->now_ms : 1;
-        kz_distance_asked(&peer->distance, core->now_ms, asked_ms == 0);
-        kz_distance_judge(core, peer);
+        kz_round_trip_asked(&peer->distance, core->now_ms, asked_ms == 0);
+        kz_round_trip_evaluate(core, peer);
     }
     remember(core);
 }

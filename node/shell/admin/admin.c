@@ -161,8 +161,8 @@ enum kz_status kz_admin_listen(struct kz_admin *admin, uv_loop_t *loop,
 {
     uv_tcp_init(loop, &admin->listener);
     admin->listener.data = admin;
-    return kz_listening_open(&admin->listener, address, KZ_ADMIN_CONNECTIONS_MAX, on_connection,
-                             error);
+    return kz_listener_open(&admin->listener, address, KZ_ADMIN_CONNECTIONS_MAX, on_connection,
+                            error);
 }
 
 void kz_admin_stop(struct kz_admin *admin)

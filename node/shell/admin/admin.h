@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The admin port: one GET for each connection, HTTP/1.0 or 1.1, answered from memory. A slow
  * connection is closed. */
-#ifndef KZ_ADMIN_H
-#define KZ_ADMIN_H
+#ifndef KZ_ADMIN_ADMIN_H
+#define KZ_ADMIN_ADMIN_H
 
 #include "node/shell/base/addresses.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One request at the admin port, read piece by piece. No I/O. */
-#ifndef KZ_ADMIN_REQUEST_H
-#define KZ_ADMIN_REQUEST_H
+#ifndef KZ_ADMIN_ADMIN_REQUEST_H
+#define KZ_ADMIN_ADMIN_REQUEST_H
 
 #include "node/core/limits.h"
 

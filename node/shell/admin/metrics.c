@@ -174,7 +174,7 @@ static void write_links(const struct kz_sockets_figures *sockets, FILE *out)
           sockets->client_queued_bytes);
 }
 
-static void write_disk(const struct kz_node_figures *figures, FILE *out)
+static void write_disk(const struct kz_node_metrics *figures, FILE *out)
 {
     const struct kz_disk_figures *disk = &figures->disk;
 
@@ -234,7 +234,7 @@ static void write_thread(FILE *out, const char *name, double cpu_seconds)
     fprintf(out, "kezek_thread_cpu_seconds_total{thread=\"%s\"} %.6f\n", name, cpu_seconds);
 }
 
-static void write_process(const struct kz_node_figures *figures, FILE *out)
+static void write_process(const struct kz_node_metrics *figures, FILE *out)
 {
     size_t resident_bytes = 0;
 
@@ -254,7 +254,7 @@ static void write_process(const struct kz_node_figures *figures, FILE *out)
             figures->start_time_seconds);
 }
 
-static void write_metrics(const struct kz_node_figures *figures, FILE *out)
+static void write_metrics(const struct kz_node_metrics *figures, FILE *out)
 {
     head(out, "kezek_node_info", "gauge", "The node's number and version.");
     fprintf(out, "kezek_node_info{id=\"%" PRIu64 "\",version=\"" KZ_VERSION "\"} 1\n", figures->id);
@@ -271,7 +271,7 @@ static void write_metrics(const struct kz_node_figures *figures, FILE *out)
     write_process(figures, out);
 }
 
-unsigned kz_metrics_write_page(const struct kz_node_figures *figures, const char *path, FILE *out)
+unsigned kz_metrics_write_page(const struct kz_node_metrics *figures, const char *path, FILE *out)
 {
     if (strcmp(path, "/readyz") == 0) {
         fprintf(out, "%s\n", figures->health.text);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The pages of the admin port. */
-#ifndef KZ_METRICS_H
-#define KZ_METRICS_H
+#ifndef KZ_ADMIN_METRICS_H
+#define KZ_ADMIN_METRICS_H
 
 #include "node/shell/disk/metrics.h"
 #include "node/shell/sockets/sockets.h"
@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-struct kz_node_figures {
+struct kz_node_metrics {
     struct kz_core_figures core;
     struct kz_health health;
     struct kz_sockets_figures sockets;
@@ -28,6 +28,6 @@ struct kz_node_figures {
 
 /* Writes the page at PATH; /metrics in Prometheus text format 0.0.4. Called on the loop's thread.
  * Returns: its HTTP status, 404 when there is none. */
-unsigned kz_metrics_write_page(const struct kz_node_figures *figures, const char *path, FILE *out);
+unsigned kz_metrics_write_page(const struct kz_node_metrics *figures, const char *path, FILE *out);
 
 #endif

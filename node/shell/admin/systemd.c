@@ -32,7 +32,8 @@ static bool notify(const char *state)
     bool is_sent = sendto(fd, state, strlen(state), MSG_NOSIGNAL, (const struct sockaddr *)&address,
                           address_size) >= 0;
     bool is_full = !is_sent && (errno == EAGAIN || errno == ENOBUFS || errno == ENOMEM);
-    if (!is_sent && !is_full) kz_journal(KZ_NOTICE_WARNING, "notify_failed socket=%s", path);
+    if (!is_sent && !is_full)
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "notify_failed socket=%s", path);
     close(fd);
     return !is_full;
 }

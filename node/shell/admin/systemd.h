@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tells systemd how the node is (sd_notify(3)), when NOTIFY_SOCKET is set. */
-#ifndef KZ_SYSTEMD_H
-#define KZ_SYSTEMD_H
+#ifndef KZ_ADMIN_SYSTEMD_H
+#define KZ_ADMIN_SYSTEMD_H
 
 #include "node/core/core.h"
 

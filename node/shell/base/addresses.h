@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Addresses as operators write them: 127.0.0.1:7001, [::1]:7001, node1:7001. A host name is looked
  * up for each connection (sockets/dial.c), but for localhost, which is 127.0.0.1. Pure. */
-#ifndef KZ_ADDRESSES_H
-#define KZ_ADDRESSES_H
+#ifndef KZ_BASE_ADDRESSES_H
+#define KZ_BASE_ADDRESSES_H
 
 #include "statemachine/base/status.h"
 #include "statemachine/record/record.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The events of one loop turn, in the order in which they came, and the memory that they need. */
-#ifndef KZ_INBOX_H
-#define KZ_INBOX_H
+#ifndef KZ_BASE_EVENT_INBOX_H
+#define KZ_BASE_EVENT_INBOX_H
 
 #include "node/core/core.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A histogram of durations with fixed bounds, as Prometheus wants it: one column a bound and one
  * for what is above the last. */
-#ifndef KZ_HISTOGRAM_H
-#define KZ_HISTOGRAM_H
+#ifndef KZ_BASE_HISTOGRAM_H
+#define KZ_BASE_HISTOGRAM_H
 
 #include <stdint.h>
 

@@ -22,7 +22,7 @@ static struct budget {
 
 /* Returns: the level in front of a line that goes to systemd's journal (sd-daemon(3)), so that
  * `journalctl -p warning` finds it. */
-static const char *priority_text(enum kz_notice_level level)
+static const char *priority_text(enum kz_log_event_level level)
 {
     static const char *const priorities[] = {"<6>", "<4>", "<3>"};
     const char *stream = getenv("JOURNAL_STREAM");
@@ -51,7 +51,7 @@ static void write_line(char *line, size_t size)
 
 /* Writes a line unless this second has LINES_MAX of them. An error is always written. */
 __attribute__((format(printf, 3, 0))) static void
-tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list arguments)
+tell(enum kz_log_event_level level, unsigned lines_max, const char *format, va_list arguments)
 {
     static const char *const levels[] = {"info", "warning", "error"};
     char line[LINE_SIZE];
@@ -63,13 +63,13 @@ tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list
     if (now.tv_sec != budget.second) {
         unsigned long omitted = budget.omitted;
         budget = (struct budget){.second = now.tv_sec};
-        if (omitted > 0) kz_journal(KZ_NOTICE_WARNING, "lines_omitted count=%lu", omitted);
+        if (omitted > 0) kz_logger_write(KZ_LOG_EVENT_WARNING, "lines_omitted count=%lu", omitted);
     }
-    if (budget.written >= lines_max && level != KZ_NOTICE_ERROR) {
+    if (budget.written >= lines_max && level != KZ_LOG_EVENT_ERROR) {
         budget.omitted++;
         return;
     }
-    if (level != KZ_NOTICE_ERROR) budget.written++;
+    if (level != KZ_LOG_EVENT_ERROR) budget.written++;
 
     strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
     size_t size = (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
@@ -78,20 +78,20 @@ tell(enum kz_notice_level level, unsigned lines_max, const char *format, va_list
     if (rest > 0) write_line(line, size + (size_t)rest);
 }
 
-void kz_journal(enum kz_notice_level level, const char *format, ...)
+void kz_logger_write(enum kz_log_event_level level, const char *format, ...)
 {
     va_list arguments;
 
     va_start(arguments, format);
-    tell(level, KZ_JOURNAL_LINES_MAX, format, arguments);
+    tell(level, KZ_LOG_LINES_MAX, format, arguments);
     va_end(arguments);
 }
 
-void kz_journal_stranger(const char *format, ...)
+void kz_logger_write_stranger(const char *format, ...)
 {
     va_list arguments;
 
     va_start(arguments, format);
-    tell(KZ_NOTICE_WARNING, KZ_JOURNAL_LINES_STRANGERS_MAX, format, arguments);
+    tell(KZ_LOG_EVENT_WARNING, KZ_LOG_LINES_STRANGERS_MAX, format, arguments);
     va_end(arguments);
 }

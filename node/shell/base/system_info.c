@@ -37,10 +37,11 @@ bool kz_system_is_synchronized(void)
 static void warn_unreadable(const char *path)
 {
     if (errno == ENOENT) return;
-    kz_journal(KZ_NOTICE_WARNING,
-               "memory_limit_unknown reason=\"cannot read %s: %s\" hint=\"the node may use more "
-               "memory than its control group allows: correct the cause, and restart it\"",
-               path, strerror(errno));
+    kz_logger_write(
+        KZ_LOG_EVENT_WARNING,
+        "memory_limit_unknown reason=\"cannot read %s: %s\" hint=\"the node may use more "
+        "memory than its control group allows: correct the cause, and restart it\"",
+        path, strerror(errno));
 }
 
 static uint64_t read_limit(const char *root, const char *group)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the operating system tells: its clocks, and how much memory there is. */
-#ifndef KZ_SYSTEM_H
-#define KZ_SYSTEM_H
+#ifndef KZ_BASE_SYSTEM_INFO_H
+#define KZ_BASE_SYSTEM_INFO_H
 
 #include <stdbool.h>
 #include <stdint.h>

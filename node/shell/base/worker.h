@@ -7,8 +7,8 @@
  *    belongs to the loop's thread.
  * 3. Jobs given before kz_worker_finish() are done, unless the work gives up because
  *    `is_stopping` is set. */
-#ifndef KZ_WORKER_H
-#define KZ_WORKER_H
+#ifndef KZ_BASE_WORKER_H
+#define KZ_BASE_WORKER_H
 
 #include <stdatomic.h>
 #include <stdbool.h>

@@ -85,7 +85,7 @@ static enum kz_status check_cluster(const struct kz_options *options, bool has_l
 /* Says how the node is replaced: by one with the lowest number above its own and all that it met.
  * The options tell what its identity does not. */
 static void make_hint(const struct kz_options *options, const struct kz_identity *identity,
-                      char out[static KZ_LOST_HINT_SIZE])
+                      char out[static KZ_REPLACEMENT_HINT_SIZE])
 {
     const uint8_t *cluster =
         kz_has_request(identity->cluster) ? identity->cluster : options->cluster_id;
@@ -95,8 +95,8 @@ static void make_hint(const struct kz_options *options, const struct kz_identity
         if (identity->peers[i].id > id_max) id_max = identity->peers[i].id;
     for (uint8_t i = 0; i < options->cluster.count; i++)
         if (options->cluster.members[i].id > id_max) id_max = options->cluster.members[i].id;
-    kz_lost_hint(cluster, identity->id != 0 ? identity->id : options->id, id_max + 1,
-                 kz_address_text(&options->peer), kz_address_text(&options->client), out);
+    kz_replacement_hint(cluster, identity->id != 0 ? identity->id : options->id, id_max + 1,
+                        kz_address_text(&options->peer), kz_address_text(&options->client), out);
 }
 
 /* A node that lost its identity lost its vote with it, and might vote twice in one term. So it may
@@ -104,7 +104,7 @@ static void make_hint(const struct kz_options *options, const struct kz_identity
 static enum kz_status refuse_lost(const struct kz_options *options, const char *wrong,
                                   struct kz_error *error)
 {
-    char hint[KZ_LOST_HINT_SIZE];
+    char hint[KZ_REPLACEMENT_HINT_SIZE];
     const struct kz_identity none = {.id = 0};
     make_hint(options, &none, hint);
     return kz_error_set(error, KZ_MISMATCH,
@@ -129,9 +129,9 @@ static enum kz_status open_identity(const struct kz_options *options, bool has_l
 
     if (options->id == 0 || options->id == identity->id) return KZ_OK;
     if (has_ledger) {
-        kz_journal(KZ_NOTICE_WARNING,
-                   "id_ignored given=%llu reason=\"the directory is node %llu's\"",
-                   (unsigned long long)options->id, (unsigned long long)identity->id);
+        kz_logger_write(KZ_LOG_EVENT_WARNING,
+                        "id_ignored given=%llu reason=\"the directory is node %llu's\"",
+                        (unsigned long long)options->id, (unsigned long long)identity->id);
         return KZ_OK;
     }
     if (options->join) return make_identity(options, directory, error);
@@ -146,7 +146,7 @@ static enum kz_status open_identity(const struct kz_options *options, bool has_l
 /* Adds to ERROR, why the ledger can not be opened, what to do. */
 static enum kz_status refuse_damaged(const struct kz_options *options, struct kz_error *error)
 {
-    char hint[KZ_LOST_HINT_SIZE];
+    char hint[KZ_REPLACEMENT_HINT_SIZE];
     struct kz_error reason = *error;
     struct kz_identity identity = {0};
     struct kz_vote vote;
@@ -185,9 +185,10 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     kz_log_keep_room(directory->log, KZ_DISK_ROOM);
     struct kz_error reason;
     if (kz_log_use_journal(directory->log, options->data, &reason) != KZ_OK) {
-        kz_journal(KZ_NOTICE_WARNING,
-                   "journal_unused reason=\"%s\" hint=\"nothing is lost: each write takes longer\"",
-                   reason.text);
+        kz_logger_write(
+            KZ_LOG_EVENT_WARNING,
+            "journal_unused reason=\"%s\" hint=\"nothing is lost: each write takes longer\"",
+            reason.text);
     }
     return KZ_OK;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A node's directory: its lock, key, identity, vote and ledger. The first start makes it. */
-#ifndef KZ_DIRECTORY_H
-#define KZ_DIRECTORY_H
+#ifndef KZ_DISK_DATA_DIRECTORY_H
+#define KZ_DISK_DATA_DIRECTORY_H
 
 #include "client/common/crypto/key.h"
 #include "log/files/node_files.h"

@@ -16,7 +16,7 @@ static void warn(const char *verb, const char *path)
 {
     struct kz_error error;
     (void)kz_file_fail(verb, path, &error);
-    kz_journal(KZ_NOTICE_WARNING, "write_failed reason=\"%s\"", error.text);
+    kz_logger_write(KZ_LOG_EVENT_WARNING, "write_failed reason=\"%s\"", error.text);
 }
 
 void kz_failure_marker_create(const char *directory)
@@ -34,8 +34,8 @@ bool kz_failure_marker_take(const char *directory)
         if (errno == ENOENT) return false;
         warn("remove", path);
     }
-    kz_journal(
-        KZ_NOTICE_WARNING,
+    kz_logger_write(
+        KZ_LOG_EVENT_WARNING,
         "disk_failed_earlier hint=\"a read or write has failed: find it in the earlier lines "
         "of the log, and check the disk\"");
     return true;

@@ -3,8 +3,8 @@
  *
  * A node exits when it cannot write its vote or its ledger, and it saves its state image only while
  * it exits. No metric of that process can report these failures, so the next process does. */
-#ifndef KZ_FAILURE_MARKER_H
-#define KZ_FAILURE_MARKER_H
+#ifndef KZ_DISK_FAILURE_MARKER_H
+#define KZ_DISK_FAILURE_MARKER_H
 
 #include <stdbool.h>
 

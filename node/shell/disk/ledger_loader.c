@@ -59,8 +59,8 @@ static void on_loaded(void *context, struct kz_job *job)
     if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
         loader->failures++;
         if (!load->order.is_quiet)
-            kz_journal(KZ_NOTICE_WARNING, "read_failed first=%llu reason=\"%s\"",
-                       (unsigned long long)load->order.first, load->error.text);
+            kz_logger_write(KZ_LOG_EVENT_WARNING, "read_failed first=%llu reason=\"%s\"",
+                            (unsigned long long)load->order.first, load->error.text);
     }
     kz_inbox_add(loader->inbox,
                  &(struct kz_event){.type = KZ_EVENT_LOADED,
@@ -107,8 +107,8 @@ static void on_hashed(void *context, struct kz_job *job)
     struct hashing *hashing = (struct hashing *)job;
 
     if (hashing->status != KZ_OK)
-        kz_journal(KZ_NOTICE_WARNING, "hash_failed at=%llu reason=\"%s\"",
-                   (unsigned long long)hashing->order.at, hashing->error.text);
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "hash_failed at=%llu reason=\"%s\"",
+                        (unsigned long long)hashing->order.at, hashing->error.text);
     kz_inbox_add(loader->inbox,
                  &(struct kz_event){.type = KZ_EVENT_HASHED, .hashes = &hashing->hashes});
     kz_inbox_keep(loader->inbox, hashing);

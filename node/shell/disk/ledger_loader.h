@@ -2,8 +2,8 @@
 /* Reads the ledger for the core. One thread loads entries and their results. Another one hashes the
  * ledger and the positions for checkpoints: after a start it reads the leaves of the whole ledger,
  * later only those that came since. */
-#ifndef KZ_LOADER_H
-#define KZ_LOADER_H
+#ifndef KZ_DISK_LEDGER_LOADER_H
+#define KZ_DISK_LEDGER_LOADER_H
 
 #include "log/merkle/tree.h"
 #include "node/shell/base/event_inbox.h"

@@ -2,8 +2,8 @@
 /* Opens the ledger in a child process before the node opens it. LMDB trusts the pages that it
  * writes to, so corrupt pages can crash a process. The child makes the same writes as the node
  * will, and crashes in its place. */
-#ifndef KZ_PROBE_H
-#define KZ_PROBE_H
+#ifndef KZ_DISK_LEDGER_PROBE_H
+#define KZ_DISK_LEDGER_PROBE_H
 
 #include "statemachine/base/status.h"
 

@@ -52,10 +52,10 @@ static void tell(void *context, struct kz_job *job)
         event.status = write->status;
     }
     if (write->status != KZ_OK && write->error.text[0] != '\0') {
-        kz_journal(KZ_NOTICE_ERROR, "write_failed ticket=%llu reason=\"%s\"",
-                   (unsigned long long)write->ticket, write->error.text);
+        kz_logger_write(KZ_LOG_EVENT_ERROR, "write_failed ticket=%llu reason=\"%s\"",
+                        (unsigned long long)write->ticket, write->error.text);
     }
-    kz_figures_note_readers(writer->figures, &write->readers);
+    kz_disk_metrics_note_readers(writer->figures, &write->readers);
     kz_inbox_add(writer->inbox, &event);
     free(write);
 }
@@ -68,7 +68,7 @@ static void on_written(void *context, struct kz_job *job)
 
     if (write->status == KZ_OK) {
         kz_histogram_add(&figures->append, write->append_ns);
-        kz_figures_note_sync(figures, "ledger", write->append_ns);
+        kz_disk_metrics_note_sync(figures, "ledger", write->append_ns);
         figures->entries += write->entries;
     } else {
         figures->failures++;
@@ -218,8 +218,8 @@ static void on_repaired(void *context, struct kz_job *job)
 
     if (chore->status == KZ_IO) writer->figures->failures++;
     if (chore->error.text[0] != '\0') {
-        kz_journal(KZ_NOTICE_WARNING, "repair_failed index=%llu reason=\"%s\"",
-                   (unsigned long long)chore->order.repair.index, chore->error.text);
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "repair_failed index=%llu reason=\"%s\"",
+                        (unsigned long long)chore->order.repair.index, chore->error.text);
     }
     kz_inbox_add(writer->inbox, &(struct kz_event){.type = KZ_EVENT_REPAIRED,
                                                    .ticket = chore->order.ticket,
@@ -253,9 +253,9 @@ static void on_settled(void *context, struct kz_job *job)
     struct chore *chore = (struct chore *)job;
 
     writer->is_settling = false;
-    kz_figures_note_warnings(writer->figures, &chore->warnings);
+    kz_disk_metrics_note_warnings(writer->figures, &chore->warnings);
     if (chore->status != KZ_OK && chore->status != KZ_NO_SPACE && chore->status != KZ_POISONED) {
-        kz_journal(KZ_NOTICE_ERROR, "write_failed reason=\"%s\"", chore->error.text);
+        kz_logger_write(KZ_LOG_EVENT_ERROR, "write_failed reason=\"%s\"", chore->error.text);
         writer->figures->failures++;
     }
     free(chore);
@@ -276,13 +276,14 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
     kz_worker_finish(&writer->worker);
     enum kz_status status = kz_log_end_journal(writer->log, &error);
     if (status != KZ_OK) {
-        kz_journal(KZ_NOTICE_WARNING,
-                   "write_failed reason=\"%s\" hint=\"the last entries stay in the write-ahead log "
-                   "until the next start: keep the file `journal` with the ledger\"",
-                   error.text);
+        kz_logger_write(
+            KZ_LOG_EVENT_WARNING,
+            "write_failed reason=\"%s\" hint=\"the last entries stay in the write-ahead log "
+            "until the next start: keep the file `journal` with the ledger\"",
+            error.text);
     }
     kz_log_take_warnings(writer->log, &warnings);
-    kz_figures_note_warnings(writer->figures, &warnings);
+    kz_disk_metrics_note_warnings(writer->figures, &warnings);
     return status != KZ_IO && warnings.count == 0;
 }
 

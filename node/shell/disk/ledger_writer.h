@@ -12,8 +12,8 @@
  *    nothing overtakes it. After any other failure every later write fails too.
  * 6. Who reads the ledger's file is looked at each KZ_READERS_LOOK_MS while something is written,
  *    and whenever the disk is full: pages that an ended process held are room. */
-#ifndef KZ_WRITER_H
-#define KZ_WRITER_H
+#ifndef KZ_DISK_LEDGER_WRITER_H
+#define KZ_DISK_LEDGER_WRITER_H
 
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"

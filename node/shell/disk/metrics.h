@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the operator is told about the disk, by metrics and warnings. On the loop's thread. */
-#ifndef KZ_FIGURES_H
-#define KZ_FIGURES_H
+#ifndef KZ_DISK_METRICS_H
+#define KZ_DISK_METRICS_H
 
 #include "log/log.h"
 #include "log/store/free_space.h"
@@ -28,14 +28,14 @@ struct kz_disk_figures {
 /* Warns of a disk that is too slow for elections. A vote has to be on the disk before it is given.
  * If that takes a majority of the nodes an election timeout, nobody is elected. WHAT was made
  * durable: a "vote", or a transaction of the "ledger". */
-void kz_figures_note_sync(struct kz_disk_figures *figures, const char *what, uint64_t took_ns);
+void kz_disk_metrics_note_sync(struct kz_disk_figures *figures, const char *what, uint64_t took_ns);
 
 /* Logs and counts the failed writes and syncs that the ledger survived. */
-void kz_figures_note_warnings(struct kz_disk_figures *figures,
-                              const struct kz_log_warnings *warnings);
+void kz_disk_metrics_note_warnings(struct kz_disk_figures *figures,
+                                   const struct kz_log_warnings *warnings);
 
 /* Names who makes the ledger's file grow: a process that holds back KZ_HELD_PAGES_SIZE, and again
  * each KZ_HELD_PAGES_AGAIN_MS. FOUND is what a look found. */
-void kz_figures_note_readers(struct kz_disk_figures *figures, const struct kz_readers *found);
+void kz_disk_metrics_note_readers(struct kz_disk_figures *figures, const struct kz_readers *found);
 
 #endif

@@ -6,8 +6,8 @@
  *   id = 1
  *   [cluster]
  *   1 = 127.0.0.1:7001 */
-#ifndef KZ_OPTIONS_H
-#define KZ_OPTIONS_H
+#ifndef KZ_OPTIONS_OPTIONS_H
+#define KZ_OPTIONS_OPTIONS_H
 
 #include "log/files/directory.h"
 #include "node/core/core.h"

@@ -11,7 +11,7 @@ static void refuse(struct link *link, const char *sentence)
 {
     kz_link_say(link, sentence);
     link->sockets->figures.refused++;
-    kz_journal_stranger("connection_refused reason=\"%s\"", sentence);
+    kz_logger_write_stranger("connection_refused reason=\"%s\"", sentence);
     kz_link_drop(link);
 }
 
@@ -75,30 +75,30 @@ static void on_connection(uv_stream_t *listener, int status)
                                    : KZ_SOCKET_CLIENT;
 
     if (status < 0) {
-        kz_journal(KZ_NOTICE_WARNING, "accept_failed reason=\"%s\"", uv_strerror(status));
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "accept_failed reason=\"%s\"", uv_strerror(status));
         return;
     }
     struct link *link = kz_link_create(sockets, kind);
     if (link == NULL) {
         sockets->is_behind[kind] = true;
-        kz_journal_stranger("accept_waits reason=\"too many connections are closing\"");
+        kz_logger_write_stranger("accept_waits reason=\"too many connections are closing\"");
         return;
     }
     if (uv_accept(listener, (uv_stream_t *)&link->tcp) != 0) {
         kz_link_drop(link);
         return;
     }
-    link->origin = kz_origins_of(link);
+    link->origin = kz_remote_address_of(link);
     const char *sentence = find_place(sockets, link);
     if (sentence != NULL) {
         refuse(link, sentence);
         return;
     }
     if (kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = link->origin;
-    kz_greeting_begin(link);
+    kz_tls_handshake_begin(link);
 }
 
-void kz_listening_catch_up(struct kz_sockets *sockets)
+void kz_accept_catch_up(struct kz_sockets *sockets)
 {
     for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
         if (!sockets->is_behind[kind]) continue;
@@ -107,8 +107,8 @@ void kz_listening_catch_up(struct kz_sockets *sockets)
     }
 }
 
-enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
-                                 uv_connection_cb on_accept, struct kz_error *error)
+enum kz_status kz_listener_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
+                                uv_connection_cb on_accept, struct kz_error *error)
 {
     int failed = uv_tcp_bind(listener, (const struct sockaddr *)&address->socket, 0);
 
@@ -135,6 +135,6 @@ enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *ad
 enum kz_status kz_sockets_listen(struct kz_sockets *sockets, enum kz_socket_kind kind,
                                  const struct kz_address *address, struct kz_error *error)
 {
-    return kz_listening_open(&sockets->listeners[kind], address, KZ_LISTEN_BACKLOG, on_connection,
-                             error);
+    return kz_listener_open(&sockets->listeners[kind], address, KZ_LISTEN_BACKLOG, on_connection,
+                            error);
 }

@@ -27,7 +27,7 @@ static struct sockaddr_storage other_side(const struct link *link)
     return address;
 }
 
-uint64_t kz_origins_of(const struct link *link)
+uint64_t kz_remote_address_of(const struct link *link)
 {
     struct sockaddr_storage address = other_side(link);
     struct in6_addr host = host_of(&address);
@@ -37,7 +37,7 @@ uint64_t kz_origins_of(const struct link *link)
     return ~origin; /* [::1] begins with zeros */
 }
 
-bool kz_origins_is_local(const struct link *link)
+bool kz_remote_address_is_local(const struct link *link)
 {
     struct sockaddr_storage theirs = other_side(link), ours = {0};
     int size = sizeof ours;
@@ -51,7 +51,7 @@ bool kz_origins_is_local(const struct link *link)
     return is_v4 ? there.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&there);
 }
 
-const char *kz_origins_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE])
+const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE])
 {
     struct sockaddr_storage address = other_side(link);
     char host[INET6_ADDRSTRLEN] = "unknown";

@@ -80,9 +80,9 @@ static void take_found(const struct dialed_peer *peer, struct place *place)
     if (lookup->failure == 0) {
         place->found = lookup->found;
     } else if (!place->is_unknown) {
-        kz_journal(KZ_NOTICE_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
-                   (unsigned long long)peer->id, place->address.text,
-                   gai_strerror(lookup->failure));
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
+                        (unsigned long long)peer->id, place->address.text,
+                        gai_strerror(lookup->failure));
     }
     place->is_unknown = lookup->failure != 0;
     place->lookup = NULL;
@@ -113,7 +113,7 @@ static void on_connected(uv_connect_t *request, int status)
     if (status < 0) {
         kz_link_drop(link);
     } else {
-        kz_greeting_begin(link);
+        kz_tls_handshake_begin(link);
     }
 }
 
@@ -230,8 +230,8 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
 
     if (peer == NULL) return; /* a membership has no more members than there are places */
     if (kz_address_parse(member->peer.bytes, member->peer.size, &place.address, &error) != KZ_OK) {
-        kz_journal(KZ_NOTICE_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
-                   (unsigned long long)member->id, error.text);
+        kz_logger_write(KZ_LOG_EVENT_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
+                        (unsigned long long)member->id, error.text);
         return;
     }
     peer->id = member->id;
@@ -258,7 +258,7 @@ void kz_sockets_dial(struct kz_sockets *sockets, const struct kz_membership_fiel
     }
 }
 
-void kz_dialing_start(struct kz_sockets *sockets)
+void kz_dial_start(struct kz_sockets *sockets)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct dialed_peer *peer = &sockets->peers[i];

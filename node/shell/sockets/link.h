@@ -4,8 +4,8 @@
  *
  *   CONNECTING ─stands─▶ GREETING ─▶ OPEN ─end─▶ ENDING ─other side's end, or linger─▶ (closed)
  *     └────────────────────┴───────────┴───────────┴───────drop───────────────────────────▲ */
-#ifndef KZ_LINK_H
-#define KZ_LINK_H
+#ifndef KZ_SOCKETS_LINK_H
+#define KZ_SOCKETS_LINK_H
 
 #include "client/common/crypto/tls.h"
 #include "node/core/limits.h"
@@ -125,12 +125,12 @@ struct kz_sockets {
 
 /* address_limits.c */
 /* Returns: where LINK comes from, as `origin` has it; never 0. */
-uint64_t kz_origins_of(const struct link *link);
+uint64_t kz_remote_address_of(const struct link *link);
 /* Returns: whether the other side is on this machine: its address is the one it connected to. */
-bool kz_origins_is_local(const struct link *link);
+bool kz_remote_address_is_local(const struct link *link);
 /* Writes the other side's address. Returns: OUT. */
 #define KZ_ORIGIN_TEXT_SIZE 64
-const char *kz_origins_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE]);
+const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE]);
 
 /* link.c */
 struct link *kz_link_create(struct kz_sockets *sockets,
@@ -165,15 +165,15 @@ void kz_link_say(struct link *link, const char *sentence);
 
 /* tls_handshakes.c */
 /* LINK stands, and counts from now on: begins its handshake. */
-void kz_greeting_begin(struct link *link);
+void kz_tls_handshake_begin(struct link *link);
 /* Goes on by what has arrived, unless it is given up. `status` and `error` say what is wrong. */
-void kz_greeting_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
+void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
 
 /* accept.c */
-void kz_listening_catch_up(struct kz_sockets *sockets);
+void kz_accept_catch_up(struct kz_sockets *sockets);
 
 /* dial.c */
-void kz_dialing_start(struct kz_sockets *sockets);
+void kz_dial_start(struct kz_sockets *sockets);
 
 static inline bool kz_link_is_peer(const struct link *link)
 {

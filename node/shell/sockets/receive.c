@@ -89,8 +89,8 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     if (status != KZ_OK) {
         char from[KZ_ORIGIN_TEXT_SIZE];
         free(memory);
-        kz_journal_stranger("tls_broken from=%s reason=\"%s\"", kz_origins_text(link, from),
-                            error.text);
+        kz_logger_write_stranger("tls_broken from=%s reason=\"%s\"",
+                                 kz_remote_address_text(link, from), error.text);
         give_up(link, status);
         return;
     }

@@ -52,8 +52,8 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
                             (unsigned long long)limit.rlim_cur, KZ_DESCRIPTORS_KEPT + 1);
     }
     if (clients < connections) {
-        kz_journal(
-            KZ_NOTICE_WARNING,
+        kz_logger_write(
+            KZ_LOG_EVENT_WARNING,
             "few_descriptors limit=%llu wanted=%llu connections=%u hint=\"so many clients are "
             "let in: raise LimitNOFILE or lower --connections\"",
             (unsigned long long)limit.rlim_cur, (unsigned long long)wanted, clients);
@@ -104,7 +104,7 @@ static void on_sweep(uv_timer_t *timer)
 
     for (uint32_t i = 0; i < sockets->slot_count; i++)
         if (sockets->slots[i] != NULL) sweep_link(sockets->slots[i], now);
-    kz_listening_catch_up(sockets);
+    kz_accept_catch_up(sockets);
 }
 
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
@@ -128,7 +128,7 @@ struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
         uv_tcp_init(options->loop, &sockets->listeners[kind]);
         sockets->listeners[kind].data = sockets;
     }
-    kz_dialing_start(sockets);
+    kz_dial_start(sockets);
     return sockets;
 }
 

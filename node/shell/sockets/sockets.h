@@ -8,8 +8,8 @@
  * 2. What is sent on a link leaves in the order in which it was given. kz_sockets_close() lets all
  *    of it leave first.
  * 3. A link's number is never used again. Clients' are even, peers' odd. */
-#ifndef KZ_SOCKETS_H
-#define KZ_SOCKETS_H
+#ifndef KZ_SOCKETS_SOCKETS_H
+#define KZ_SOCKETS_SOCKETS_H
 
 #include "node/shell/base/addresses.h"
 #include "node/shell/base/event_inbox.h"
@@ -70,8 +70,8 @@ void kz_sockets_stop(struct kz_sockets *sockets);
 void kz_sockets_destroy(struct kz_sockets *sockets); /* after the loop's end */
 
 /* Has LISTENER listen at ADDRESS. Errors: KZ_EXISTS when the port is taken, KZ_IO. */
-enum kz_status kz_listening_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
-                                 uv_connection_cb on_accept, struct kz_error *error);
+enum kz_status kz_listener_open(uv_tcp_t *listener, const struct kz_address *address, int backlog,
+                                uv_connection_cb on_accept, struct kz_error *error);
 
 /* Listens at ADDRESS for KIND (client or peer). Errors: the same. */
 enum kz_status kz_sockets_listen(struct kz_sockets *sockets, enum kz_socket_kind kind,

@@ -13,7 +13,7 @@
 
 /* ---- On the greeter's thread ---- */
 
-void kz_greeting_compute(struct kz_handshake *handshake, struct kz_tls_context *context)
+void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context)
 {
     if (atomic_load(&handshake->is_given_up)) return;
     if (handshake->tls == NULL) handshake->tls = kz_tls_create(context, handshake->side);
@@ -31,7 +31,7 @@ static void compute(void *context, struct kz_job *job)
 
     (void)setpriority(PRIO_PROCESS, 0, GREETER_NICE); /* of this thread */
     if (!sockets->greeter.is_stopping)
-        kz_greeting_compute((struct kz_handshake *)job, sockets->tls);
+        kz_tls_handshake_compute((struct kz_handshake *)job, sockets->tls);
 }
 
 /* ---- On the loop's thread ---- */
@@ -41,9 +41,9 @@ static void refuse(struct link *link, const char *reason)
     char from[KZ_ORIGIN_TEXT_SIZE];
 
     link->sockets->figures.bad_handshakes++;
-    kz_journal_stranger("tls_refused port=%s from=%s reason=\"%s\"",
-                        kz_link_is_peer(link) ? "peer" : "client", kz_origins_text(link, from),
-                        reason);
+    kz_logger_write_stranger("tls_refused port=%s from=%s reason=\"%s\"",
+                             kz_link_is_peer(link) ? "peer" : "client",
+                             kz_remote_address_text(link, from), reason);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
@@ -104,7 +104,7 @@ static void open_link(struct link *link, struct kz_tls *tls)
     KZ_ASSERT(link->state == LINK_GREETING);
     link->state = LINK_OPEN;
     link->tls = tls;
-    link->is_local = kz_origins_is_local(link);
+    link->is_local = kz_remote_address_is_local(link);
     kz_inbox_add(sockets->options.inbox,
                  &(struct kz_event){.type = types[link->kind],
                                     .link = link->number,
@@ -147,7 +147,7 @@ static void on_computed(void *context, struct kz_job *job)
     }
 }
 
-void kz_greeting_begin(struct link *link)
+void kz_tls_handshake_begin(struct link *link)
 {
     struct kz_sockets *sockets = link->sockets;
     struct kz_handshake *handshake = kz_memory_zeroed(sizeof *handshake);

@@ -20,7 +20,7 @@ static char file[sizeof folder + 16];
 /* Writes a cluster file with nodes 1 and 2, at A and B, and begins a client with it. */
 static void begin_with_file(const char *endpoints)
 {
-    struct kz_known_cluster cluster = {.count = 2};
+    struct kz_trusted_cluster cluster = {.count = 2};
     const struct kezek_options options = {sizeof options, .endpoints = endpoints,
                                           .cluster_file = file};
 
@@ -194,7 +194,7 @@ static void answer_members(uint64_t tag)
 
 static void the_cluster_file_refreshes_itself(void **state)
 {
-    struct kz_known_cluster cluster;
+    struct kz_trusted_cluster cluster;
     struct kz_query query;
     (void)state;
     begin_with_file(NULL);

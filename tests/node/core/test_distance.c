@@ -13,12 +13,12 @@
 #include <cmocka.h>
 
 /* Asks each second from FROM_MS on; each of the COUNT answers takes TRIP_MS. */
-static uint64_t measure(struct kz_distance *distance, uint64_t from_ms, unsigned count,
+static uint64_t measure(struct kz_round_trip *distance, uint64_t from_ms, unsigned count,
                         uint32_t trip_ms)
 {
     for (unsigned i = 0; i < count; i++, from_ms += 1000) {
-        kz_distance_asked(distance, from_ms, i == 0);
-        kz_distance_answered(distance, from_ms, from_ms + trip_ms);
+        kz_round_trip_asked(distance, from_ms, i == 0);
+        kz_round_trip_answered(distance, from_ms, from_ms + trip_ms);
     }
     return from_ms;
 }
@@ -26,7 +26,7 @@ static uint64_t measure(struct kz_distance *distance, uint64_t from_ms, unsigned
 static void nothing_is_known_before_the_first_answer(void **state)
 {
     (void)state;
-    struct kz_distance distance = {0};
+    struct kz_round_trip distance = {0};
     assert_int_equal(distance.usual_ms, 0);
     assert_int_equal(distance.longest_ms, 0);
     measure(&distance, 0, 1, 0);
@@ -37,14 +37,14 @@ static void nothing_is_known_before_the_first_answer(void **state)
 static void one_late_answer_changes_nothing(void **state)
 {
     (void)state;
-    struct kz_distance distance = {0};
+    struct kz_round_trip distance = {0};
     uint64_t now_ms = measure(&distance, 0, 8, 20);
     /* The other node stands still for half a minute, and then answers all that it was asked. */
     for (uint64_t i = 0; i < 30; i++)
-        kz_distance_asked(&distance, now_ms + i * 1000, false);
+        kz_round_trip_asked(&distance, now_ms + i * 1000, false);
     assert_int_equal(distance.waited_ms, 0);
     for (uint64_t i = 0; i < 30; i++)
-        kz_distance_answered(&distance, now_ms + i * 1000, now_ms + 30000);
+        kz_round_trip_answered(&distance, now_ms + i * 1000, now_ms + 30000);
     assert_int_equal(distance.usual_ms, 20);
     assert_int_equal(distance.longest_ms, 20);
 }
@@ -53,20 +53,20 @@ static void one_late_answer_changes_nothing(void **state)
 static void what_is_heard_over_a_full_link_is_old(void **state)
 {
     (void)state;
-    struct kz_distance distance = {0};
-    assert_int_equal(kz_distance_lateness(&distance, 5000), 0);
+    struct kz_round_trip distance = {0};
+    assert_int_equal(kz_round_trip_lateness(&distance, 5000), 0);
     for (uint64_t now_ms = 12000; now_ms < 60000; now_ms += 1000) {
-        kz_distance_asked(&distance, now_ms - 12000, false);
-        kz_distance_answered(&distance, now_ms - 12000, now_ms);
-        assert_int_equal(kz_distance_lateness(&distance, now_ms), 12000);
-        assert_int_equal(kz_distance_lateness(&distance, now_ms + 900), 12900);
+        kz_round_trip_asked(&distance, now_ms - 12000, false);
+        kz_round_trip_answered(&distance, now_ms - 12000, now_ms);
+        assert_int_equal(kz_round_trip_lateness(&distance, now_ms), 12000);
+        assert_int_equal(kz_round_trip_lateness(&distance, now_ms + 900), 12900);
     }
 }
 
 static void a_changed_distance_is_known_after_some_answers(void **state)
 {
     (void)state;
-    struct kz_distance distance = {0};
+    struct kz_round_trip distance = {0};
     uint64_t now_ms = measure(&distance, 0, 100, 20);
     now_ms = measure(&distance, now_ms, 2, 300);
     assert_int_equal(distance.usual_ms, 20);
@@ -83,15 +83,15 @@ static void a_changed_distance_is_known_after_some_answers(void **state)
 static void who_speaks_and_does_not_answer_is_far(void **state)
 {
     (void)state;
-    struct kz_distance distance = {0};
+    struct kz_round_trip distance = {0};
     uint64_t now_ms = measure(&distance, 0, 8, 20);
-    kz_distance_asked(&distance, now_ms, false);
-    kz_distance_heard(&distance, now_ms + 700);
-    kz_distance_asked(&distance, now_ms + 1000, false);
-    kz_distance_heard(&distance, now_ms + 2500);
+    kz_round_trip_asked(&distance, now_ms, false);
+    kz_round_trip_on_message(&distance, now_ms + 700);
+    kz_round_trip_asked(&distance, now_ms + 1000, false);
+    kz_round_trip_on_message(&distance, now_ms + 2500);
     assert_int_equal(distance.waited_ms, 2500);
-    kz_distance_asked(&distance, now_ms + 3000, true); /* on a new link */
-    kz_distance_heard(&distance, now_ms + 3010);
+    kz_round_trip_asked(&distance, now_ms + 3000, true); /* on a new link */
+    kz_round_trip_on_message(&distance, now_ms + 3010);
     assert_int_equal(distance.waited_ms, 10);
 }
 
@@ -105,7 +105,7 @@ static void nodes_measure_each_other(void **state)
     kz_sim_run(&sim, 10000);
     for (uint64_t id = 1; id <= 3; id++) {
         for (uint64_t other = 1; other <= 4; other++) {
-            uint32_t trip_ms = kz_distance_to(sim.nodes[id].core, other);
+            uint32_t trip_ms = kz_round_trip_to(sim.nodes[id].core, other);
             if (other == id || other == 4)
                 assert_int_equal(trip_ms, 0);
             else

@@ -136,7 +136,7 @@ static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
     struct kz_key *key = kz_key_create();
     struct kz_tls_context *context = kz_tls_context_create(key);
     kz_link_leave(&link);
-    kz_greeting_compute(&handshake, context);
+    kz_tls_handshake_compute(&handshake, context);
     assert_null(handshake.tls);
     kz_tls_context_destroy(context);
     kz_key_destroy(key);

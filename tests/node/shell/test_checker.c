@@ -45,7 +45,7 @@ static struct command sign(int64_t signed_at)
 
 static enum kz_check judge(const struct command *command, const uint8_t *cluster)
 {
-    return kz_checker_judge(command->bytes, command->size, cluster, NOW);
+    return kz_signature_pool_verify(command->bytes, command->size, cluster, NOW);
 }
 
 static void a_signature_is_good_for_five_minutes_around_the_clock(void **state)
@@ -113,7 +113,7 @@ bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_
 }
 
 static struct {
-    struct kz_checker checker;
+    struct kz_signature_pool checker;
     struct kz_inbox inbox;
     uv_loop_t loop;
     uint8_t frames[SUBMITS][KZ_CLIENT_FRAME_SIZE_MAX]; /* in turn */
@@ -124,12 +124,12 @@ static void start(uint32_t threads)
 {
     memset(&shell, 0, sizeof shell);
     assert_int_equal(uv_loop_init(&shell.loop), 0);
-    kz_checker_start(&shell.checker, &shell.loop, &shell.inbox, CLUSTER, threads);
+    kz_signature_pool_start(&shell.checker, &shell.loop, &shell.inbox, CLUSTER, threads);
 }
 
 static void finish(void)
 {
-    kz_checker_finish(&shell.checker);
+    kz_signature_pool_finish(&shell.checker);
     uv_run(&shell.loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&shell.loop), 0);
     kz_inbox_finish(&shell.inbox);
@@ -185,9 +185,9 @@ static void check_order(uint32_t threads)
     start(threads);
     for (unsigned i = 0; i < SUBMITS; i++)
         come(LINK, commands[i], i == 0 ? 100 : i);
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     await(SUBMITS);
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.inbox.count, SUBMITS);
     for (uint32_t i = 0; i < SUBMITS; i++) {
         const struct kz_event *event = &shell.inbox.events[i];
@@ -219,7 +219,7 @@ static void only_signatures_of_known_clients_are_checked(void **state)
     come(LINK, &command, 1)->is_local = false;
     come(OTHER, &not_signed, 1);
     come(OTHER, &command, 1)->frame.body_size--; /* malformed: the core says so */
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.inbox.count, 3);
     for (unsigned i = 0; i < 3; i++) {
         assert_int_equal(shell.inbox.events[i].status, KZ_OK);
@@ -235,7 +235,7 @@ static unsigned flood(kz_link link)
     command.size--; /* it is malformed, which is quickly seen */
     for (unsigned taken = 0;; taken++) {
         come(link, &command, UINT_MAX);
-        kz_checker_take(&shell.checker, NULL);
+        kz_signature_pool_take(&shell.checker, NULL);
         if (shell.inbox.count == 0) continue;
         assert_int_equal(shell.inbox.events[0].status, KZ_UNAVAILABLE);
         shell.inbox.count = 0;
@@ -253,7 +253,7 @@ static void a_flood_is_told_to_come_back(void **state)
     assert_int_equal(flood(OTHER + 2), 0);
     while (shell.checker.size > 0) {
         uv_run(&shell.loop, UV_RUN_ONCE);
-        kz_checker_take(&shell.checker, NULL);
+        kz_signature_pool_take(&shell.checker, NULL);
         kz_inbox_settle(&shell.inbox);
     }
     assert_in_range(flood(LINK), half, half + 1);
@@ -269,12 +269,12 @@ static void what_a_closed_link_sent_is_not_checked(void **state)
     kz_inbox_add(&shell.inbox, &(struct kz_event){.type = KZ_EVENT_CLOSED, .link = LINK});
     come(LINK, &command, 1);
     come(OTHER, &command, 1);
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.inbox.count, 1); /* the end, which the core hears of */
     await(3);
     assert_int_equal(shell.inbox.events[1].verdicts[0], KZ_CHECK_WRONG);
     assert_int_equal(shell.inbox.events[2].verdicts[0], KZ_CHECK_RIGHT);
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.checker.size, 0);
     finish();
 }
@@ -286,7 +286,7 @@ static void a_command_takes_little_memory_while_it_is_checked(void **state)
     struct command command = sign(NOW);
     start(1);
     come(LINK, &command, 1);
-    kz_checker_take(&shell.checker, NULL);
+    kz_signature_pool_take(&shell.checker, NULL);
     assert_in_range(shell.checker.size, command.size, command.size + 128);
     finish();
 }

@@ -13,7 +13,7 @@ static void readiness_is_one_answer(void **state)
 {
     (void)state;
     for (int ready = 0; ready < 2; ready++) {
-        const struct kz_node_figures figures = {
+        const struct kz_node_metrics figures = {
             .health = {.ready = ready == 1, .text = "no writes: node 3's disk is full"}};
         char *text;
         size_t size;
@@ -29,7 +29,7 @@ static void readiness_is_one_answer(void **state)
 
 static void each_round_trip_has_its_line(void **state)
 {
-    const struct kz_node_figures figures = {
+    const struct kz_node_metrics figures = {
         .core = {.trips = {{2, 17}, {7, 1300}}, .trip_count = 2}};
     char *text;
     size_t size;
@@ -64,7 +64,7 @@ static void a_duration_falls_into_the_first_column_that_holds_it(void **state)
 
 static void a_histograms_columns_add_up(void **state)
 {
-    struct kz_node_figures figures = {0};
+    struct kz_node_metrics figures = {0};
     char *text;
     size_t size;
     (void)state;

@@ -12,12 +12,12 @@
 #define PAGE_BEGIN "<!-- tables of the schema: begin -->\n"
 #define PAGE_END   "<!-- tables of the schema: end -->\n"
 
-static inline void page_words(FILE *page, const struct kz_words *words)
+static inline void page_words(FILE *page, const struct kz_enum_names *words)
 {
     const char *separator = "";
     for (unsigned number = 0; number < words->count; number++) {
-        if (!kz_word_exists(words, number)) continue;
-        (void)fprintf(page, "%s%u %s", separator, number, kz_word(words, number));
+        if (!kz_enum_name_exists(words, number)) continue;
+        (void)fprintf(page, "%s%u %s", separator, number, kz_enum_name(words, number));
         separator = ", ";
     }
 }

@@ -95,26 +95,28 @@ static void fill_field(struct random_entry *random, const struct kz_field *field
 {
     void *member = (uint8_t *)entry + field->offset;
 
-    const struct kz_form *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->form];
 
     switch (field->form) {
-    case KZ_FORM_WORD:
+    case KZ_FIELD_TYPE_ENUM:
         *(uint8_t *)member = (uint8_t)kz_random_below(random, field->words->count);
         break;
-    case KZ_FORM_TIME:
+    case KZ_FIELD_TYPE_TIME:
         if (field->optional)
             fill_applied_at(random, &entry->application);
         else
             *(int64_t *)member = between(random, INT64_MIN, INT64_MAX);
         break;
-    case KZ_FORM_TEXT: *(struct kz_text *)member = text(random, KZ_TEXT_SIZE_MAX, false); break;
-    case KZ_FORM_MEMBERS: fill_members(random, &entry->membership); break;
-    case KZ_FORM_SIGNATURES: fill_signatures(random, &entry->checkpoint); break;
+    case KZ_FIELD_TYPE_TEXT:
+        *(struct kz_text *)member = text(random, KZ_TEXT_SIZE_MAX, false);
+        break;
+    case KZ_FIELD_TYPE_MEMBERS: fill_members(random, &entry->membership); break;
+    case KZ_FIELD_TYPE_SIGNATURES: fill_signatures(random, &entry->checkpoint); break;
     default:
         if (form->size > 8)
             fill(random, member, form->size);
         else
-            kz_form_set(field->form, member, between(random, form->min, form->max));
+            kz_field_type_set(field->form, member, between(random, form->min, form->max));
         break;
     }
 }

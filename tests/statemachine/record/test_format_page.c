@@ -21,7 +21,7 @@ static void print_field(FILE *page, const struct kz_field *field, unsigned offse
     print_number(page, 4, kz_field_size(field));
     (void)fprintf(page, "%-18s %s", field->name, kz_forms[field->form].name);
     if (field->since > 0) (void)fprintf(page, ", since version %u", field->since);
-    if (field->form == KZ_FORM_WORD) {
+    if (field->form == KZ_FIELD_TYPE_ENUM) {
         (void)fputs(": ", page);
         page_words(page, field->words);
     }
@@ -33,7 +33,7 @@ static void print_type(FILE *page, enum kz_entry_type type)
     const struct kz_schema *schema = kz_schema_of(type);
     unsigned offset = KZ_RECORD_HEADER_SIZE;
 
-    (void)fprintf(page, "\n%u `%s`", type, kz_word(&kz_entry_type_words, type));
+    (void)fprintf(page, "\n%u `%s`", type, kz_enum_name(&kz_entry_type_words, type));
     if (schema->count == 0) {
         (void)fputs(": no fields\n", page);
         return;

@@ -3,7 +3,7 @@
 
 #include "statemachine/record/enums.h"
 
-static const struct kz_words *const vocabularies[] = {
+static const struct kz_enum_names *const vocabularies[] = {
     &kz_entry_type_words,        &kz_result_words,      &kz_kind_words, &kz_category_words,
     &kz_application_state_words, &kz_access_unit_words, &kz_role_words, &kz_member_role_words,
 };
@@ -12,33 +12,33 @@ static void every_number_but_the_entry_type_zero_has_a_word(void **state)
 {
     (void)state;
     for (size_t i = 0; i < COUNT_OF(vocabularies); i++) {
-        const struct kz_words *words = vocabularies[i];
+        const struct kz_enum_names *words = vocabularies[i];
         for (unsigned number = 0; number < words->count; number++) {
             bool exists = !(words == &kz_entry_type_words && number == 0);
-            assert_int_equal(kz_word_exists(words, number), exists);
+            assert_int_equal(kz_enum_name_exists(words, number), exists);
         }
-        assert_false(kz_word_exists(words, words->count));
-        assert_string_equal(kz_word(words, words->count), "?");
+        assert_false(kz_enum_name_exists(words, words->count));
+        assert_string_equal(kz_enum_name(words, words->count), "?");
     }
-    assert_string_equal(kz_word(&kz_entry_type_words, 0), "?");
-    assert_string_equal(kz_word(&kz_result_words, KZ_RESULT_NONE), "?");
+    assert_string_equal(kz_enum_name(&kz_entry_type_words, 0), "?");
+    assert_string_equal(kz_enum_name(&kz_result_words, KZ_RESULT_NONE), "?");
 }
 
 static void every_word_is_found_and_nothing_near_it(void **state)
 {
     (void)state;
     for (size_t i = 0; i < COUNT_OF(vocabularies); i++) {
-        const struct kz_words *words = vocabularies[i];
+        const struct kz_enum_names *words = vocabularies[i];
         for (unsigned number = 0; number < words->count; number++) {
-            if (!kz_word_exists(words, number)) continue;
-            const char *word = kz_word(words, number);
+            if (!kz_enum_name_exists(words, number)) continue;
+            const char *word = kz_enum_name(words, number);
             size_t size = strlen(word);
             uint8_t found = 99;
 
-            assert_false(kz_word_find(words, word, size - 1, &found));
-            assert_false(kz_word_find(words, word, size + 1, &found));
+            assert_false(kz_enum_name_find(words, word, size - 1, &found));
+            assert_false(kz_enum_name_find(words, word, size + 1, &found));
             assert_int_equal(found, 99);
-            assert_true(kz_word_find(words, word, size, &found));
+            assert_true(kz_enum_name_find(words, word, size, &found));
             assert_int_equal(found, number);
         }
     }
@@ -48,10 +48,10 @@ static void words_are_exact(void **state)
 {
     (void)state;
     uint8_t found = 99;
-    assert_false(kz_word_find(&kz_kind_words, "", 0, &found));
-    assert_false(kz_word_find(&kz_kind_words, "Ordinary", 8, &found));
-    assert_false(kz_word_find(&kz_kind_words, "ordinary ", 9, &found));
-    assert_false(kz_word_find(&kz_kind_words, "\0rdinary", 8, &found));
+    assert_false(kz_enum_name_find(&kz_kind_words, "", 0, &found));
+    assert_false(kz_enum_name_find(&kz_kind_words, "Ordinary", 8, &found));
+    assert_false(kz_enum_name_find(&kz_kind_words, "ordinary ", 9, &found));
+    assert_false(kz_enum_name_find(&kz_kind_words, "\0rdinary", 8, &found));
     assert_int_equal(found, 99);
 }
 
@@ -60,7 +60,7 @@ static void numbers_never_change(void **state)
 {
     (void)state;
     static const struct {
-        const struct kz_words *words;
+        const struct kz_enum_names *words;
         unsigned number;
         const char *word;
     } pairs[] = {
@@ -84,7 +84,7 @@ static void numbers_never_change(void **state)
         {&kz_application_state_words, 6, "withdrawn"},
     };
     for (size_t i = 0; i < COUNT_OF(pairs); i++)
-        assert_string_equal(kz_word(pairs[i].words, pairs[i].number), pairs[i].word);
+        assert_string_equal(kz_enum_name(pairs[i].words, pairs[i].number), pairs[i].word);
 }
 
 int main(void)

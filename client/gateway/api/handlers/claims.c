@@ -68,7 +68,7 @@ static struct kz_write *end(struct claim *claim)
 /* Answers with the wish AT, whose entry is INDEX. */
 static void succeed(struct claim *claim, unsigned at, uint64_t index)
 {
-    const struct kz_machine *machine = kz_follower_machine(claim->write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->follower);
     struct kz_application_view application = {.number = 0};
     uint32_t kindergarten = claim->wishes[at];
 
@@ -80,7 +80,7 @@ static void succeed(struct claim *claim, unsigned at, uint64_t index)
     }
     json_t *answer =
         json_pack("{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
-                  kz_word(&kz_application_state_words, application.state), "kindergarten",
+                  kz_enum_name(&kz_application_state_words, application.state), "kindergarten",
                   (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral",
                   (json_int_t)index, "last_day", kz_json_date(is_still ? application.last_day : 0));
     kz_write_reply(end(claim), 200, answer);
@@ -109,9 +109,9 @@ static void fail(struct claim *claim, const char *word)
     struct kz_gateway *gateway = call->gateway;
     struct kz_problem problem = {.word = word};
 
-    kz_limits_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
-                    sizeof claim->application, uv_now(gateway->loop));
-    kz_opening_tell(&view, claim->application, claim->refused_by, &problem);
+    kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
+                        sizeof claim->application, uv_now(gateway->loop));
+    kz_opening_describe(&view, claim->application, claim->refused_by, &problem);
     kz_write_reply_problem(end(claim), &problem);
 }
 
@@ -323,13 +323,13 @@ static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint6
 static void on_signed(struct kz_write *write)
 {
     struct kz_call *call = write->call;
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view application = {.number = 0};
 
     (void)kz_machine_application(machine, call->numbers[0], &application);
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
-                             "state", kz_word(&kz_application_state_words, application.state),
+                             "state", kz_enum_name(&kz_application_state_words, application.state),
                              "kindergarten", (json_int_t)application.kindergarten, "wish", 1,
                              "referral", (json_int_t)write->index, "last_day",
                              kz_json_date(application.last_day)));
@@ -359,8 +359,8 @@ void kz_post_claim(struct kz_call *call)
     struct kz_problem problem = {
         .word = "too_many",
         .detail = "a child may have one claim at a time, and 20 refused ones a minute",
-        .retry_ms = kz_limits_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,
-                                      sizeof application, uv_now(gateway->loop)),
+        .retry_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,
+                                          sizeof application, uv_now(gateway->loop)),
     };
     if (problem.retry_ms > 0 || is_in_flight(gateway->claims, application)) {
         kz_write_reply_problem(write, &problem);

@@ -15,7 +15,7 @@
 
 static void on_allowed(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_follower_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
     struct kz_actor_fields actor;
     bool is_there = kz_machine_actor(machine, write->number, &actor);
 
@@ -48,7 +48,7 @@ static const char *read_device(const json_t *body, struct kezek_command *command
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
-    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
     struct kz_actor_fields actor;
 
     for (uint32_t place = 1; kz_machine_actor_at(machine, place, &actor); place++)
@@ -60,11 +60,11 @@ static uint32_t next_number(const struct kz_gateway *gateway)
 static bool find_same(const struct kz_gateway *gateway, const struct kezek_command *command,
                       struct kz_actor_fields *out_actor)
 {
-    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
 
     out_actor->number = 0;
     while (kz_machine_next_actor_of_key(machine, command->key_hash, out_actor->number, out_actor)) {
-        if (strcmp(kz_word(&kz_role_words, out_actor->role), command->role) == 0 &&
+        if (strcmp(kz_enum_name(&kz_role_words, out_actor->role), command->role) == 0 &&
             out_actor->territory == command->territory &&
             out_actor->kindergarten == command->kindergarten)
             return true;
@@ -137,7 +137,7 @@ void kz_post_demo_clock(struct kz_call *call)
     if (write_wanted(gateway->demo_clock_file, instant, &error) == KZ_OK) {
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
-        kz_follower_note_disk_error(gateway->follower, &error);
+        kz_mirror_note_disk_error(gateway->follower, &error);
         kz_reply_word(call, "busy", "the demonstration's clock file cannot be written");
     }
 }

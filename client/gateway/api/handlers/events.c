@@ -70,8 +70,8 @@ static void on_gone(void *data)
 static bool send_event(struct listener *listener, const char *name, const char *data)
 {
     const struct kz_gateway *gateway = listener->events->gateway;
-    uint64_t last = listener->next_index > 0 ? listener->next_index - 1
-                                             : kz_follower_applied(gateway->follower);
+    uint64_t last =
+        listener->next_index > 0 ? listener->next_index - 1 : kz_mirror_applied(gateway->follower);
     size_t capacity = strlen(data) + 100;
     char *text = kz_allocator_system.allocate(NULL, capacity);
     int size =
@@ -99,9 +99,9 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
                     kz_machine_territory(machine, queue->territory, &territory, &policy);
 
     if (queue->birth_year != 0) {
-        (void)snprintf(where, sizeof where,
-                       ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
-                       queue->territory, queue->birth_year, kz_word(&kz_kind_words, queue->kind));
+        (void)snprintf(
+            where, sizeof where, ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
+            queue->territory, queue->birth_year, kz_enum_name(&kz_kind_words, queue->kind));
     } else if (queue->territory != 0) {
         (void)snprintf(where, sizeof where, ",\"territory\":%" PRIu32, queue->territory);
     }
@@ -111,17 +111,17 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
         out, capacity,
         "event: entry\nid: %" PRIu64 "\ndata: {\"index\":%" PRIu64
         ",\"type\":\"%s\",\"time\":\"%s\",\"result\":\"%s\"%s%s}\n\n",
-        told->index, told->index, kz_word(&kz_entry_type_words, told->type),
+        told->index, told->index, kz_enum_name(&kz_entry_type_words, told->type),
         kz_instant_write(told->time, is_local ? territory.utc_offset_minutes : 0, time),
-        told->result == KZ_RESULT_NONE ? "ok" : kz_word(&kz_result_words, told->result), where,
+        told->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_words, told->result), where,
         who);
 }
 
 /* Sends the entries that came since the last turn. Returns: false when the listener has gone. */
 static bool send_entries(struct listener *listener)
 {
-    struct kz_follower *follower = listener->events->gateway->follower;
-    const struct kz_machine *machine = kz_follower_machine(follower);
+    struct kz_mirror *follower = listener->events->gateway->follower;
+    const struct kz_machine *machine = kz_mirror_machine(follower);
     struct kz_told told[PIECE_MAX];
     char text[PIECE_MAX * 400];
     size_t size = 0;
@@ -186,7 +186,7 @@ static bool send_position(struct listener *listener)
 {
     const struct kz_call call = {.gateway = listener->events->gateway,
                                  .language = listener->language};
-    const struct kz_machine *machine = kz_follower_machine(call.gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call.gateway->follower);
     struct kz_application_view now;
 
     if (listener->application == 0 ||
@@ -205,7 +205,7 @@ static bool send_position(struct listener *listener)
  * a page shows may be right. */
 static void tell_again(struct kz_events *events)
 {
-    bool is_apart = kz_follower_apart(events->gateway->follower, NULL) != KZ_OK;
+    bool is_apart = kz_mirror_apart(events->gateway->follower, NULL) != KZ_OK;
     struct listener *next;
 
     if (is_apart == events->is_apart) return;
@@ -241,9 +241,9 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-void kz_events_take(struct kz_events *events, const struct kz_follower_entry *entry)
+void kz_events_take(struct kz_events *events, const struct kz_mirror_entry *entry)
 {
-    kz_recent_take(events->recent, kz_follower_machine(events->gateway->follower), entry);
+    kz_recent_take(events->recent, kz_mirror_machine(events->gateway->follower), entry);
 }
 
 bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_told)
@@ -280,7 +280,7 @@ void kz_get_events(struct kz_call *call)
     }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
-        if (from > kz_follower_applied(gateway->follower) + 1) {
+        if (from > kz_mirror_applied(gateway->follower) + 1) {
             kz_reply_word(call, "not_found",
                           "Last-Event-ID: the ledger ends before it. It was put back from a "
                           "backup, so forget what you have, and begin again");

@@ -22,8 +22,8 @@ static void forgive_search(const struct kz_write *write)
     const struct kz_call *call = write->call;
 
     if (call->asker.is_staff && !write->is_repeated)
-        kz_limits_forgive(call->gateway->limits, KZ_LIMIT_MISSES, call->asker.key_hash,
-                          KZ_HASH_SIZE, uv_now(call->gateway->loop));
+        kz_rate_limit_forgive(call->gateway->limits, KZ_LIMIT_MISSES, call->asker.key_hash,
+                              KZ_HASH_SIZE, uv_now(call->gateway->loop));
 }
 
 static void on_entered(struct kz_write *write)
@@ -46,7 +46,7 @@ static void on_entered(struct kz_write *write)
                    json_pack("{sI sI si ss so sI}", "application", (json_int_t)write->index,
                              "territory", (json_int_t)application.queue.territory, "birth_year",
                              (int)application.queue.birth_year, "kind",
-                             kz_word(&kz_kind_words, application.queue.kind), "applied_at",
+                             kz_enum_name(&kz_kind_words, application.queue.kind), "applied_at",
                              kz_json_instant(&local, application.applied_at), "position",
                              (json_int_t)position));
 }
@@ -80,11 +80,13 @@ static bool is_over(struct kz_write *write, enum kz_limit limit, const void *who
                     const char *what)
 {
     const struct kz_gateway *gateway = write->call->gateway;
-    uint32_t wait_ms = kz_limits_wait_ms(gateway->limits, limit, who, size, uv_now(gateway->loop));
+    uint32_t wait_ms =
+        kz_rate_limit_wait_ms(gateway->limits, limit, who, size, uv_now(gateway->loop));
     char detail[100];
     const struct kz_problem problem = {.word = "too_many", .detail = detail, .retry_ms = wait_ms};
 
-    (void)snprintf(detail, sizeof detail, "%u %s", kz_limits_most(gateway->limits, limit), what);
+    (void)snprintf(detail, sizeof detail, "%u %s", kz_rate_limit_most(gateway->limits, limit),
+                   what);
     if (wait_ms == 0 || kz_write_is_known(write->call, write->request, NULL, NULL)) return false;
     kz_write_reply_problem(write, &problem);
     return true;
@@ -94,7 +96,7 @@ static bool is_over(struct kz_write *write, enum kz_limit limit, const void *who
  * a partner, or an address, behind which a mobile operator's families may stand. */
 static bool is_carrier_over(struct kz_write *write)
 {
-    const struct kz_asker *asker = &write->call->asker;
+    const struct kz_caller *asker = &write->call->asker;
     const char *address = kz_exchange_address(write->call->exchange);
 
     if (asker->is_partner)
@@ -107,18 +109,18 @@ static bool is_carrier_over(struct kz_write *write)
 static void count(struct kz_write *write)
 {
     const struct kz_gateway *gateway = write->call->gateway;
-    const struct kz_asker *asker = &write->call->asker;
+    const struct kz_caller *asker = &write->call->asker;
     const char *address = kz_exchange_address(write->call->exchange);
     uint64_t now_ms = uv_now(gateway->loop);
 
-    kz_limits_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child,
-                    sizeof write->child, now_ms);
+    kz_rate_limit_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child,
+                        sizeof write->child, now_ms);
     if (asker->is_partner) {
-        kz_limits_count(gateway->limits, KZ_LIMIT_PSEUDONYMS, asker->partner, sizeof asker->partner,
-                        now_ms);
+        kz_rate_limit_count(gateway->limits, KZ_LIMIT_PSEUDONYMS, asker->partner,
+                            sizeof asker->partner, now_ms);
     } else {
-        kz_limits_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address, strlen(address),
-                        now_ms);
+        kz_rate_limit_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address,
+                            strlen(address), now_ms);
     }
 }
 
@@ -194,7 +196,7 @@ void kz_post_find(struct kz_call *call)
         kz_reply_word(call, "invalid", "secret_hash: 64 hexadecimal digits");
         return;
     }
-    uint64_t number = kz_codes_find(gateway->codes, kz_follower_machine(gateway->follower), hash);
+    uint64_t number = kz_codes_find(gateway->codes, kz_mirror_machine(gateway->follower), hash);
     if (number == 0) {
         kz_reply_word(call, "unknown_application", "no application has this code");
     } else {
@@ -206,7 +208,7 @@ void kz_post_find(struct kz_call *call)
 
 static void on_changed(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_follower_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
     struct kz_application_view application;
 
     if (!kz_machine_application(machine, write->call->numbers[0], &application)) {
@@ -215,7 +217,7 @@ static void on_changed(struct kz_write *write)
     }
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI sI}", "application", (json_int_t)application.number,
-                             "state", kz_word(&kz_application_state_words, application.state),
+                             "state", kz_enum_name(&kz_application_state_words, application.state),
                              "position", (json_int_t)application.position, "index",
                              (json_int_t)write->index));
 }
@@ -225,7 +227,7 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
                          struct kezek_command *command)
 {
     command->size = sizeof *command;
-    command->type = kz_word(&kz_entry_type_words, type);
+    command->type = kz_enum_name(&kz_entry_type_words, type);
     command->application = call->numbers[0];
     command->code = call->asker.code;
     if (json_object_get(call->body, "record") != NULL) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The calls of openapi.json. Each answers CALL, now or later. */
-#ifndef KZ_HANDLERS_H
-#define KZ_HANDLERS_H
+#ifndef KZ_HANDLERS_HANDLERS_H
+#define KZ_HANDLERS_HANDLERS_H
 
 #include "client/gateway/api/call.h"
 

@@ -31,14 +31,14 @@ void kz_get_readyz(struct kz_call *call)
 
     if (gateway->is_stopping) {
         reply_text(call, 503, "stopping\n");
-    } else if (kz_follower_stopped(gateway->follower, &why) != KZ_OK ||
-               kz_follower_apart(gateway->follower, &why) != KZ_OK) {
+    } else if (kz_mirror_stopped(gateway->follower, &why) != KZ_OK ||
+               kz_mirror_apart(gateway->follower, &why) != KZ_OK) {
         reply_text(call, 503, why);
-    } else if (!kz_follower_is_current(gateway->follower)) {
+    } else if (!kz_mirror_is_current(gateway->follower)) {
         reply_text(
             call, 503,
             "its copy of the ledger is not current yet; `journalctl -u kezek-gateway` says why\n");
-    } else if (!kz_nodes_clock_is_known(gateway->clock)) {
+    } else if (!kz_cluster_clock_is_known(gateway->clock)) {
         reply_text(call, 503, "no node has told the time yet\n");
     } else {
         reply_text(call, 200, "ready\n");
@@ -78,13 +78,13 @@ void kz_get_metrics(struct kz_call *call)
         (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->answers[i]);
     write_figure(out, "kezek_gateway_applied_index", "gauge",
                  "The last entry of the ledger that answers reflect.",
-                 kz_follower_applied(gateway->follower));
+                 kz_mirror_applied(gateway->follower));
     write_figure(out, "kezek_gateway_current", "gauge",
                  "Whether it has all entries that there are.",
-                 kz_follower_is_current(gateway->follower));
+                 kz_mirror_is_current(gateway->follower));
     write_figure(out, "kezek_gateway_disk_errors_total", "counter",
                  "Reads, writes and syncs in its data directory that failed without stopping it.",
-                 kz_follower_disk_error_count(gateway->follower));
+                 kz_mirror_disk_error_count(gateway->follower));
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The portal's pages. That of a number is completed, so that it can be read without scripts, and
  * needs no second question. */
-#ifndef KZ_CALL_PAGES_H
-#define KZ_CALL_PAGES_H
+#ifndef KZ_HANDLERS_PAGES_H
+#define KZ_HANDLERS_PAGES_H
 
 #include "client/gateway/api/call.h"
 

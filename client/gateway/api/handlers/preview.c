@@ -7,12 +7,12 @@
 #include <string.h>
 
 /* Reads a field of the query that is one of WORDS. */
-static bool read_word(const struct kz_call *call, const char *name, const struct kz_words *words,
-                      uint8_t *out)
+static bool read_word(const struct kz_call *call, const char *name,
+                      const struct kz_enum_names *words, uint8_t *out)
 {
     char text[24];
     return kz_http_request_field(call->request, name, text, sizeof text) &&
-           kz_word_find(words, text, strlen(text), out);
+           kz_enum_name_find(words, text, strlen(text), out);
 }
 
 static bool read_number(const struct kz_call *call, const char *name, int64_t *out)

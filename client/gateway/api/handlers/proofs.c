@@ -20,7 +20,7 @@
  * Returns: 0 when it can not. */
 static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 {
-    struct kz_log *log = kz_follower_log(gateway->follower);
+    struct kz_log *log = kz_mirror_log(gateway->follower);
     struct kz_batch *batch = NULL;
     struct kz_error error;
     uint32_t size = 0;
@@ -30,7 +30,7 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
     if (status != KZ_OK) {
         /* An entry that is not stored yet is not an error. */
-        if (status != KZ_NOT_FOUND) kz_follower_note_disk_error(gateway->follower, &error);
+        if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->follower, &error);
         return 0;
     }
     gateway->proven_time = kz_record_time(kz_batch_record(batch, 0, &size));
@@ -43,8 +43,8 @@ uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_applica
                              int64_t *out_time)
 {
     const struct kz_vouched *vouched = view->state == KZ_WAITING
-                                           ? kz_follower_placed(gateway->follower)
-                                           : kz_follower_checkpoint(gateway->follower);
+                                           ? kz_mirror_placed(gateway->follower)
+                                           : kz_mirror_checkpoint(gateway->follower);
     uint64_t at = vouched->checkpoint.at;
 
     if (vouched->entry == 0 || at < view->number) return 0;
@@ -54,7 +54,7 @@ uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_applica
 
 void kz_get_checkpoint(struct kz_call *call)
 {
-    const struct kz_vouched *vouched = kz_follower_checkpoint(call->gateway->follower);
+    const struct kz_vouched *vouched = kz_mirror_checkpoint(call->gateway->follower);
     char text[KZ_SIGNED_CHECKPOINT_SIZE];
 
     if (vouched->entry == 0) {
@@ -94,10 +94,10 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
 
 static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
 {
-    struct kz_log *log = kz_follower_log(call->gateway->follower);
+    struct kz_log *log = kz_mirror_log(call->gateway->follower);
     uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
     size_t size = 0;
-    enum kz_status status = kz_published_bundle(log, tile, bytes, &size, NULL);
+    enum kz_status status = kz_tlog_bundle(log, tile, bytes, &size, NULL);
 
     reply_tile(call, status, bytes, size);
     free(bytes);
@@ -105,14 +105,14 @@ static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
 
 void kz_get_tile(struct kz_call *call)
 {
-    const struct kz_follower *follower = call->gateway->follower;
+    const struct kz_mirror *follower = call->gateway->follower;
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     struct kz_tile tile;
 
     if (!kz_tile_parse(call->words[0], strlen(call->words[0]), &tile)) {
         kz_reply_word(call, "not_found", "a tile is /tile/LEVEL/NNN, as C2SP tlog-tiles names it");
     } else if (!tile.is_bundle) {
-        enum kz_status status = kz_tiles_read(kz_follower_tiles(follower), &tile, hashes);
+        enum kz_status status = kz_tiles_read(kz_mirror_tiles(follower), &tile, hashes);
         reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
     } else if (!may_read_entries(call)) {
         kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
@@ -148,15 +148,15 @@ static void find_call(void *context, const struct kz_step *step, const struct kz
 }
 
 /* Proves the number of a waiting child. A called one has none any more: then it proves the call. */
-static enum kz_status prove(struct kz_follower *follower, const struct kz_application_view *view,
+static enum kz_status prove(struct kz_mirror *follower, const struct kz_application_view *view,
                             char out_text[static KZ_PROOF_TEXT_SIZE])
 {
     uint32_t call = 0;
-    enum kz_status status = kz_follower_prove_position(follower, view->number, out_text, NULL);
+    enum kz_status status = kz_mirror_prove_position(follower, view->number, out_text, NULL);
 
     if (status == KZ_OK || view->state != KZ_CALLED) return status;
-    (void)kz_follower_explain(follower, view->number, find_call, &call);
-    return kz_follower_prove_entry(follower, call, out_text, NULL);
+    (void)kz_mirror_explain(follower, view->number, find_call, &call);
+    return kz_mirror_prove_entry(follower, call, out_text, NULL);
 }
 
 /* Returns: the time of the entry INDEX by the clocks of TERRITORY; null when it can not be read. */
@@ -176,8 +176,8 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
 {
     struct kz_gateway *gateway = call->gateway;
     const struct kz_vouched *last = view->state == KZ_CALLED
-                                        ? kz_follower_checkpoint(gateway->follower)
-                                        : kz_follower_placed(gateway->follower);
+                                        ? kz_mirror_checkpoint(gateway->follower)
+                                        : kz_mirror_placed(gateway->follower);
 
     if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
         kz_reply_word(call, "wrong_state", "it did not wait when the last checkpoint was signed");
@@ -193,7 +193,7 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
 void kz_get_proof(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
-    const struct kz_machine *machine = kz_follower_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
     uint64_t number = call->numbers[0];
     struct kz_application_view view;
     char text[KZ_PROOF_TEXT_SIZE];
@@ -204,7 +204,7 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_word(call, "unknown_application", NULL);
         return;
     }
-    if (kz_follower_checkpoint(gateway->follower)->entry == 0) {
+    if (kz_mirror_checkpoint(gateway->follower)->entry == 0) {
         kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
@@ -220,7 +220,7 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_public(call, answer);
         return;
     }
-    if (kz_follower_prove_entry(gateway->follower, number, text, NULL) == KZ_OK)
+    if (kz_mirror_prove_entry(gateway->follower, number, text, NULL) == KZ_OK)
         (void)json_object_set_new(answer, "entry", json_string(text));
     kz_reply(call, 200, answer);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What anybody can check with the nodes' keys alone: checkpoints, tiles and proofs. */
-#ifndef KZ_GATEWAY_PUBLISHED_H
-#define KZ_GATEWAY_PUBLISHED_H
+#ifndef KZ_HANDLERS_PROOFS_H
+#define KZ_HANDLERS_PROOFS_H
 
 #include "client/gateway/api/call.h"
 

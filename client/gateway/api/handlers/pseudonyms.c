@@ -62,8 +62,8 @@ static void on_child(void *data, enum kz_pseudonym_answer answer,
     memcpy(one->child, child, sizeof one->child);
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
     if (!one->is_there)
-        kz_limits_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->who, KZ_HASH_SIZE,
-                          uv_now(gateway->loop));
+        kz_rate_limit_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->who, KZ_HASH_SIZE,
+                              uv_now(gateway->loop));
     if (--batch->waiting == 0) reply(batch);
 }
 
@@ -91,13 +91,13 @@ static bool may_ask(struct kz_call *call, const uint8_t *who, size_t count)
     const struct kz_problem problem = {
         .word = "too_many",
         .detail = detail,
-        .retry_ms = kz_limits_take(gateway->limits, KZ_LIMIT_PSEUDONYMS, who, KZ_HASH_SIZE,
-                                   (uint32_t)count, uv_now(gateway->loop)),
+        .retry_ms = kz_rate_limit_take(gateway->limits, KZ_LIMIT_PSEUDONYMS, who, KZ_HASH_SIZE,
+                                       (uint32_t)count, uv_now(gateway->loop)),
     };
 
     if (problem.retry_ms == 0) return true;
     (void)snprintf(detail, sizeof detail, "%u identity numbers a day; the operator may allow more",
-                   kz_limits_most(gateway->limits, KZ_LIMIT_PSEUDONYMS));
+                   kz_rate_limit_most(gateway->limits, KZ_LIMIT_PSEUDONYMS));
     kz_reply_problem(call, &problem);
     return false;
 }
@@ -114,7 +114,7 @@ static bool are_texts(const json_t *numbers)
 void kz_post_pseudonyms(struct kz_call *call)
 {
     const json_t *numbers = json_object_get(call->body, "iin");
-    const struct kz_asker *asker = &call->asker;
+    const struct kz_caller *asker = &call->asker;
     const uint8_t *who = asker->is_partner ? asker->partner : asker->key_hash;
 
     if (!asker->is_partner && !asker->is_staff) {
@@ -169,15 +169,15 @@ static json_t *describe(const struct kz_machine *machine,
     (void)kz_machine_secret(machine, application->number, secret);
     return json_pack("{sI ss ss ss sI ss}", "application", (json_int_t)application->number, "child",
                      kz_hex_write(application->child, KZ_ID_SIZE, child), "kind",
-                     kz_word(&kz_kind_words, application->queue.kind), "state",
-                     kz_word(&kz_application_state_words, application->state), "applied_ms",
+                     kz_enum_name(&kz_kind_words, application->queue.kind), "state",
+                     kz_enum_name(&kz_application_state_words, application->state), "applied_ms",
                      (json_int_t)application->applied_at, "secret",
                      kz_hex_write(secret, sizeof secret, code));
 }
 
 void kz_post_known(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view application;
     size_t count = 0;
     uint64_t number = 0;

@@ -54,8 +54,8 @@ void kz_get_config(struct kz_call *call)
     kz_reply(call, 200,
              json_pack("{ss ss sb sf sI}", "version", KZ_VERSION, "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
-                       "clock_rate", kz_nodes_clock_rate(gateway->clock), "rules",
-                       (json_int_t)kz_machine_rules(kz_follower_machine(gateway->follower))));
+                       "clock_rate", kz_cluster_clock_rate(gateway->clock), "rules",
+                       (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->follower))));
 }
 
 /* What answers name by a word, so that all portals say the same. */
@@ -107,9 +107,9 @@ void kz_get_request(struct kz_call *call)
             told.application == 0 ? json_null() : json_integer((json_int_t)told.application);
         kz_reply(call, 200,
                  json_pack("{ss ss sI ss so}", "request", kz_hex_write(key, sizeof key, hex),
-                           "result", kz_word(&kz_result_words, result), "index", (json_int_t)index,
-                           "type", kz_word(&kz_entry_type_words, told.type), "application",
-                           application));
+                           "result", kz_enum_name(&kz_result_words, result), "index",
+                           (json_int_t)index, "type", kz_enum_name(&kz_entry_type_words, told.type),
+                           "application", application));
     }
 }
 
@@ -153,7 +153,7 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
         return;
     }
     (void)snprintf(name, sizeof name, "queue-%u-%u-%s.csv", queue.territory, queue.birth_year,
-                   kz_word(&kz_kind_words, queue.kind));
+                   kz_enum_name(&kz_kind_words, queue.kind));
     kz_reply_file(call, "text/csv; charset=utf-8", name, text, size);
 }
 
@@ -167,7 +167,7 @@ void kz_get_order(struct kz_call *call)
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
-        kz_word_find(&kz_kind_words, call->words[2], strlen(call->words[2]), &queue.kind);
+        kz_enum_name_find(&kz_kind_words, call->words[2], strlen(call->words[2]), &queue.kind);
     if (!is_queue) {
         kz_reply_word(call, "not_found", "a queue is /queues/TERRITORY/YEAR/KIND");
         return;
@@ -234,7 +234,7 @@ void kz_get_forecast(struct kz_call *call)
     } else if (application.state != KZ_WAITING) {
         kz_reply_word(call, "wrong_state", "only who waits has a forecast");
     } else {
-        (void)kz_follower_steps(call->gateway->follower, application.queue, &steps, &count);
+        (void)kz_mirror_steps(call->gateway->follower, application.queue, &steps, &count);
         kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));
     }
 }

@@ -27,7 +27,7 @@ static bool is_staff(struct kz_call *call)
 
 void kz_get_staff(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_actor_fields actor = {.number = 0};
     char hash[2 * KZ_HASH_SIZE + 1];
     char id[2 * KZ_ID_SIZE + 1];
@@ -53,7 +53,7 @@ void kz_get_staff(struct kz_call *call)
 /* Returns: the territory of the asking administrator: 0 for all; UINT32_MAX for who is none. */
 static uint32_t territory_of_administrator(const struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_actor_fields actor = {.number = 0};
     uint32_t territory = UINT32_MAX;
 
@@ -110,7 +110,7 @@ void kz_get_actors(struct kz_call *call)
 
 static void on_actor(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_follower_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
     struct kz_signed command;
     struct kz_actor_fields actor;
 
@@ -199,7 +199,7 @@ static bool may_guess(struct kz_call *call, const void *who, size_t size)
         return false;
     }
     uint32_t wait_ms =
-        kz_limits_wait_ms(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
+        kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
     const struct kz_problem problem = {
         .word = "too_many", .detail = "50 numbers of other children a day", .retry_ms = wait_ms};
     if (wait_ms > 0) kz_reply_problem(call, &problem);
@@ -209,7 +209,7 @@ static bool may_guess(struct kz_call *call, const void *who, size_t size)
 static void count_miss(struct kz_call *call, const void *who, size_t size)
 {
     struct kz_gateway *gateway = call->gateway;
-    kz_limits_count(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
+    kz_rate_limit_count(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
 }
 
 /* Asks for the pseudonym of the number in the body. CALLBACK gets the call. */
@@ -237,7 +237,7 @@ static bool has_child(struct kz_call *call, enum kz_pseudonym_answer answer)
 
 static bool is_child(const struct kz_call *call, uint64_t application, const uint8_t *child)
 {
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view view;
 
     return kz_machine_application(machine, application, &view) &&
@@ -249,7 +249,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view view;
     char hex[2 * KZ_PSEUDONYM_SIZE + 1];
     uint64_t number = 0;
@@ -315,8 +315,8 @@ static void on_enrolled(struct kz_write *write)
 {
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI sI}", "application", (json_int_t)write->call->numbers[0],
-                             "state", kz_word(&kz_application_state_words, KZ_ENROLLED), "position",
-                             (json_int_t)0, "index", (json_int_t)write->index));
+                             "state", kz_enum_name(&kz_application_state_words, KZ_ENROLLED),
+                             "position", (json_int_t)0, "index", (json_int_t)write->index));
 }
 
 static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
@@ -338,7 +338,7 @@ void kz_post_enrol(struct kz_call *call)
 {
     struct kz_signed command;
     const char *wrong = kz_signed_read(call, KZ_ENROL, &command);
-    const struct kz_machine *machine = kz_follower_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view view;
 
     if (wrong != NULL) {

@@ -26,7 +26,7 @@ static void on_answer(void *data, const char *line)
 /* Asks the messages process to DO something, with what the body has. */
 static void ask(struct kz_call *call, const char *what)
 {
-    struct kz_asker *messages = call->gateway->messages;
+    struct kz_ipc_client *messages = call->gateway->messages;
     json_t *question = call->body == NULL ? json_object() : json_copy(call->body);
 
     (void)json_object_set_new(question, "do", json_string(what));
@@ -36,10 +36,10 @@ static void ask(struct kz_call *call, const char *what)
     json_decref(question);
     if (messages == NULL) {
         kz_reply_word(call, "not_found", "this gateway has no messages process");
-    } else if (line == NULL || strlen(line) > KZ_ASKER_LINE_MAX) {
+    } else if (line == NULL || strlen(line) > KZ_IPC_LINE_MAX) {
         kz_reply_word(call, "invalid", "this is too long for an address");
     } else {
-        kz_asker_ask(messages, line, on_answer, call);
+        kz_ipc_client_send(messages, line, on_answer, call);
     }
     free(line);
 }

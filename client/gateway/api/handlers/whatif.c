@@ -15,9 +15,9 @@ static void on_tried(void *data, int code, char *text, size_t size)
 
     if (code == 0) {
         kz_reply_text(call, text, size, false);
-    } else if (code == KZ_TRIAL_SHORT) {
+    } else if (code == KZ_WHATIF_SHORT) {
         kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
-    } else if (code == KZ_TRIAL_REFUSED) {
+    } else if (code == KZ_WHATIF_REFUSED) {
         kz_reply_word(call, "invalid", "the rules refuse these settings (RULES.md, R11)");
     } else {
         kz_reply_word(call, "busy",
@@ -57,7 +57,7 @@ void kz_post_trial(struct kz_call *call)
     } else {
         char *line = make_line(call);
         if (line != NULL &&
-            !kz_trials_begin(call->gateway->trials, line, strlen(line), on_tried, call))
+            !kz_whatif_launcher_begin(call->gateway->trials, line, strlen(line), on_tried, call))
             kz_reply_word(call, "busy", "other settings are tried now");
         free(line);
     }

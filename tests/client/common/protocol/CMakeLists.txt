@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_test(test_frame test_frame.c LINKS kz_wire)
-kz_test(test_messages test_messages.c fixture.c LINKS kz_wire)
-kz_test(test_wire_questions test_questions.c fixture.c LINKS kz_wire)
-kz_test(test_wire_items test_items.c fixture.c LINKS kz_wire)
-kz_test(test_wire_members test_members.c fixture.c LINKS kz_wire)
+kz_test(test_frame test_frame.c LINKS kz_protocol)
+kz_test(test_messages test_messages.c fixture.c LINKS kz_protocol)
+kz_test(test_wire_questions test_questions.c fixture.c LINKS kz_protocol)
+kz_test(test_wire_items test_items.c fixture.c LINKS kz_protocol)
+kz_test(test_wire_members test_members.c fixture.c LINKS kz_protocol)
 
-kz_test(test_protocol_page test_protocol_page.c LINKS kz_wire)
+kz_test(test_protocol_page test_protocol_page.c LINKS kz_protocol)
 target_compile_definitions(test_protocol_page
     PRIVATE KZ_PROTOCOL_PAGE="${PROJECT_SOURCE_DIR}/docs/reference/protocol.md")

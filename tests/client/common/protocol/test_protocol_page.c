@@ -6,10 +6,10 @@
 
 static void print_field(FILE *page, const struct kz_item_field *it)
 {
-    const struct kz_form *form = &kz_forms[it->field.form];
+    const struct kz_field_type *form = &kz_forms[it->field.form];
     if (form->is_number && it->size > form->size) (void)fprintf(page, "%u ", it->size / form->size);
     (void)fprintf(page, "`%s` %s", form->name, it->field.name);
-    if (it->field.form != KZ_FORM_WORD) return;
+    if (it->field.form != KZ_FIELD_TYPE_ENUM) return;
     (void)fputs(" (", page);
     page_words(page, it->field.words);
     (void)fputs(it->field.optional ? ", else none)" : ")", page);

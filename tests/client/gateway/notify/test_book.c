@@ -59,22 +59,22 @@ static int end(void **state)
     return rmdir(directory);
 }
 
-static struct kz_book *open_book(void)
+static struct kz_subscription_store *open_book(void)
 {
-    struct kz_book *book = NULL;
+    struct kz_subscription_store *book = NULL;
     struct kz_error error = {.text = ""};
-    if (kz_book_open(directory, &book, &error) != KZ_OK) fail_msg("%s", error.text);
+    if (kz_subscription_store_open(directory, &book, &error) != KZ_OK) fail_msg("%s", error.text);
     return book;
 }
 
-static struct kz_address *add(struct kz_book *book, uint64_t application, enum kz_way way,
-                              const char *text)
+static struct kz_subscription *add(struct kz_subscription_store *book, uint64_t application,
+                                   enum kz_way way, const char *text)
 {
-    struct kz_address *address = kz_book_add(book, application);
+    struct kz_subscription *address = kz_subscription_store_add(book, application);
     struct kz_error error;
     address->way = (uint8_t)way;
     address->text = strdup(text);
-    assert_int_equal(kz_book_put(book, address, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_put(book, address, &error), KZ_OK);
     return address;
 }
 
@@ -89,24 +89,24 @@ static bool file_has(const char *text)
 
 static void an_address_is_these_bytes(void **state)
 {
-    uint8_t bytes[KZ_ADDRESS_BYTES_MAX];
-    char hex[2 * KZ_ADDRESS_BYTES_MAX + 1];
+    uint8_t bytes[KZ_SUBSCRIPTION_BYTES_MAX];
+    char hex[2 * KZ_SUBSCRIPTION_BYTES_MAX + 1];
     char text[] = "a@b.kz";
-    struct kz_address read;
-    struct kz_address address = {.number = 7,
-                                 .application = 97188,
-                                 .way = KZ_WAY_MAIL,
-                                 .language = 1,
-                                 .is_confirmed = true,
-                                 .known = {.turn = 258, .last_day = 20780, .year = true},
-                                 .news = KZ_NEWS_TURN,
-                                 .outcome = KZ_OUTCOME_TOLD,
-                                 .told_at = 1796101200000,
-                                 .text = text};
+    struct kz_subscription read;
+    struct kz_subscription address = {.number = 7,
+                                      .application = 97188,
+                                      .way = KZ_WAY_MAIL,
+                                      .language = 1,
+                                      .is_confirmed = true,
+                                      .known = {.turn = 258, .last_day = 20780, .year = true},
+                                      .news = KZ_NOTIFICATION_TURN,
+                                      .outcome = KZ_OUTCOME_TOLD,
+                                      .told_at = 1796101200000,
+                                      .text = text};
     (void)state;
     memset(address.code, 0xc0, sizeof address.code);
     memset(address.token, 0x70, sizeof address.token);
-    size_t size = kz_address_encode(&address, bytes);
+    size_t size = kz_subscription_encode(&address, bytes);
     assert_string_equal(kz_hex_write(bytes, size, hex), "0700000000000000"
                                                         "02010301"
                                                         "01000000"
@@ -118,76 +118,76 @@ static void an_address_is_these_bytes(void **state)
                                                         "8058f92fa2010000"
                                                         "0600"
                                                         "6140622e6b7a");
-    assert_true(kz_address_decode(bytes, size, &read));
+    assert_true(kz_subscription_decode(bytes, size, &read));
     assert_string_equal(read.text, text);
     assert_int_equal(read.known.turn, 258);
     free(read.text);
     for (size_t less = 0; less < size; less++)
-        assert_false(kz_address_decode(bytes, less, &read));
+        assert_false(kz_subscription_decode(bytes, less, &read));
 }
 
 static void all_comes_back_but_what_was_erased(void **state)
 {
-    struct kz_book *book = open_book();
+    struct kz_subscription_store *book = open_book();
     struct kz_error error;
-    struct kz_address *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_ADDRESSES_MAX];
     (void)state;
     (void)add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
-    struct kz_address *erased = add(book, 5, KZ_WAY_PROGRAM, "+77010000001");
-    struct kz_address *push = add(book, 6, KZ_WAY_PUSH, "https://push.example/1");
+    struct kz_subscription *erased = add(book, 5, KZ_WAY_PROGRAM, "+77010000001");
+    struct kz_subscription *push = add(book, 6, KZ_WAY_PUSH, "https://push.example/1");
     memset(push->push_key, 4, sizeof push->push_key);
-    assert_int_equal(kz_book_note(book, push, &error), KZ_OK);
-    assert_int_equal(kz_book_erase(book, erased, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_note(book, push, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_erase(book, erased, &error), KZ_OK);
     assert_true(file_has("+77010000001"));
-    assert_int_equal(kz_book_tidy(book, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_tidy(book, &error), KZ_OK);
     assert_false(file_has("+77010000001"));
-    kz_book_close(book);
+    kz_subscription_store_close(book);
 
     book = open_book();
-    assert_int_equal(kz_book_list(book, 5, found), 1);
+    assert_int_equal(kz_subscription_store_list(book, 5, found), 1);
     assert_string_equal(found[0]->text, "ana@example.kz");
-    assert_int_equal(kz_book_list(book, 6, found), 1);
+    assert_int_equal(kz_subscription_store_list(book, 6, found), 1);
     assert_int_equal(found[0]->push_key[64], 4);
     assert_int_equal(add(book, 7, KZ_WAY_MAIL, "b@example.kz")->number, 4);
-    kz_book_close(book);
+    kz_subscription_store_close(book);
 }
 
 static void a_record_that_was_cut_off_is_dropped(void **state)
 {
     struct stat before;
     struct stat after;
-    struct kz_address *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_ADDRESSES_MAX];
     (void)state;
-    struct kz_book *book = open_book();
+    struct kz_subscription_store *book = open_book();
     (void)add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
     assert_int_equal(stat(path, &before), 0);
     (void)add(book, 5, KZ_WAY_MAIL, "apa@example.kz");
     assert_int_equal(stat(path, &after), 0);
-    kz_book_close(book);
+    kz_subscription_store_close(book);
     for (off_t size = after.st_size - 1; size >= before.st_size; size -= 7) {
         assert_int_equal(truncate(path, size), 0);
         book = open_book();
-        assert_int_equal(kz_book_list(book, 5, found), 1);
-        kz_book_close(book);
+        assert_int_equal(kz_subscription_store_list(book, 5, found), 1);
+        kz_subscription_store_close(book);
     }
 }
 
 static void damage_is_told_and_nothing_is_written_over(void **state)
 {
-    struct kz_book *book = open_book();
+    struct kz_subscription_store *book = open_book();
     struct kz_error error = {.text = ""};
     struct stat before;
     struct stat after;
     (void)state;
     for (uint64_t application = 1; application <= 40; application++)
         (void)add(book, application, KZ_WAY_MAIL, "somebody.with.a.long.name@example.kz");
-    kz_book_close(book);
+    kz_subscription_store_close(book);
     assert_int_equal(stat(path, &before), 0);
     FILE *file = fopen(path, "r+e");
     assert_int_equal(fseek(file, 200, SEEK_SET), 0);
     (void)fputc('!', file);
     (void)fclose(file);
-    assert_int_equal(kz_book_open(directory, &book, &error), KZ_CORRUPT);
+    assert_int_equal(kz_subscription_store_open(directory, &book, &error), KZ_CORRUPT);
     assert_non_null(strstr(error.text, "is damaged at byte"));
     assert_int_equal(stat(path, &after), 0);
     assert_int_equal(before.st_size, after.st_size);
@@ -195,47 +195,50 @@ static void damage_is_told_and_nothing_is_written_over(void **state)
 
 static void what_a_full_disk_did_not_take_is_written_later(void **state)
 {
-    struct kz_address *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_ADDRESSES_MAX];
     struct kz_error error;
     struct rlimit before;
     struct stat facts;
     (void)state;
-    struct kz_book *book = open_book();
-    struct kz_address *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    struct kz_subscription_store *book = open_book();
+    struct kz_subscription *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
     assert_int_equal(stat(path, &facts), 0);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);
     (void)signal(SIGXFSZ, SIG_IGN);
     const struct rlimit full = {(rlim_t)facts.st_size + 20, before.rlim_max};
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &full), 0);
     address->known.turn = 7;
-    assert_int_equal(kz_book_note(book, address, &error), KZ_NO_SPACE);
-    assert_int_equal(kz_book_tidy(book, &error), KZ_OK); /* one record is no longer than before */
+    assert_int_equal(kz_subscription_store_note(book, address, &error), KZ_NO_SPACE);
+    assert_int_equal(kz_subscription_store_tidy(book, &error),
+                     KZ_OK); /* one record is no longer than before */
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
-    kz_book_close(book);
+    kz_subscription_store_close(book);
     book = open_book();
-    assert_int_equal(kz_book_list(book, 5, found), 1);
+    assert_int_equal(kz_subscription_store_list(book, 5, found), 1);
     assert_int_equal(found[0]->known.turn, 7);
-    kz_book_close(book);
+    kz_subscription_store_close(book);
 }
 
 /* Adds an address to BOOK, closes it, and checks that the address is there after a restart. */
-static void check_that_the_next_address_is_kept(struct kz_book *book)
+static void check_that_the_next_address_is_kept(struct kz_subscription_store *book)
 {
-    struct kz_address *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_ADDRESSES_MAX];
     (void)add(book, 9, KZ_WAY_MAIL, "next@example.kz");
-    kz_book_close(book);
+    kz_subscription_store_close(book);
     book = open_book();
-    assert_int_equal(kz_book_list(book, 9, found), 1);
-    kz_book_close(book);
+    assert_int_equal(kz_subscription_store_list(book, 9, found), 1);
+    kz_subscription_store_close(book);
 }
 
 static void an_address_is_kept_after_a_failed_sync_of_the_directory(void **state)
 {
-    struct kz_book *book = open_book();
+    struct kz_subscription_store *book = open_book();
     (void)state;
-    assert_int_equal(kz_book_erase(book, add(book, 5, KZ_WAY_MAIL, "ana@example.kz"), NULL), KZ_OK);
+    assert_int_equal(
+        kz_subscription_store_erase(book, add(book, 5, KZ_WAY_MAIL, "ana@example.kz"), NULL),
+        KZ_OK);
     directory_sync_fails = true;
-    enum kz_status status = kz_book_tidy(book, NULL);
+    enum kz_status status = kz_subscription_store_tidy(book, NULL);
     directory_sync_fails = false;
     assert_int_equal(status, KZ_IO);
     check_that_the_next_address_is_kept(book);
@@ -243,11 +246,11 @@ static void an_address_is_kept_after_a_failed_sync_of_the_directory(void **state
 
 static void an_address_is_kept_after_a_failed_sync_of_the_file(void **state)
 {
-    struct kz_book *book = open_book();
-    struct kz_address *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    struct kz_subscription_store *book = open_book();
+    struct kz_subscription *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
     (void)state;
     data_sync_fails = true;
-    enum kz_status status = kz_book_put(book, address, NULL);
+    enum kz_status status = kz_subscription_store_put(book, address, NULL);
     data_sync_fails = false;
     assert_int_equal(status, KZ_IO);
     check_that_the_next_address_is_kept(book);
@@ -285,10 +288,10 @@ static void only_addresses_are_addresses(void **state)
     char longest[300];
     (void)state;
     for (size_t i = 0; i < COUNT_OF(table); i++)
-        if (kz_address_is_right(table[i].way, table[i].text) != table[i].is_right)
+        if (kz_subscription_is_right(table[i].way, table[i].text) != table[i].is_right)
             fail_msg("%s", table[i].text);
     (void)snprintf(longest, sizeof longest, "ana@%0250d.kz", 1);
-    assert_false(kz_address_is_right(KZ_WAY_MAIL, longest));
+    assert_false(kz_subscription_is_right(KZ_WAY_MAIL, longest));
 }
 
 int main(void)

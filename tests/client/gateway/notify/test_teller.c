@@ -12,9 +12,9 @@
 static char directory[64];
 static uv_loop_t loop;
 static struct town town;
-static struct kz_book *book;
-static struct kz_teller *teller;
-static struct kz_address *address;
+static struct kz_subscription_store *book;
+static struct kz_dispatcher *teller;
+static struct kz_subscription *address;
 static uint64_t family;
 static char told[4096]; /* the letters, one after the other */
 static enum kz_answered answered;
@@ -27,7 +27,8 @@ static const struct kz_machine *look(void *context, int64_t *out_now)
     return is_behind ? NULL : town.machine;
 }
 
-static void take_letter(void *context, const struct kz_letter *letter, kz_sent sent, void *data)
+static void take_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
+                        void *data)
 {
     (void)context;
     if (answered == KZ_ANSWERED_YES)
@@ -38,26 +39,27 @@ static void take_letter(void *context, const struct kz_letter *letter, kz_sent s
 static int begin(void **state)
 {
     struct kz_error error;
-    const struct kz_teller_options options = {
+    const struct kz_dispatcher_options options = {
         .loop = &loop,
         .senders = {[KZ_WAY_MAIL] = {.send = take_letter, .most = 4}},
         .portal = "https://kezek.example.kz",
         .look = look,
     };
-    struct kz_teller_options own = options;
+    struct kz_dispatcher_options own = options;
     (void)state;
     (void)snprintf(directory, sizeof directory, "/tmp/kezek-teller-XXXXXX");
-    if (mkdtemp(directory) == NULL || kz_book_open(directory, &book, &error) != KZ_OK) return -1;
+    if (mkdtemp(directory) == NULL || kz_subscription_store_open(directory, &book, &error) != KZ_OK)
+        return -1;
     own.book = book;
     town = town_create();
     family = town_application(&town, KZ_GENERAL);
     (void)uv_loop_init(&loop);
-    teller = kz_teller_create(&own);
+    teller = kz_dispatcher_create(&own);
     answered = KZ_ANSWERED_YES;
     is_behind = false;
     told[0] = '\0';
 
-    address = kz_book_add(book, family);
+    address = kz_subscription_store_add(book, family);
     address->way = KZ_WAY_MAIL;
     address->language = 2;
     address->is_confirmed = true;
@@ -70,9 +72,9 @@ static int end(void **state)
 {
     char path[96];
     (void)state;
-    kz_teller_close(teller);
+    kz_dispatcher_close(teller);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
-    kz_book_close(book);
+    kz_subscription_store_close(book);
     town_destroy(&town);
     (void)snprintf(path, sizeof path, "%s/lock", directory);
     (void)unlink(path);
@@ -85,7 +87,7 @@ static int end(void **state)
 static const char *notice(void)
 {
     told[0] = '\0';
-    kz_teller_notice(teller, family, town.time);
+    kz_dispatcher_notice(teller, family, town.time);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     return told;
@@ -95,7 +97,7 @@ static const char *notice(void)
 static const char *look_at_all(void)
 {
     told[0] = '\0';
-    kz_teller_look_at_all(teller);
+    kz_dispatcher_look_at_all(teller);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     return told;
@@ -128,7 +130,7 @@ static void news_are_told_once(void **state)
     assert_non_null(strstr(notice(), "Bring the documents. Last day: 1\u00a0December\u00a02026."));
     assert_null(strstr(told, "Garden"));
     assert_string_equal(notice(), "");
-    assert_int_equal(address->news, KZ_NEWS_PLACE);
+    assert_int_equal(address->news, KZ_NOTIFICATION_PLACE);
     assert_int_equal(address->told_at, town.time);
 }
 
@@ -150,7 +152,7 @@ static void a_wish_that_comes_true_is_told_as_a_place(void **state)
     assert_string_equal(notice(), "");
     call(0);
     assert_non_null(strstr(notice(), "You have a referral."));
-    assert_int_equal(address->news, KZ_NEWS_PLACE);
+    assert_int_equal(address->news, KZ_NOTIFICATION_PLACE);
     assert_string_equal(notice(), "");
 
     entry = town_entry(KZ_REVOKE);
@@ -189,7 +191,7 @@ static void what_is_older_than_a_day_is_not_told(void **state)
 {
     (void)state;
     call(0);
-    kz_teller_notice(teller, family, town.time - DAY - 1);
+    kz_dispatcher_notice(teller, family, town.time - DAY - 1);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     assert_string_equal(told, "");
@@ -233,20 +235,20 @@ static void it_is_tried_again(void **state)
 
 static void with_a_new_code_or_at_the_end_it_is_erased(void **state)
 {
-    struct kz_address *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_ADDRESSES_MAX];
     struct kz_entry entry = town_entry(KZ_WITHDRAW);
     (void)state;
     entry.application_only.application = family;
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
     assert_string_equal(notice(), "");
-    assert_int_equal(kz_book_list(book, family, found), 0);
+    assert_int_equal(kz_subscription_store_list(book, family, found), 0);
 
     family = town_application(&town, KZ_GENERAL);
-    address = kz_book_add(book, family);
+    address = kz_subscription_store_add(book, family);
     address->way = KZ_WAY_MAIL;
     address->code[0] = 1; /* another code than the application has */
     assert_string_equal(notice(), "");
-    assert_int_equal(kz_book_list(book, family, found), 0);
+    assert_int_equal(kz_subscription_store_list(book, family, found), 0);
 }
 
 int main(void)

@@ -17,7 +17,7 @@ static void a_file_is_read_and_written_alike(void **state)
         "{\"cluster\": \"" ID "\", \"nodes\": [\n  " NODE ",\n"
         "  {\"id\": 2, \"client\": \"n2.kz:7001\", \"key\": \"" KEY "\", \"until\": 48121}]}\n";
     char back[KZ_CLUSTER_FILE_SIZE_MAX];
-    struct kz_known_cluster cluster;
+    struct kz_trusted_cluster cluster;
     struct kz_error error;
 
     assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a.kezek", &cluster, &error), KZ_OK);
@@ -37,7 +37,7 @@ static void a_file_that_windows_saved_is_read(void **state)
     (void)state;
     static const char text[] =
         "\xef\xbb\xbf{\"cluster\": \"" ID "\", \"nodes\": [\r\n  " NODE "]}\r\n";
-    struct kz_known_cluster cluster;
+    struct kz_trusted_cluster cluster;
 
     assert_int_equal(kz_cluster_file_parse(text, strlen(text), "a", &cluster, NULL), KZ_OK);
     assert_int_equal(cluster.count, 1);
@@ -46,18 +46,18 @@ static void a_file_that_windows_saved_is_read(void **state)
 static void the_largest_file_has_room(void **state)
 {
     (void)state;
-    static struct kz_known_cluster cluster = {.count = KZ_KNOWN_NODES_MAX};
+    static struct kz_trusted_cluster cluster = {.count = KZ_TRUSTED_NODES_MAX};
     char text[KZ_CLUSTER_FILE_SIZE_MAX];
 
-    for (unsigned i = 0; i < KZ_KNOWN_NODES_MAX; i++) {
-        struct kz_known_node *node = &cluster.nodes[i];
+    for (unsigned i = 0; i < KZ_TRUSTED_NODES_MAX; i++) {
+        struct kz_trusted_node *node = &cluster.nodes[i];
         node->id = INT64_MAX;
         node->until = INT64_MAX;
         memset(node->client, 'a', KZ_ADDRESS_SIZE_MAX);
         memcpy(node->client + KZ_ADDRESS_SIZE_MAX - 6, ":65535", 7);
     }
     size_t size = kz_cluster_file_format(&cluster, text);
-    struct kz_known_cluster back;
+    struct kz_trusted_cluster back;
     assert_int_equal(kz_cluster_file_parse(text, size, "a", &back, NULL), KZ_OK);
     assert_memory_equal(&back, &cluster, sizeof back);
 }
@@ -95,7 +95,7 @@ static void a_mistake_is_named_with_its_place(void **state)
     };
 
     for (unsigned i = 0; i < COUNT_OF(cases); i++) {
-        struct kz_known_cluster cluster;
+        struct kz_trusted_cluster cluster;
         struct kz_error error;
         assert_int_equal(kz_cluster_file_parse(cases[i].text, strlen(cases[i].text), "a.kezek",
                                                &cluster, &error),
@@ -108,7 +108,7 @@ static void a_mistake_is_named_with_its_place(void **state)
 static void a_file_that_is_not_there_is_named(void **state)
 {
     (void)state;
-    struct kz_known_cluster cluster = {.count = 0};
+    struct kz_trusted_cluster cluster = {.count = 0};
     struct kz_error error;
 
     assert_int_equal(kz_cluster_file_read("/nowhere/a.kezek", &cluster, &error), KZ_NOT_FOUND);
@@ -123,7 +123,7 @@ static void a_file_that_is_not_there_is_named(void **state)
 static void for_an_empty_file_it_is_said_what_to_type(void **state)
 {
     (void)state;
-    struct kz_known_cluster cluster;
+    struct kz_trusted_cluster cluster;
     struct kz_error error;
 
     assert_int_equal(kz_cluster_file_read("/dev/null", &cluster, &error), KZ_MALFORMED);

@@ -18,7 +18,7 @@ static const char *new_directory(void)
 }
 
 /* One node that a client met: its key is 32 times KEY, its cluster's id 16 times CLUSTER. */
-static enum kz_status meet(struct kz_known *known, const char *address, uint8_t cluster,
+static enum kz_status meet(struct kz_trust_store *known, const char *address, uint8_t cluster,
                            uint64_t id, uint8_t key, struct kz_error *error)
 {
     uint8_t cluster_id[KZ_ID_SIZE];
@@ -27,20 +27,20 @@ static enum kz_status meet(struct kz_known *known, const char *address, uint8_t 
     memset(cluster_id, cluster, sizeof cluster_id);
     memset(node_key, key, sizeof node_key);
     const struct kz_met_node node = {cluster_id, id, address, node_key};
-    return kz_known_check(known, &node, error);
+    return kz_trust_store_check(known, &node, error);
 }
 
-static struct kz_known_node node_of(uint64_t id, const char *address, uint8_t key)
+static struct kz_trusted_node node_of(uint64_t id, const char *address, uint8_t key)
 {
-    struct kz_known_node node = {.id = id};
+    struct kz_trusted_node node = {.id = id};
     (void)snprintf(node.client, sizeof node.client, "%s", address);
     memset(node.key, key, sizeof node.key);
     return node;
 }
 
-static void begin(struct kz_known *known, const char *directory)
+static void begin(struct kz_trust_store *known, const char *directory)
 {
-    assert_int_equal(kz_known_init(known, NULL, directory, NULL), KZ_OK);
+    assert_int_equal(kz_trust_store_init(known, NULL, directory, NULL), KZ_OK);
 }
 
 /* Whom a client meets, one after the other, each time with a new start (as a program does) → what
@@ -67,7 +67,7 @@ static void the_first_connection_is_remembered(void **state)
     const char *directory = new_directory();
 
     for (unsigned i = 0; i < COUNT_OF(tries); i++) {
-        struct kz_known known;
+        struct kz_trust_store known;
         struct kz_error error = {.text = ""};
         begin(&known, directory);
         enum kz_status status =
@@ -80,7 +80,7 @@ static void the_first_connection_is_remembered(void **state)
 static void a_refusal_names_both_keys_and_what_to_type(void **state)
 {
     (void)state;
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
     const char *directory = new_directory();
     char command[256];
@@ -106,21 +106,21 @@ static void a_refusal_names_both_keys_and_what_to_type(void **state)
 static void a_known_node_names_the_others(void **state)
 {
     (void)state;
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
     const char *directory = new_directory();
 
     begin(&known, directory);
     assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_OK);
-    const struct kz_known_node leader = node_of(2, "b:1", 12);
-    kz_known_add(&known, &leader);
+    const struct kz_trusted_node leader = node_of(2, "b:1", 12);
+    kz_trust_store_add(&known, &leader);
     begin(&known, directory); /* and it is remembered */
     assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
 
     /* Node 1 is gone, node 3 came; nothing is known of node 4's key. */
-    struct kz_known_node nodes[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13),
-                                    node_of(4, "d:1", 0)};
-    kz_known_refresh(&known, nodes, COUNT_OF(nodes), 500);
+    struct kz_trusted_node nodes[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13),
+                                      node_of(4, "d:1", 0)};
+    kz_trust_store_refresh(&known, nodes, COUNT_OF(nodes), 500);
     assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_MISMATCH);
 
     begin(&known, directory);
@@ -134,16 +134,16 @@ static void a_known_node_names_the_others(void **state)
 static void a_node_that_is_to_join_is_no_removed_one(void **state)
 {
     (void)state;
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
-    const struct kz_known_node nodes[] = {node_of(1, "a:1", 11), node_of(2, "b:1", 12)};
+    const struct kz_trusted_node nodes[] = {node_of(1, "a:1", 11), node_of(2, "b:1", 12)};
 
     begin(&known, new_directory());
     assert_int_equal(meet(&known, "a:1", 7, 1, 11, &error), KZ_OK);
     assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
-    kz_known_refresh(&known, nodes, 1, 500);
+    kz_trust_store_refresh(&known, nodes, 1, 500);
     assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
-    kz_known_refresh(&known, nodes, 2, 600);
+    kz_trust_store_refresh(&known, nodes, 2, 600);
     assert_int_equal(meet(&known, "b:1", 7, 2, 12, &error), KZ_OK);
     assert_int_equal(meet(&known, "b:1", 7, 2, 13, &error), KZ_MISMATCH);
 }
@@ -151,8 +151,8 @@ static void a_node_that_is_to_join_is_no_removed_one(void **state)
 static void two_programs_forget_nothing(void **state)
 {
     (void)state;
-    struct kz_known first;
-    struct kz_known second;
+    struct kz_trust_store first;
+    struct kz_trust_store second;
     struct kz_error error;
     const char *directory = new_directory();
 
@@ -160,9 +160,9 @@ static void two_programs_forget_nothing(void **state)
     begin(&second, directory);
     assert_int_equal(meet(&first, "a:1", 7, 1, 11, &error), KZ_OK);
     assert_int_equal(meet(&second, "a:1", 7, 1, 11, &error), KZ_OK);
-    const struct kz_known_node named[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13)};
-    kz_known_add(&first, &named[0]);
-    kz_known_add(&second, &named[1]);
+    const struct kz_trusted_node named[] = {node_of(2, "b:1", 12), node_of(3, "c:1", 13)};
+    kz_trust_store_add(&first, &named[0]);
+    kz_trust_store_add(&second, &named[1]);
     begin(&first, directory);
     assert_int_equal(meet(&first, "b:1", 7, 2, 12, &error), KZ_OK);
     assert_int_equal(first.cluster.count, 3);
@@ -172,31 +172,31 @@ static void a_cluster_file_refreshes_itself(void **state)
 {
     (void)state;
     char path[sizeof folder + 32];
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
-    struct kz_known_cluster cluster = {.id = {7}, .count = 2};
+    struct kz_trusted_cluster cluster = {.id = {7}, .count = 2};
 
     (void)snprintf(path, sizeof path, "%s/astana.kezek", folder);
     memset(cluster.id, 7, KZ_ID_SIZE);
     cluster.nodes[0] = node_of(1, "a:1", 11);
     cluster.nodes[1] = node_of(2, "b:1", 12);
     assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
-    assert_int_equal(kz_known_init(&known, path, NULL, &error), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, &error), KZ_OK);
     assert_int_equal(meet(&known, "elsewhere:1", 7, 1, 11, &error), KZ_OK);
     assert_int_equal(meet(&known, "a:1", 7, 1, 13, &error), KZ_MISMATCH);
     assert_null(strstr(error.text, "rm "));
     assert_int_equal(meet(&known, "a:1", 8, 1, 11, &error), KZ_MISMATCH);
 
-    const struct kz_known_node now[] = {node_of(1, "a:2", 11), node_of(3, "c:1", 13)};
-    kz_known_refresh(&known, now, COUNT_OF(now), 90);
-    kz_known_refresh(&known, now, COUNT_OF(now), 95);
-    kz_known_add(&known, &cluster.nodes[1]); /* by a node that was away */
-    assert_int_equal(kz_known_init(&known, path, NULL, &error), KZ_OK);
+    const struct kz_trusted_node now[] = {node_of(1, "a:2", 11), node_of(3, "c:1", 13)};
+    kz_trust_store_refresh(&known, now, COUNT_OF(now), 90);
+    kz_trust_store_refresh(&known, now, COUNT_OF(now), 95);
+    kz_trust_store_add(&known, &cluster.nodes[1]); /* by a node that was away */
+    assert_int_equal(kz_trust_store_init(&known, path, NULL, &error), KZ_OK);
     assert_int_equal(known.cluster.count, 3);
     assert_string_equal(known.cluster.nodes[0].client, "a:2");
     assert_int_equal(known.cluster.nodes[1].until, 90);
     assert_int_equal(known.cluster.nodes[2].id, 3);
-    kz_known_refresh(&known, now, 1, 100);
+    kz_trust_store_refresh(&known, now, 1, 100);
     assert_int_equal(known.cluster.nodes[2].until, 100); /* though none is newer */
 }
 
@@ -205,47 +205,47 @@ static void what_is_new_since_a_file_that_can_not_be_written_is_kept_beside_the_
     (void)state;
     char path[sizeof folder + 32];
     const char *directory = new_directory();
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
-    struct kz_known_cluster cluster = {.count = 1, .nodes = {node_of(1, "a:1", 11)}};
-    const struct kz_known_node now[] = {node_of(2, "b:1", 12)};
+    struct kz_trusted_cluster cluster = {.count = 1, .nodes = {node_of(1, "a:1", 11)}};
+    const struct kz_trusted_node now[] = {node_of(2, "b:1", 12)};
 
     (void)snprintf(path, sizeof path, "%s/given.kezek", folder);
     assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
     for (unsigned i = 0; i < 2; i++) {
-        assert_int_equal(kz_known_init(&known, path, directory, &error), KZ_OK);
+        assert_int_equal(kz_trust_store_init(&known, path, directory, &error), KZ_OK);
         assert_int_equal(meet(&known, "b:1", 0, 2, 12, &error), i == 0 ? KZ_MISMATCH : KZ_OK);
         (void)snprintf(known.path, sizeof known.path, "/proc/nowhere/given.kezek");
-        kz_known_refresh(&known, now, COUNT_OF(now), 90);
+        kz_trust_store_refresh(&known, now, COUNT_OF(now), 90);
     }
     assert_int_equal(meet(&known, "a:1", 0, 1, 11, &error), KZ_MISMATCH); /* it was retired */
 
     memset(cluster.id, 8, KZ_ID_SIZE); /* a new cluster's file has no news */
     assert_int_equal(kz_cluster_file_write(path, &cluster, &error), KZ_OK);
-    assert_int_equal(kz_known_init(&known, path, directory, &error), KZ_OK);
+    assert_int_equal(kz_trust_store_init(&known, path, directory, &error), KZ_OK);
     assert_int_equal(known.cluster.count, 1);
 }
 
 static void the_first_that_was_retired_makes_room(void **state)
 {
     (void)state;
-    struct kz_known known;
+    struct kz_trust_store known;
 
     begin(&known, "");
-    for (unsigned i = 1; i <= KZ_KNOWN_NODES_MAX + 2; i++) {
-        const struct kz_known_node node = node_of(i, "a:1", (uint8_t)i);
-        kz_known_refresh(&known, &node, 1, i);
+    for (unsigned i = 1; i <= KZ_TRUSTED_NODES_MAX + 2; i++) {
+        const struct kz_trusted_node node = node_of(i, "a:1", (uint8_t)i);
+        kz_trust_store_refresh(&known, &node, 1, i);
     }
-    assert_int_equal(known.cluster.count, KZ_KNOWN_NODES_MAX);
-    assert_int_equal(known.cluster.nodes[0].id, KZ_KNOWN_NODES_MAX + 1);
-    assert_int_equal(known.cluster.nodes[1].id, KZ_KNOWN_NODES_MAX + 2);
+    assert_int_equal(known.cluster.count, KZ_TRUSTED_NODES_MAX);
+    assert_int_equal(known.cluster.nodes[0].id, KZ_TRUSTED_NODES_MAX + 1);
+    assert_int_equal(known.cluster.nodes[1].id, KZ_TRUSTED_NODES_MAX + 2);
     assert_int_equal(known.cluster.nodes[2].id, 3);
 }
 
 static void what_can_not_be_remembered_is_not_trusted(void **state)
 {
     (void)state;
-    struct kz_known known;
+    struct kz_trust_store known;
     struct kz_error error;
 
     begin(&known, "/proc/nowhere/known");

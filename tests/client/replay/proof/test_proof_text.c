@@ -7,7 +7,7 @@
 #include <dirent.h>
 #include <stdlib.h>
 
-static struct kz_known_cluster cluster;
+static struct kz_trusted_cluster cluster;
 
 static size_t read_golden(const char *name, char out[static KZ_PROOF_TEXT_SIZE])
 {
@@ -125,7 +125,7 @@ static void proofs_are_written_as_they_are_read(void **state)
 }
 
 /* Each way to be wrong → what the sentence must say. */
-static void expect(const struct kz_known_cluster *known, const char *file, enum kz_status status,
+static void expect(const struct kz_trusted_cluster *known, const char *file, enum kz_status status,
                    const char *says)
 {
     static struct kz_proof_text proof;
@@ -140,7 +140,7 @@ static void expect(const struct kz_known_cluster *known, const char *file, enum 
 
 static void it_is_said_why_the_signers_do_not_count(void **state)
 {
-    struct kz_known_cluster known = cluster;
+    struct kz_trusted_cluster known = cluster;
     (void)state;
 
     known.id[0] ^= 1;
