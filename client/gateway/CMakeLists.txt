@@ -10,7 +10,7 @@ file(CONFIGURE OUTPUT include/client/gateway/openapi.h
 
 # All of kezek-gateway but its main().
 kz_library(kz_gateway
-    journal.c options.c service.c static_files.c
+    options.c service.c static_files.c
     api/application_details.c api/authentication.c api/cluster.c api/cluster_clock.c api/code_index.c
     api/device_activity.c api/jws.c api/load_shedding.c api/opening_times.c api/past_positions.c api/rate_limit.c
     api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c api/signed_commands.c
@@ -28,7 +28,7 @@ kz_library(kz_gateway
     views/position_changes.c views/preview.c views/queue.c views/territory.c
     whatif/child_timelines.c whatif/family_model.c whatif/launcher.c whatif/place_tally.c whatif/process.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
-    LINKS kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
+    LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
           PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::inih kz_llhttp m)
 
 target_include_directories(kz_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)

@@ -2,6 +2,7 @@
 #include "client/gateway/service.h"
 
 #include "client/common/json/value_parse.h"
+#include "client/common/process/logger.h"
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/code_index.h"
 #include "client/gateway/api/device_activity.h"
@@ -12,7 +13,6 @@
 #include "client/gateway/api/response_cache.h"
 #include "client/gateway/api/router.h"
 #include "client/gateway/ipc/client.h"
-#include "client/gateway/journal.h"
 #include "client/gateway/pseudonyms/client.h"
 #include "client/gateway/static_files.h"
 #include "client/gateway/whatif/launcher.h"
@@ -54,7 +54,7 @@ static bool read_files(struct serving *serving)
             kz_files_close(gateway->pages);
             gateway->pages = pages;
         } else {
-            kz_gateway_journal("error", "pages_failed reason=%s", error.text);
+            kz_logger_write(KZ_LEVEL_ERROR, "pages_failed reason=%s", error.text);
             is_right = false;
         }
     }
@@ -64,9 +64,9 @@ static bool read_files(struct serving *serving)
             json_decref(gateway->contacts);
             gateway->contacts = contacts;
         } else {
-            kz_gateway_journal("error", "contacts_failed file=%s line=%d reason=%s",
-                               options->contacts, json_error.line,
-                               contacts == NULL ? json_error.text : "it is no object");
+            kz_logger_write(KZ_LEVEL_ERROR, "contacts_failed file=%s line=%d reason=%s",
+                            options->contacts, json_error.line,
+                            contacts == NULL ? json_error.text : "it is no object");
             json_decref(contacts);
             is_right = false;
         }
@@ -113,12 +113,12 @@ static void on_signal(uv_signal_t *signal, int number)
     struct serving *serving = signal->data;
 
     if (number == SIGHUP) {
-        if (read_files(serving)) kz_gateway_journal("info", "files_read");
+        if (read_files(serving)) kz_logger_write(KZ_LEVEL_INFO, "files_read");
         return;
     }
     if (serving->gateway.is_stopping) return;
     serving->gateway.is_stopping = true;
-    kz_gateway_journal("info", "stopping signal=%d", number);
+    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_http_server_stop(serving->gateway.server);
     kz_whatif_launcher_stop(serving->gateway.trials);
     (void)uv_timer_start(&serving->stopping, on_stopping, 0, 20);
@@ -133,18 +133,17 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
     kz_codes_take(serving->gateway.codes, entry);
 }
 
-static void on_event(void *context, enum kz_mirror_level level, const char *text)
+static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
-    static const char *const levels[] = {"info", "warning", "error"};
     const struct serving *serving = context;
     const struct kz_mirror *follower = serving->gateway.follower;
 
-    kz_gateway_journal(levels[level], "ledger text=%s", text);
+    kz_logger_write(level, "ledger text=%s", text);
     if (follower != NULL && kz_mirror_stopped(follower, NULL) == KZ_CORRUPT)
-        kz_gateway_journal("error",
-                           "ledger_damaged help=stop the gateway, delete %s, and start it "
-                           "again: the nodes have all of it",
-                           serving->options->data);
+        kz_logger_write(KZ_LEVEL_ERROR,
+                        "ledger_damaged help=stop the gateway, delete %s, and start it "
+                        "again: the nodes have all of it",
+                        serving->options->data);
 }
 
 /* A demonstration's administrator lets visitors try staff's pages. */
@@ -156,7 +155,7 @@ static bool open_administrator(struct serving *serving, const struct kezek_optio
     own.key_file = serving->options->demo_key;
     serving->gateway.administrator = kezek_uv_open(&serving->loop, &own, &error);
     if (serving->gateway.administrator != NULL) return true;
-    kz_gateway_journal("error", "start_failed reason=%s", error.text);
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
     return false;
 }
 
@@ -184,13 +183,13 @@ static bool open_cluster(struct serving *serving)
 
     gateway->kezek = kezek_uv_open(&serving->loop, &client, &error);
     if (gateway->kezek == NULL) {
-        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return false;
     }
     if (options->demo_key[0] != '\0' && !open_administrator(serving, &client)) return false;
     if (kz_mirror_open(&serving->loop, &follower, &gateway->follower, &follower_error) == KZ_OK)
         return true;
-    kz_gateway_journal("error", "start_failed reason=%s", follower_error.text);
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", follower_error.text);
     return false;
 }
 
@@ -209,13 +208,13 @@ static bool listen_for_browsers(struct serving *serving)
     int failed =
         kz_http_server_listen(gateway->server, (const struct sockaddr *)&serving->options->address);
     if (failed == 0) {
-        kz_gateway_journal("info", "listening address=%s port=%u", serving->options->listen,
-                           kz_http_server_port(gateway->server));
+        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u", serving->options->listen,
+                        kz_http_server_port(gateway->server));
         return true;
     }
-    kz_gateway_journal("error", "start_failed reason=can not listen at %s: %s%s",
-                       serving->options->listen, uv_strerror(failed),
-                       failed == UV_EADDRINUSE ? "; give another port with --listen" : "");
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=can not listen at %s: %s%s",
+                    serving->options->listen, uv_strerror(failed),
+                    failed == UV_EADDRINUSE ? "; give another port with --listen" : "");
     return false;
 }
 
@@ -261,7 +260,7 @@ int kz_serve(const struct kz_gateway_options *options)
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
     if (kz_event_loop_init(&serving.loop, &error) != KZ_OK) {
-        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
     gateway->loop = &serving.loop;

@@ -12,6 +12,7 @@
 #ifndef KZ_CORE_CORE_H
 #define KZ_CORE_CORE_H
 
+#include "client/common/process/logger_level.h"
 #include "client/common/protocol/messages.h"
 #include "client/common/protocol/result_fields.h"
 #include "log/batch.h"
@@ -130,11 +131,9 @@ struct kz_hashes {
     uint8_t positions[KZ_HASH_SIZE];
 };
 
-enum kz_log_event_level { KZ_LOG_EVENT_INFO, KZ_LOG_EVENT_WARNING, KZ_LOG_EVENT_ERROR };
-
 /* A line for the log: an event's name and `key=value` pairs. */
 struct kz_log_event {
-    enum kz_log_event_level level;
+    enum kz_logger_level level;
     char text[512];
 };
 

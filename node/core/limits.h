@@ -119,9 +119,4 @@
 #define KZ_ADMIN_HEADER_MS       5000
 #define KZ_ADMIN_ANSWER_MS       10000
 
-/* Lines of the journal in a second; those above it are counted instead. What strangers cause is
- * written while there are fewer than the second bound, so that they drown nothing else. */
-#define KZ_LOG_LINES_MAX           200
-#define KZ_LOG_LINES_STRANGERS_MAX 20
-
 #endif

@@ -6,7 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-void kz_core_notice(struct kz_core *core, enum kz_log_event_level level, const char *format, ...)
+void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
 {
     if (core->notice_count == KZ_LOG_EVENTS_MAX) return;
 

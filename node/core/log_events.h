@@ -8,7 +8,7 @@
 #define KZ_LOG_EVENTS_MAX 32 /* lines of one step; further ones are dropped */
 
 /* Adds a line to the journal: an event's name and `key=value` pairs. */
-void kz_core_notice(struct kz_core *core, enum kz_log_event_level level, const char *format, ...)
+void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Ends the node. Nothing of this step is sent or written. Of several reasons the first is kept. */

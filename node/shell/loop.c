@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/loop.h"
 
+#include "client/common/process/logger.h"
 #include "node/shell/admin/admin.h"
 #include "node/shell/admin/metrics.h"
 #include "node/shell/admin/systemd.h"
-#include "node/shell/base/logger.h"
 #include "node/shell/base/system_info.h"
 #include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/ledger_loader.h"
@@ -81,7 +81,7 @@ static void on_signal(uv_signal_t *handle, int number)
 
     if (node->phase != PHASE_RUNNING) return;
     node->phase = PHASE_STOPPING;
-    kz_logger_write(KZ_LOG_EVENT_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
+    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
     kz_systemd_tell_stopping();
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
 }
@@ -118,7 +118,7 @@ static void tell(struct node *node, const struct kz_update *update)
     kz_core_figures(node->core, &figures);
     if (!figures.serves) return;
     node->was_ready = true;
-    kz_logger_write(KZ_LOG_EVENT_INFO, "ready applied=%llu leader=%llu",
+    kz_logger_write(KZ_LEVEL_INFO, "ready applied=%llu leader=%llu",
                     (unsigned long long)figures.applied_index, (unsigned long long)figures.leader);
 }
 
@@ -379,7 +379,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
     uv_signal_init(&node->loop, &node->interrupt);
     uv_signal_start(&node->interrupt, on_signal, SIGINT);
     uv_timer_start(&node->wake, on_wake, 0, 0);
-    kz_logger_write(KZ_LOG_EVENT_INFO,
+    kz_logger_write(KZ_LEVEL_INFO,
                     "started version=" KZ_VERSION " id=%llu last=%llu client=%s peer=%s admin=%s",
                     (unsigned long long)node->directory->identity.id,
                     (unsigned long long)kz_log_last_index(node->directory->log),

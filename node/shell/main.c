@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kezekd: one node of a Kezek cluster. */
 #include "client/common/crypto/crypto_heap.h"
+#include "client/common/process/logger.h"
 #include "log/files/standard_streams.h"
 #include "node/shell/admin/systemd.h"
-#include "node/shell/base/logger.h"
 #include "node/shell/loop.h"
 #include "statemachine/base/hex.h"
 
@@ -44,10 +44,10 @@ static int run(const struct kz_options *options)
     status = kz_loop_run(options, &directory, &error);
     kz_directory_close(&directory);
     if (status == KZ_OK) {
-        kz_logger_write(KZ_LOG_EVENT_INFO, "stopped");
+        kz_logger_write(KZ_LEVEL_INFO, "stopped");
         return EXIT_OK;
     }
-    kz_logger_write(KZ_LOG_EVENT_ERROR, "halted reason=\"%s\"", error.text);
+    kz_logger_write(KZ_LEVEL_ERROR, "halted reason=\"%s\"", error.text);
     kz_systemd_tell_end(error.text);
     return exit_code_of(status, true);
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/state_images.h"
 
+#include "client/common/process/logger.h"
 #include "log/files/directory.h"
 #include "log/files/image_files.h"
 #include "node/core/limits.h"
-#include "node/shell/base/logger.h"
 #include "node/shell/disk/failure_marker.h"
 
 #include <inttypes.h>
@@ -20,7 +20,7 @@ static unsigned list_images(const char *directory, uint64_t out_indexes[static K
 
     if (error.status != KZ_OK) {
         kz_logger_write(
-            KZ_LOG_EVENT_WARNING,
+            KZ_LEVEL_WARNING,
             "image_failed reason=\"%s\" hint=\"no entry is lost, but the node may replay "
             "more of the ledger: check the disk\"",
             error.text);
@@ -70,7 +70,7 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
         if (status == KZ_OK) continue;
         if (status == KZ_IO) kz_failure_marker_create(directory);
-        kz_logger_write(KZ_LOG_EVENT_WARNING,
+        kz_logger_write(KZ_LEVEL_WARNING,
                         "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
                         "ledger is replayed\"",
                         indexes[i], error.text);
@@ -79,8 +79,7 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
     out_opened->seconds = (double)took_ns / 1e9;
     if (options->image == NULL) return;
     out_opened->index = kz_core_image_index(options->image);
-    kz_logger_write(KZ_LOG_EVENT_INFO,
-                    "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
+    kz_logger_write(KZ_LEVEL_INFO, "image_opened index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
                     out_opened->index, out_opened->bytes, took_ns / 1000000);
 }
 
@@ -176,7 +175,7 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
         return;
     if (save(directory, log, core, &figures, &bytes, &error) != KZ_OK) {
         kz_state_files_remove_new(directory);
-        kz_logger_write(KZ_LOG_EVENT_WARNING,
+        kz_logger_write(KZ_LEVEL_WARNING,
                         "image_failed index=%" PRIu64
                         " reason=\"%s\" hint=\"nothing is lost: the next "
                         "start replays more of the ledger\"",
@@ -187,7 +186,6 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
     unsigned count = list_images(directory, indexes);
     for (unsigned i = 0; i < count; i++)
         if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
-    kz_logger_write(KZ_LOG_EVENT_INFO,
-                    "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64, index, bytes,
-                    (uv_hrtime() - begin_ns) / 1000000);
+    kz_logger_write(KZ_LEVEL_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
+                    index, bytes, (uv_hrtime() - begin_ns) / 1000000);
 }

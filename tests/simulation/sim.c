@@ -213,7 +213,7 @@ static void note(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_u
 {
     for (uint32_t i = 0; i < update->notice_count; i++) {
         const struct kz_log_event *notice = &update->notices[i];
-        if (notice->level == KZ_LOG_EVENT_ERROR)
+        if (notice->level == KZ_LEVEL_ERROR)
             snprintf(node->last_error, sizeof(node->last_error), "%s", notice->text);
         tell(sim, node, "%s", notice->text);
     }

@@ -32,7 +32,7 @@ static void clear_line(const struct following *following)
     if (following->on_terminal) (void)fputs("\r\033[K", stderr);
 }
 
-static void on_event(void *context, enum kz_mirror_level level, const char *text)
+static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
     (void)level;
     clear_line(context);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/notify/dispatcher.h"
 
-#include "client/gateway/journal.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 
 #include <inttypes.h>
@@ -140,7 +140,7 @@ static void note(struct kz_dispatcher *teller, const struct kz_subscription *add
     struct kz_error error;
 
     if (kz_subscription_store_note(teller->options.book, address, &error) == KZ_OK) return;
-    if (!teller->is_full) kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
+    if (!teller->is_full) kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
     teller->is_full = true;
 }
 
@@ -202,7 +202,7 @@ static void erase(struct kz_dispatcher *teller, struct kz_subscription *address)
     struct kz_error error;
 
     if (kz_subscription_store_erase(teller->options.book, address, &error) == KZ_OK) return;
-    kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
+    kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
     teller->is_full = true;
 }
 
@@ -345,8 +345,8 @@ static void tell_journal(struct kz_dispatcher *teller)
     bool is_quiet = teller->told + teller->again + teller->failed == 0;
 
     if (is_quiet || count_under_way(teller) > 0) return;
-    kz_gateway_journal("info", "messages told=%" PRIu64 " again=%" PRIu64 " failed=%" PRIu64,
-                       teller->told, teller->again, teller->failed);
+    kz_logger_write(KZ_LEVEL_INFO, "messages told=%" PRIu64 " again=%" PRIu64 " failed=%" PRIu64,
+                    teller->told, teller->again, teller->failed);
     teller->told = teller->again = teller->failed = 0;
 }
 
@@ -360,7 +360,7 @@ static void on_tick(uv_timer_t *timer)
         teller->tidied_ms = now_ms;
         bool is_tidy = kz_subscription_store_tidy(teller->options.book, &error) == KZ_OK;
         if (!is_tidy && !teller->is_full)
-            kz_gateway_journal("error", "addresses_failed reason=%s", error.text);
+            kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
         teller->is_full = !is_tidy;
     }
     take_later(teller);

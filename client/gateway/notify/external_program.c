@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/notify/external_program.h"
 
-#include "client/gateway/journal.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 
@@ -67,8 +67,8 @@ static void on_ended(uv_process_t *process, int64_t code, int signal)
     } else if (code == EX_DATAERR) {
         run->answered = KZ_ANSWERED_NEVER;
     } else {
-        kz_gateway_journal("warning", "program_failed program=%s code=%" PRId64 " signal=%d",
-                           run->program->path, code, signal);
+        kz_logger_write(KZ_LEVEL_WARNING, "program_failed program=%s code=%" PRId64 " signal=%d",
+                        run->program->path, code, signal);
     }
     end(run);
 }
@@ -140,8 +140,8 @@ static void send_letter(void *context, const struct kz_notification_text *letter
     (void)uv_timer_init(program->loop, &run->patience);
     int failed = start(run);
     if (failed != 0) {
-        kz_gateway_journal("error", "program_failed program=%s reason=%s", program->path,
-                           uv_strerror(failed));
+        kz_logger_write(KZ_LEVEL_ERROR, "program_failed program=%s reason=%s", program->path,
+                        uv_strerror(failed));
         end(run);
         return;
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/notify/mail.h"
 
-#include "client/gateway/journal.h"
+#include "client/common/process/logger.h"
 #include "log/files/directory.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -140,8 +140,8 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     } else if (knows_nobody(sending, status)) {
         answered = KZ_ANSWERED_NEVER;
     } else {
-        kz_gateway_journal("warning", "mail_failed server=%s reply=%ld reason=%s",
-                           sending->mail->server, status, curl_easy_strerror(code));
+        kz_logger_write(KZ_LEVEL_WARNING, "mail_failed server=%s reply=%ld reason=%s",
+                        sending->mail->server, status, curl_easy_strerror(code));
     }
     curl_easy_cleanup(easy);
     curl_slist_free_all(sending->to);

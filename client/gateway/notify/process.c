@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/notify/process.h"
 
+#include "client/common/process/logger.h"
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/ipc/client.h"
-#include "client/gateway/journal.h"
 #include "client/gateway/notify/external_program.h"
 #include "client/gateway/notify/mail.h"
 #include "client/gateway/notify/subscription_requests.h"
@@ -80,11 +80,10 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
     if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_look_at_all(process->teller);
 }
 
-static void on_event(void *context, enum kz_mirror_level level, const char *text)
+static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
-    static const char *const levels[] = {"info", "warning", "error"};
     (void)context;
-    kz_gateway_journal(levels[level], "ledger text=%s", text);
+    kz_logger_write(level, "ledger text=%s", text);
 }
 
 /* ---- The end ---- */
@@ -115,7 +114,7 @@ static void on_timer(uv_timer_t *timer)
         (void)uv_timer_stop(timer);
         process->has_begun = true;
         look_back(process);
-        kz_gateway_journal("info", "ready");
+        kz_logger_write(KZ_LEVEL_INFO, "ready");
     }
 }
 
@@ -124,7 +123,7 @@ static void on_signal(uv_signal_t *signal, int number)
     struct process *process = signal->data;
 
     if (process->answerer == NULL) return;
-    kz_gateway_journal("info", "stopping signal=%d", number);
+    kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_ipc_server_close(process->answerer);
     process->answerer = NULL;
     (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
@@ -249,11 +248,11 @@ int kz_messages_run(const struct kz_gateway_options *options)
                                       kz_subscription_requests_take, &process.answers,
                                       &process.answerer, &error) == KZ_OK;
     if (!is_open) {
-        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return error.status == KZ_USAGE ? 2 : 1; /* with wrong options it need not try again */
     }
     watch_signals(&process);
-    kz_gateway_journal("info", "listening socket=%s", options->messages);
+    kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s", options->messages);
     (void)uv_run(&process.loop, UV_RUN_DEFAULT);
 
     kz_program_destroy(process.program);

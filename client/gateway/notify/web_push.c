@@ -2,7 +2,7 @@
 #include "client/gateway/notify/web_push.h"
 
 #include "client/common/crypto/web_push.h"
-#include "client/gateway/journal.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/base64.h"
@@ -225,8 +225,8 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     } else if (code == CURLE_OK && (status == 404 || status == 410)) {
         answered = KZ_ANSWERED_NEVER;
     } else {
-        kz_gateway_journal("warning", "push_failed service=%s status=%ld reason=%s",
-                           sending->target.origin, status, curl_easy_strerror(code));
+        kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s",
+                        sending->target.origin, status, curl_easy_strerror(code));
     }
     finish(sending, answered);
 }

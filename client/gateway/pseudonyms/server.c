@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/pseudonyms/server.h"
 
+#include "client/common/process/logger.h"
 #include "client/gateway/ipc/server.h"
-#include "client/gateway/journal.h"
 #include "client/gateway/pseudonyms/iin.h"
 #include "client/replay/mirror/event_loop.h"
 #include "statemachine/base/hex.h"
@@ -38,10 +38,10 @@ static bool has_room(struct keeper *keeper)
     }
     if (keeper->told_ms == 0 || now - keeper->told_ms > TOLD_MS) {
         keeper->told_ms = now;
-        kz_gateway_journal("warning",
-                           "used_up rate=%u help=if no register was brought in today, somebody may "
-                           "be trying identity numbers",
-                           keeper->rate);
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "used_up rate=%u help=if no register was brought in today, somebody may "
+                        "be trying identity numbers",
+                        keeper->rate);
     }
     return false;
 }
@@ -77,7 +77,7 @@ int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *k
     keeper = (struct keeper){.keys = keys, .rate = rate, .room = KZ_PSEUDONYM_SERVER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&keeper.loop, &error) != KZ_OK) {
-        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
     keeper.counted_ms = uv_now(&keeper.loop);
@@ -87,10 +87,10 @@ int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *k
     }
     if (kz_ipc_server_open(&keeper.loop, socket_path, KZ_IIN_DIGITS, answer, &keeper,
                            &keeper.answerer, &error) != KZ_OK) {
-        kz_gateway_journal("error", "start_failed reason=%s", error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
-    kz_gateway_journal("info", "listening socket=%s rate=%u", socket_path, rate);
+    kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s rate=%u", socket_path, rate);
     (void)uv_run(&keeper.loop, UV_RUN_DEFAULT);
     kz_ipc_server_close(keeper.answerer);
     return 0;

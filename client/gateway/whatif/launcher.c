@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "client/gateway/whatif/launcher.h"
 
-#include "client/gateway/journal.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/allocator.h"
 
 #include <signal.h>
@@ -53,7 +53,7 @@ static void on_ended(uv_process_t *process, int64_t code, int signal)
     struct kz_whatif_launcher *trials = process->data;
 
     trials->code = signal == 0 ? (int)code : -1;
-    if (signal != 0) kz_gateway_journal("warning", "trial_ended signal=%d", signal);
+    if (signal != 0) kz_logger_write(KZ_LEVEL_WARNING, "trial_ended signal=%d", signal);
     close_handle(&trials->process);
     close_handle(&trials->patience);
 }
@@ -129,7 +129,7 @@ bool kz_whatif_launcher_begin(struct kz_whatif_launcher *trials, const char *lin
 
     int failed = start(trials);
     if (failed != 0) {
-        kz_gateway_journal("error", "trial_failed reason=%s", uv_strerror(failed));
+        kz_logger_write(KZ_LEVEL_ERROR, "trial_failed reason=%s", uv_strerror(failed));
         close_handle(&trials->process);
         close_handle(&trials->patience);
         close_handle(&trials->input);

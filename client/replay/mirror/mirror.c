@@ -20,7 +20,7 @@
 
 /* ---- Telling ---- */
 
-static void tell(void *data, enum kz_mirror_level level, const char *text)
+static void tell(void *data, enum kz_logger_level level, const char *text)
 {
     const struct kz_mirror *follower = data;
     if (follower->options.on_event != NULL)
@@ -43,7 +43,7 @@ void kz_mirror_note_disk_error(struct kz_mirror *follower, const struct kz_error
     follower->disk_error_quiet_until_ms = now_ms + WARNING_PERIOD_MS;
     (void)kz_error_set(&warning, error->status,
                        "%s. The nodes have all entries, but check this disk", error->text);
-    tell(follower, KZ_MIRROR_WARNING, warning.text);
+    tell(follower, KZ_LEVEL_WARNING, warning.text);
 }
 
 static void on_saver_error(void *data, const struct kz_error *error)
@@ -60,7 +60,7 @@ static void tell_full(struct kz_mirror *follower, const struct kz_error *error)
     (void)kz_error_set(&told, error->status,
                        "%s: make room. It goes on by itself then, and nothing is lost",
                        error->text);
-    tell(follower, KZ_MIRROR_WARNING, told.text);
+    tell(follower, KZ_LEVEL_WARNING, told.text);
 }
 
 /* ---- Following ---- */
@@ -70,7 +70,7 @@ static void stop(struct kz_mirror *follower, const struct kz_error *error)
     if (follower->stopped.status != KZ_OK || follower->is_closing) return;
     follower->stopped = *error;
     kz_receiver_stop(&follower->receiver);
-    tell(follower, KZ_MIRROR_ERROR, error->text);
+    tell(follower, KZ_LEVEL_ERROR, error->text);
 }
 
 /* Keeps both versions, and says in ERROR where they are. */
@@ -117,7 +117,7 @@ static void on_apart(void *data, uint64_t ledger_end, const struct kz_divergence
                        "entries of this copy, and `kezek snapshot restore best` on each node gives "
                        "them back. To go on without them, move %s away",
                        error.text, directory, directory);
-    if (error.status != before) tell(follower, KZ_MIRROR_ERROR, follower->apart.text);
+    if (error.status != before) tell(follower, KZ_LEVEL_ERROR, follower->apart.text);
 }
 
 /* The nodes have the last entry that is here. */
@@ -125,7 +125,7 @@ static void rejoin(struct kz_mirror *follower)
 {
     if (follower->apart.status == KZ_OK) return;
     follower->apart = (struct kz_error){.status = KZ_OK};
-    tell(follower, KZ_MIRROR_NOTE, "the nodes have the entries of this copy again");
+    tell(follower, KZ_LEVEL_INFO, "the nodes have the entries of this copy again");
 }
 
 /* Stops because the entry PLACE of BATCH, which came with RESULT, is not right. */
@@ -163,7 +163,7 @@ static void receive(struct kz_mirror *follower)
 {
     struct kz_error error;
     if (kz_change_index_reserve(&follower->home.trail, TRAIL_ROOM, &error) == KZ_OK) {
-        if (follower->is_full) tell(follower, KZ_MIRROR_NOTE, "there is room again");
+        if (follower->is_full) tell(follower, KZ_LEVEL_INFO, "there is room again");
         follower->is_full = false;
         follower->is_paused = false;
         kz_receiver_start(&follower->receiver);
@@ -217,7 +217,7 @@ static void on_placed(void *context, void *data, struct kz_history_state *state,
     if (follower->is_closing) {
         proceed_closing(follower);
     } else if (error->status != KZ_OK) {
-        tell(follower, KZ_MIRROR_WARNING, error->text);
+        tell(follower, KZ_LEVEL_WARNING, error->text);
     } else if (kz_machine_applied(state->machine) == placed->checkpoint.at) {
         struct kz_waiting_copy waiting;
         kz_waiting_take(state->machine, &kz_allocator_system, &waiting);
@@ -449,7 +449,7 @@ static void on_proved(void *data, const struct kz_error *error)
     } else if (error->status == KZ_MISMATCH) {
         refuse_positions(follower, error);
     } else if (error->status != KZ_OK) {
-        tell(follower, KZ_MIRROR_WARNING, error->text);
+        tell(follower, KZ_LEVEL_WARNING, error->text);
     }
 }
 

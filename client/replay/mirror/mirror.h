@@ -18,6 +18,7 @@
 #ifndef KZ_MIRROR_MIRROR_H
 #define KZ_MIRROR_MIRROR_H
 
+#include "client/common/process/logger_level.h"
 #include "client/replay/history/application_history.h"
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/prove.h"
@@ -37,8 +38,6 @@ struct kz_mirror_entry {
     uint32_t step_count;
 };
 
-enum kz_mirror_level { KZ_MIRROR_NOTE, KZ_MIRROR_WARNING, KZ_MIRROR_ERROR };
-
 /* Texts are copied. */
 struct kz_mirror_options {
     const char *data; /* the directory of its ledger, made if there is none */
@@ -55,7 +54,7 @@ struct kz_mirror_options {
      * nobody wants to know. */
     void (*on_entry)(void *context, const struct kz_mirror_entry *entry);
     /* Called with CONTEXT and a sentence for a log. NULL: nobody wants to know. */
-    void (*on_event)(void *context, enum kz_mirror_level level, const char *text);
+    void (*on_event)(void *context, enum kz_logger_level level, const char *text);
     void *context;
 };
 

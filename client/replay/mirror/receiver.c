@@ -81,7 +81,7 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
 static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
 {
     if (end->code != KEZEK_OTHER_LEDGER) {
-        receiver->on_event(receiver->data, KZ_MIRROR_WARNING,
+        receiver->on_event(receiver->data, KZ_LEVEL_WARNING,
                            "the cluster does not let this key watch its entries: it needs an actor "
                            "with the role auditor or portal");
     } else if (end->other == NULL) {
@@ -117,7 +117,7 @@ static void on_state(void *data, const struct kezek_state *state)
     if (!state->ready) receiver->is_current = false;
     if (state->ready && strcmp(receiver->node, state->address) == 0) return;
     (void)snprintf(receiver->node, sizeof receiver->node, "%s", state->ready ? state->address : "");
-    receiver->on_event(receiver->data, state->ready ? KZ_MIRROR_NOTE : KZ_MIRROR_WARNING,
+    receiver->on_event(receiver->data, state->ready ? KZ_LEVEL_INFO : KZ_LEVEL_WARNING,
                        state->text);
 }
 
@@ -138,7 +138,7 @@ static void open_client(struct kz_receiver *receiver)
     struct kezek_error error;
     receiver->handle = kezek_uv_open(receiver->timer.loop, &receiver->options, &error);
     if (receiver->handle == NULL) {
-        receiver->on_event(receiver->data, KZ_MIRROR_WARNING, error.text);
+        receiver->on_event(receiver->data, KZ_LEVEL_WARNING, error.text);
         connect_later(receiver);
         return;
     }

@@ -30,7 +30,7 @@ struct kz_receiver {
      * DIFFERENCE is not NULL, they have another one there. */
     void (*on_apart)(void *data, uint64_t ledger_end,
                      const struct kz_divergence_report *difference);
-    void (*on_event)(void *data, enum kz_mirror_level level, const char *text);
+    void (*on_event)(void *data, enum kz_logger_level level, const char *text);
     void (*on_closed)(void *data); /* after kz_receiver_finish() */
     void *data;
 };

@@ -198,7 +198,7 @@ void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *
 
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* as `kezek actor list` begins it */
-    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+    kz_core_notice(core, KZ_LEVEL_WARNING,
                    "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
                    (unsigned long long)refused->untold, actor, key, link->is_local ? "yes" : "no",
                    kz_reason_text((uint8_t)reason));

@@ -29,7 +29,7 @@ static void notice_ledger_size(struct kz_core *core, uint64_t last_index)
     if (core->ledger_noticed || last_index <= core->options.entries_max / 2) return;
     core->ledger_noticed = true;
     kz_core_notice(
-        core, KZ_LOG_EVENT_WARNING,
+        core, KZ_LEVEL_WARNING,
         "ledger_large last_index=%llu max=%llu hint=\"at the largest nothing is taken any more\"",
         (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
 }

@@ -208,7 +208,7 @@ static void found(struct kz_core *core, const struct kz_membership_fields *membe
     core->phase = KZ_STORING;
     kz_storage_write(core, 0, batch);
     kz_batch_release(batch);
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "founding members=%u", members->count);
+    kz_core_notice(core, KZ_LEVEL_INFO, "founding members=%u", members->count);
 }
 
 static void tell_waiting(struct kz_core *core)
@@ -216,7 +216,7 @@ static void tell_waiting(struct kz_core *core)
     const struct kz_member *self = &core->options.self;
     if (core->join_noticed) return;
     core->join_noticed = true;
-    kz_core_notice(core, KZ_LOG_EVENT_INFO,
+    kz_core_notice(core, KZ_LEVEL_INFO,
                    "waiting_to_be_added hint=\"type: kezek member add %llu=%.*s --client %.*s\"",
                    (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
                    (int)self->client.size, self->client.bytes);
@@ -263,7 +263,7 @@ void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *fr
     if (kz_peer_first_entry_decode(frame, &members) != KZ_OK) return;
 
     if (members.count == 0 || core->options.join) { /* raft brings everything */
-        kz_core_notice(core, KZ_LOG_EVENT_INFO, "joining");
+        kz_core_notice(core, KZ_LEVEL_INFO, "joining");
         kz_bootstrap_start_raft(core, &(struct kz_driver_start){.vote = core->vote});
     } else if (kz_member_find(&members, core->options.id) != NULL) {
         found(core, &members);

@@ -53,7 +53,7 @@ static void begin_point(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     if (is_lost(core))
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+        kz_core_notice(core, KZ_LEVEL_WARNING,
                        "checkpoint_missing at=%llu hint=\"another one is begun; if this comes "
                        "again, look for hash_failed in the journals of the nodes\"",
                        (unsigned long long)checkpoints->point);

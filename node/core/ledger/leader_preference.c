@@ -91,7 +91,7 @@ void kz_leader_preference_run(struct kz_core *core)
         succession->pause_ms = PAUSE_MS;
     if (succession->pause_ms > CALM_MS) succession->pause_ms = CALM_MS;
     succession->again_ms = core->now_ms + succession->pause_ms;
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader_hands_over to=%llu why=\"%s\"",
+    kz_core_notice(core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"",
                    (unsigned long long)successor,
                    lead == KZ_LEAD_PREFER ? "it has lead = prefer" : "this node has lead = never");
     kz_driver_transfer(core->driver, core->now_ms, successor);

@@ -86,7 +86,7 @@ static void finish_replay(struct kz_core *core)
         .tail = replay->tail,
         .tail_count = replay->tail_count,
     };
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "replayed applied=%llu last=%llu",
+    kz_core_notice(core, KZ_LEVEL_INFO, "replayed applied=%llu last=%llu",
                    (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
     kz_bootstrap_start_raft(core, &start);
     kz_startup_replay_finish(core);
@@ -99,7 +99,7 @@ static void tell_progress(struct kz_core *core)
     if (core->now_ms < core->replay.told_ms + PROGRESS_MS) return;
 
     core->replay.told_ms = core->now_ms;
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "replaying applied=%llu last=%llu percent=%llu",
+    kz_core_notice(core, KZ_LEVEL_INFO, "replaying applied=%llu last=%llu percent=%llu",
                    (unsigned long long)core->applied, (unsigned long long)last,
                    (unsigned long long)(100 * core->applied / last));
 }

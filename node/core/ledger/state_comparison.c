@@ -113,7 +113,7 @@ static bool judge_entry(struct kz_core *core, uint64_t index, const struct kz_en
     agreement->stale = true;
     enum kz_digest_verdict verdict = kz_digests_judge(agreement->digests, claim, &own);
     if (verdict == KZ_DIGEST_UNKNOWN) {
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "digest_not_compared entry=%llu at=%llu",
+        kz_core_notice(core, KZ_LEVEL_WARNING, "digest_not_compared entry=%llu at=%llu",
                        (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
@@ -187,7 +187,7 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
     core->agreement.look = true;
     const struct kz_digest_value *own = difference(core, peer);
     if (own == NULL) return;
-    kz_core_notice(core, KZ_LOG_EVENT_ERROR,
+    kz_core_notice(core, KZ_LEVEL_ERROR,
                    "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
                    (unsigned long long)reported.at, (unsigned long long)peer->id,
                    words_of(own).text, words_of(&reported).text);

@@ -65,11 +65,11 @@ static void set_disk_full(struct kz_core *core, bool full, bool stands)
     core->own.disk_full = full;
     core->storing.looked_ms = core->now_ms;
     if (full) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
+        kz_core_notice(core, KZ_LEVEL_ERROR,
                        "disk_full hint=\"make room on this node's disk; new commands are refused "
                        "while the disks of most nodes are full\"");
     } else {
-        kz_core_notice(core, KZ_LOG_EVENT_INFO, "disk_has_room");
+        kz_core_notice(core, KZ_LEVEL_INFO, "disk_has_room");
     }
 }
 
@@ -120,13 +120,13 @@ static void check_memory(struct kz_core *core)
 
     core->own.memory_full = full;
     if (full) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
+        kz_core_notice(core, KZ_LEVEL_ERROR,
                        "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
                        "everything else goes on: give this machine more memory, or raise "
                        "--state-memory\"",
                        (unsigned long long)used, (unsigned long long)max);
     } else {
-        kz_core_notice(core, KZ_LOG_EVENT_INFO, "memory_has_room");
+        kz_core_notice(core, KZ_LEVEL_INFO, "memory_has_room");
     }
 }
 

@@ -63,7 +63,7 @@ void kz_timestamps_follow(struct kz_core *core)
 {
     int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
     if (jumped == 0) return;
-    kz_core_notice(core, KZ_LOG_EVENT_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
+    kz_core_notice(core, KZ_LEVEL_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
     for (uint32_t i = 0; i < core->peer_count; i++)
         core->peers[i].clock_asked_ms = 0;
 }
@@ -106,14 +106,14 @@ static void tell_distances(struct kz_core *core)
     int64_t ahead = kz_timestamps_ahead(core);
     int64_t off = kz_timestamps_off(core);
     if (begins_to_last(core, &core->ledger_ahead, ahead != 0)) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
+        kz_core_notice(core, KZ_LEVEL_ERROR,
                        "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now: "
                        "until they reach the last entry, each new one gets its time, and no "
                        "evening or morning comes: type `kezek clock show`\"",
                        (long long)ahead / 1000);
     }
     if (begins_to_last(core, &core->clock_off, off != 0)) {
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+        kz_core_notice(core, KZ_LEVEL_WARNING,
                        "clock_off ahead_s=%lld hint=\"this node's clock differs from most others: "
                        "type `kezek clock show`, and set the wrong ones right\"",
                        (long long)off / 1000);
@@ -128,7 +128,7 @@ void kz_timestamps_check(struct kz_core *core)
     core->clock_trouble = judge(core);
     tell_distances(core);
     if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
+        kz_core_notice(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
                        (long long)kz_timestamps_last(core), (long long)core->wall_ms,
                        kz_reason_text(KZ_REASON_CLOCK_STEP));
     }
@@ -139,6 +139,6 @@ void kz_timestamps_check(struct kz_core *core)
     if (core->untrusted_since_ms == 0) core->untrusted_since_ms = core->now_ms;
     if (core->now_ms - core->untrusted_since_ms < PATIENCE_MS) return;
     if (kz_leader_preference_yield(core))
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
+        kz_core_notice(core, KZ_LEVEL_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
                        kz_reason_text(KZ_REASON_CLOCK));
 }

@@ -38,7 +38,7 @@ void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64
     char why[KZ_PINS_WHY_SIZE];
     bool is_right = kz_pins_match(core, id, link->key, why);
     if (!is_right) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
+        kz_core_notice(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
                        (unsigned long long)id, why);
     }
     struct kz_peer *peer = kz_peers_meet(core, id);
@@ -71,7 +71,7 @@ bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_r
     va_end(arguments);
 
     if (why != KZ_REFUSED_STARTING) {
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "peer_refused peer=%llu why=\"%s\"",
+        kz_core_notice(core, KZ_LEVEL_WARNING, "peer_refused peer=%llu why=\"%s\"",
                        (unsigned long long)link->peer, sentence);
     }
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);

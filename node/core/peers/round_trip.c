@@ -127,7 +127,7 @@ static void judge_link(struct kz_core *core, struct kz_peer *peer)
     if (now_ms < FULL_MS / 2) distance->full_looks = 0;
     if (now_ms < FULL_MS || ++distance->full_looks != FULL_LOOKS) return;
     kz_core_notice(
-        core, KZ_LOG_EVENT_WARNING,
+        core, KZ_LEVEL_WARNING,
         "link_full peer=%llu round_trip_ms=%u hint=\"messages wait on the link: more is "
         "sent between this node and node %llu than it carries, and the one behind it gets "
         "the ledger late. Give it more bandwidth\"",
@@ -143,7 +143,7 @@ static void judge_voters(struct kz_core *core)
     if (core->role != KZ_LEADER) core->is_far_told = false;
     if (core->role != KZ_LEADER || core->is_far_told || needed_ms <= least_ms) return;
     core->is_far_told = true;
-    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+    kz_core_notice(core, KZ_LEVEL_WARNING,
                    "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
                    "need the vote of node %llu, and nothing is written for some %u.%u s. With more "
                    "voters near each other it takes less than one\"",

@@ -159,7 +159,7 @@ static void begin(struct kz_core *core, const struct kz_fault *fault)
     *repair = (struct kz_current_repair){
         .fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
     core->figures.damaged++;
-    kz_core_notice(core, KZ_LOG_EVENT_ERROR, "entry_damaged index=%llu place=%s",
+    kz_core_notice(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
                    (unsigned long long)fault->index, place_text(repair));
 
     /* This node helps itself, if the entry is still in memory. */
@@ -395,7 +395,7 @@ static void tell(struct kz_core *core, struct kz_current_repair *repair, const s
 {
     if (core->now_ms - repair->told_ms < TELL_MS) return;
     repair->told_ms = core->now_ms;
-    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+    kz_core_notice(core, KZ_LEVEL_WARNING,
                    "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
                    (unsigned long long)repair->fault.index, place_text(repair), said->silent,
                    said->absent, said->damaged,
@@ -429,7 +429,7 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
     repair->is_ordered = false;
     switch (event->status) {
     case KZ_OK:
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "entry_repaired index=%llu place=%s from=%llu",
+        kz_core_notice(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
                        (unsigned long long)repair->fault.index, place_text(repair),
                        (unsigned long long)repair->giver);
         core->figures.repaired++;

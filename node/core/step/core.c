@@ -125,12 +125,12 @@ void kz_core_destroy(struct kz_core *core)
 static void on_leader_found(struct kz_core *core)
 {
     if (core->leader != core->succession.moved_to) core->succession.moved_to = 0;
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader id=%llu term=%llu",
+    kz_core_notice(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu",
                    (unsigned long long)core->leader, (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_elsewhere(core, elsewhere);
     if (elsewhere[0] != '\0')
-        kz_core_notice(core, KZ_LOG_EVENT_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
+        kz_core_notice(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
 /* Once in a term. A leader names no leader while it hands over; if that fails it is found again,
@@ -155,7 +155,7 @@ static void watch_leader(struct kz_core *core)
     core->is_leaderless = true;
     struct kz_health health;
     kz_core_health(core, &health);
-    kz_core_notice(core, KZ_LOG_EVENT_WARNING,
+    kz_core_notice(core, KZ_LEVEL_WARNING,
                    "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
                    "lost, FAILURES.md beside the operator's guide has the way back\"",
                    (unsigned long long)(core->now_ms - core->led_ms), health.text);
@@ -171,7 +171,7 @@ static void follow_leadership(struct kz_core *core)
     bool moved = won || leader != core->leader;
 
     if (leader == 0 && core->leader != 0)
-        kz_core_notice(core, KZ_LOG_EVENT_INFO, "leader_lost id=%llu",
+        kz_core_notice(core, KZ_LEVEL_INFO, "leader_lost id=%llu",
                        (unsigned long long)core->leader);
     core->role = role;
     core->term = term;

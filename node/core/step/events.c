@@ -231,8 +231,7 @@ static void on_stop(struct kz_core *core)
     if (core->stopping) return;
     core->stopping = true;
     core->stop_deadline_ms = core->now_ms + KZ_STOP_MS;
-    kz_core_notice(core, KZ_LOG_EVENT_INFO, "draining applied=%llu",
-                   (unsigned long long)core->applied);
+    kz_core_notice(core, KZ_LEVEL_INFO, "draining applied=%llu", (unsigned long long)core->applied);
     if (core->phase == KZ_RUNNING && core->role == KZ_LEADER)
         core->handing_over =
             kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));

@@ -103,7 +103,7 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
     kz_core_notice(
-        core, KZ_LOG_EVENT_WARNING,
+        core, KZ_LEVEL_WARNING,
         "peer_unknown peer=%llu hint=\"it says that it was added since node %llu was last "
         "here; unless a member whom node %llu knows says so too, start node %llu with "
         "--cluster %llu=%.*s#KEY, the key being that of node %llu\"",
@@ -316,7 +316,7 @@ static bool is_older_by_majority(const struct kz_core *core)
 static void on_called_older(struct kz_core *core, struct kz_peer *peer, struct kz_text sentence)
 {
     if (peer->has_answered) {
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR,
+        kz_core_notice(core, KZ_LEVEL_ERROR,
                        "peer_contradicts_itself peer=%llu hint=\"it took this node's hello before: "
                        "look at node %llu\" why=\"%.*s\"",
                        (unsigned long long)peer->id, (unsigned long long)peer->id,
@@ -350,7 +350,7 @@ void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_sta
                      (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
     } else {
         if (why == KZ_REFUSED_REMOVED) on_removed(core, sentence);
-        kz_core_notice(core, KZ_LOG_EVENT_ERROR, "refused_by peer=%llu why=\"%.*s\"",
+        kz_core_notice(core, KZ_LEVEL_ERROR, "refused_by peer=%llu why=\"%.*s\"",
                        (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
     }
 }

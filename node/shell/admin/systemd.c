@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/admin/systemd.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 
 #include <errno.h>
 #include <stddef.h>
@@ -32,8 +32,7 @@ static bool notify(const char *state)
     bool is_sent = sendto(fd, state, strlen(state), MSG_NOSIGNAL, (const struct sockaddr *)&address,
                           address_size) >= 0;
     bool is_full = !is_sent && (errno == EAGAIN || errno == ENOBUFS || errno == ENOMEM);
-    if (!is_sent && !is_full)
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "notify_failed socket=%s", path);
+    if (!is_sent && !is_full) kz_logger_write(KZ_LEVEL_WARNING, "notify_failed socket=%s", path);
     close(fd);
     return !is_full;
 }

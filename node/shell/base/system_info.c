@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/base/system_info.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -38,7 +38,7 @@ static void warn_unreadable(const char *path)
 {
     if (errno == ENOENT) return;
     kz_logger_write(
-        KZ_LOG_EVENT_WARNING,
+        KZ_LEVEL_WARNING,
         "memory_limit_unknown reason=\"cannot read %s: %s\" hint=\"the node may use more "
         "memory than its control group allows: correct the cause, and restart it\"",
         path, strerror(errno));

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/disk/data_directory.h"
 
+#include "client/common/process/logger.h"
 #include "node/core/limits.h"
 #include "node/core/peers/replacement_hint.h"
-#include "node/shell/base/logger.h"
 #include "node/shell/disk/failure_marker.h"
 #include "node/shell/disk/ledger_probe.h"
 #include "statemachine/base/assert.h"
@@ -129,7 +129,7 @@ static enum kz_status open_identity(const struct kz_options *options, bool has_l
 
     if (options->id == 0 || options->id == identity->id) return KZ_OK;
     if (has_ledger) {
-        kz_logger_write(KZ_LOG_EVENT_WARNING,
+        kz_logger_write(KZ_LEVEL_WARNING,
                         "id_ignored given=%llu reason=\"the directory is node %llu's\"",
                         (unsigned long long)options->id, (unsigned long long)identity->id);
         return KZ_OK;
@@ -186,7 +186,7 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     struct kz_error reason;
     if (kz_log_use_journal(directory->log, options->data, &reason) != KZ_OK) {
         kz_logger_write(
-            KZ_LOG_EVENT_WARNING,
+            KZ_LEVEL_WARNING,
             "journal_unused reason=\"%s\" hint=\"nothing is lost: each write takes longer\"",
             reason.text);
     }

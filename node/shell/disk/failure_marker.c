@@ -2,8 +2,8 @@
 /* The file that carries a disk failure over to the node's next start. */
 #include "node/shell/disk/failure_marker.h"
 
+#include "client/common/process/logger.h"
 #include "log/files/directory.h"
-#include "node/shell/base/logger.h"
 
 #include <errno.h>
 #include <sys/stat.h>
@@ -16,7 +16,7 @@ static void warn(const char *verb, const char *path)
 {
     struct kz_error error;
     (void)kz_file_fail(verb, path, &error);
-    kz_logger_write(KZ_LOG_EVENT_WARNING, "write_failed reason=\"%s\"", error.text);
+    kz_logger_write(KZ_LEVEL_WARNING, "write_failed reason=\"%s\"", error.text);
 }
 
 void kz_failure_marker_create(const char *directory)
@@ -35,7 +35,7 @@ bool kz_failure_marker_take(const char *directory)
         warn("remove", path);
     }
     kz_logger_write(
-        KZ_LOG_EVENT_WARNING,
+        KZ_LEVEL_WARNING,
         "disk_failed_earlier hint=\"a read or write has failed: find it in the earlier lines "
         "of the log, and check the disk\"");
     return true;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/disk/ledger_loader.h"
 
+#include "client/common/process/logger.h"
 #include "node/core/ledger/checkpoint_hashing.h"
-#include "node/shell/base/logger.h"
 #include "statemachine/base/memory.h"
 
 /* ---- Entries ---- */
@@ -59,7 +59,7 @@ static void on_loaded(void *context, struct kz_job *job)
     if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
         loader->failures++;
         if (!load->order.is_quiet)
-            kz_logger_write(KZ_LOG_EVENT_WARNING, "read_failed first=%llu reason=\"%s\"",
+            kz_logger_write(KZ_LEVEL_WARNING, "read_failed first=%llu reason=\"%s\"",
                             (unsigned long long)load->order.first, load->error.text);
     }
     kz_inbox_add(loader->inbox,
@@ -107,7 +107,7 @@ static void on_hashed(void *context, struct kz_job *job)
     struct hashing *hashing = (struct hashing *)job;
 
     if (hashing->status != KZ_OK)
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "hash_failed at=%llu reason=\"%s\"",
+        kz_logger_write(KZ_LEVEL_WARNING, "hash_failed at=%llu reason=\"%s\"",
                         (unsigned long long)hashing->order.at, hashing->error.text);
     kz_inbox_add(loader->inbox,
                  &(struct kz_event){.type = KZ_EVENT_HASHED, .hashes = &hashing->hashes});

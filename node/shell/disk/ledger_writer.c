@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/disk/ledger_writer.h"
 
+#include "client/common/process/logger.h"
 #include "log/log.h"
 #include "node/core/limits.h"
-#include "node/shell/base/logger.h"
 #include "statemachine/base/memory.h"
 
 #define GROUP_MAX 1024
@@ -52,7 +52,7 @@ static void tell(void *context, struct kz_job *job)
         event.status = write->status;
     }
     if (write->status != KZ_OK && write->error.text[0] != '\0') {
-        kz_logger_write(KZ_LOG_EVENT_ERROR, "write_failed ticket=%llu reason=\"%s\"",
+        kz_logger_write(KZ_LEVEL_ERROR, "write_failed ticket=%llu reason=\"%s\"",
                         (unsigned long long)write->ticket, write->error.text);
     }
     kz_disk_metrics_note_readers(writer->figures, &write->readers);
@@ -218,7 +218,7 @@ static void on_repaired(void *context, struct kz_job *job)
 
     if (chore->status == KZ_IO) writer->figures->failures++;
     if (chore->error.text[0] != '\0') {
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "repair_failed index=%llu reason=\"%s\"",
+        kz_logger_write(KZ_LEVEL_WARNING, "repair_failed index=%llu reason=\"%s\"",
                         (unsigned long long)chore->order.repair.index, chore->error.text);
     }
     kz_inbox_add(writer->inbox, &(struct kz_event){.type = KZ_EVENT_REPAIRED,
@@ -255,7 +255,7 @@ static void on_settled(void *context, struct kz_job *job)
     writer->is_settling = false;
     kz_disk_metrics_note_warnings(writer->figures, &chore->warnings);
     if (chore->status != KZ_OK && chore->status != KZ_NO_SPACE && chore->status != KZ_POISONED) {
-        kz_logger_write(KZ_LOG_EVENT_ERROR, "write_failed reason=\"%s\"", chore->error.text);
+        kz_logger_write(KZ_LEVEL_ERROR, "write_failed reason=\"%s\"", chore->error.text);
         writer->figures->failures++;
     }
     free(chore);
@@ -277,7 +277,7 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
     enum kz_status status = kz_log_end_journal(writer->log, &error);
     if (status != KZ_OK) {
         kz_logger_write(
-            KZ_LOG_EVENT_WARNING,
+            KZ_LEVEL_WARNING,
             "write_failed reason=\"%s\" hint=\"the last entries stay in the write-ahead log "
             "until the next start: keep the file `journal` with the ledger\"",
             error.text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/disk/metrics.h"
 
+#include "client/common/process/logger.h"
 #include "node/core/limits.h"
-#include "node/shell/base/logger.h"
 
 #include <inttypes.h>
 #include <uv.h>
@@ -17,7 +17,7 @@ void kz_disk_metrics_note_sync(struct kz_disk_figures *figures, const char *what
     if (figures->slow_told_ms != 0 && now_ms - figures->slow_told_ms < KZ_SLOW_SYNC_AGAIN_MS)
         return;
     figures->slow_told_ms = now_ms;
-    kz_logger_write(KZ_LOG_EVENT_WARNING,
+    kz_logger_write(KZ_LEVEL_WARNING,
                     "slow_sync what=%s took_ms=%" PRIu64 " election_timeout_ms=%" PRIu64
                     " hint=\"where a majority's disks need so long, nobody is elected: raise "
                     "--election-timeout on all nodes, or find out why the disk is slow\"",
@@ -29,7 +29,7 @@ void kz_disk_metrics_note_warnings(struct kz_disk_figures *figures,
 {
     if (warnings->count == 0) return;
     figures->failures += warnings->count;
-    kz_logger_write(KZ_LOG_EVENT_WARNING,
+    kz_logger_write(KZ_LEVEL_WARNING,
                     "disk_error count=%" PRIu64
                     " reason=\"%s\" hint=\"no entry was lost, but the disk "
                     "may be failing or full: check it, and read the kernel's log\"",
@@ -40,7 +40,7 @@ void kz_disk_metrics_note_readers(struct kz_disk_figures *figures, const struct 
 {
     figures->held_bytes = found->held_bytes;
     if (figures->holder != 0 && found->process != figures->holder) {
-        kz_logger_write(KZ_LOG_EVENT_INFO, "pages_released process=%" PRId64, figures->holder);
+        kz_logger_write(KZ_LEVEL_INFO, "pages_released process=%" PRId64, figures->holder);
         figures->holder = 0;
     }
     if (found->held_bytes < KZ_HELD_PAGES_SIZE) return;
@@ -50,7 +50,7 @@ void kz_disk_metrics_note_readers(struct kz_disk_figures *figures, const struct 
     figures->holder = found->process;
     figures->holder_told_ms = now_ms;
     kz_logger_write(
-        KZ_LOG_EVENT_WARNING,
+        KZ_LEVEL_WARNING,
         "pages_held process=%" PRId64 " bytes=%" PRIu64
         " hint=\"it reads the ledger's file in a transaction that does not end, and each "
         "write makes the file longer: end it\"",

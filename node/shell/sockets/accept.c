@@ -2,7 +2,7 @@
 /* Accepts connections, within the bounds. */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 
 #include <netinet/in.h>
 
@@ -11,7 +11,7 @@ static void refuse(struct link *link, const char *sentence)
 {
     kz_link_say(link, sentence);
     link->sockets->figures.refused++;
-    kz_logger_write_stranger("connection_refused reason=\"%s\"", sentence);
+    kz_logger_write_untrusted("connection_refused reason=\"%s\"", sentence);
     kz_link_drop(link);
 }
 
@@ -75,13 +75,13 @@ static void on_connection(uv_stream_t *listener, int status)
                                    : KZ_SOCKET_CLIENT;
 
     if (status < 0) {
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "accept_failed reason=\"%s\"", uv_strerror(status));
+        kz_logger_write(KZ_LEVEL_WARNING, "accept_failed reason=\"%s\"", uv_strerror(status));
         return;
     }
     struct link *link = kz_link_create(sockets, kind);
     if (link == NULL) {
         sockets->is_behind[kind] = true;
-        kz_logger_write_stranger("accept_waits reason=\"too many connections are closing\"");
+        kz_logger_write_untrusted("accept_waits reason=\"too many connections are closing\"");
         return;
     }
     if (uv_accept(listener, (uv_stream_t *)&link->tcp) != 0) {

@@ -4,7 +4,7 @@
  * into the ledger. Whoever answers has to have the peer's key. */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/memory.h"
 
 #include <netdb.h>
@@ -80,7 +80,7 @@ static void take_found(const struct dialed_peer *peer, struct place *place)
     if (lookup->failure == 0) {
         place->found = lookup->found;
     } else if (!place->is_unknown) {
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
+        kz_logger_write(KZ_LEVEL_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
                         (unsigned long long)peer->id, place->address.text,
                         gai_strerror(lookup->failure));
     }
@@ -230,7 +230,7 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
 
     if (peer == NULL) return; /* a membership has no more members than there are places */
     if (kz_address_parse(member->peer.bytes, member->peer.size, &place.address, &error) != KZ_OK) {
-        kz_logger_write(KZ_LOG_EVENT_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
+        kz_logger_write(KZ_LEVEL_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
                         (unsigned long long)member->id, error.text);
         return;
     }

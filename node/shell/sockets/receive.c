@@ -4,7 +4,7 @@
  * connection has no buffer. */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/memory.h"
 
 #define RECORD_SIZE 16384 /* TLS gives so much at once when the rest of a record comes */
@@ -89,8 +89,8 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     if (status != KZ_OK) {
         char from[KZ_ORIGIN_TEXT_SIZE];
         free(memory);
-        kz_logger_write_stranger("tls_broken from=%s reason=\"%s\"",
-                                 kz_remote_address_text(link, from), error.text);
+        kz_logger_write_untrusted("tls_broken from=%s reason=\"%s\"",
+                                  kz_remote_address_text(link, from), error.text);
         give_up(link, status);
         return;
     }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/memory.h"
 
 #include <assert.h>
@@ -53,7 +53,7 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
     }
     if (clients < connections) {
         kz_logger_write(
-            KZ_LOG_EVENT_WARNING,
+            KZ_LEVEL_WARNING,
             "few_descriptors limit=%llu wanted=%llu connections=%u hint=\"so many clients are "
             "let in: raise LimitNOFILE or lower --connections\"",
             (unsigned long long)limit.rlim_cur, (unsigned long long)wanted, clients);

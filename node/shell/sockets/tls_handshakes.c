@@ -3,7 +3,7 @@
  * its own computes them, and gives way to all other threads. */
 #include "node/shell/sockets/link.h"
 
-#include "node/shell/base/logger.h"
+#include "client/common/process/logger.h"
 #include "statemachine/base/memory.h"
 
 #include <sys/resource.h>
@@ -41,9 +41,9 @@ static void refuse(struct link *link, const char *reason)
     char from[KZ_ORIGIN_TEXT_SIZE];
 
     link->sockets->figures.bad_handshakes++;
-    kz_logger_write_stranger("tls_refused port=%s from=%s reason=\"%s\"",
-                             kz_link_is_peer(link) ? "peer" : "client",
-                             kz_remote_address_text(link, from), reason);
+    kz_logger_write_untrusted("tls_refused port=%s from=%s reason=\"%s\"",
+                              kz_link_is_peer(link) ? "peer" : "client",
+                              kz_remote_address_text(link, from), reason);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)

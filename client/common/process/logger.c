@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/base/logger.h"
-
-#include "node/core/limits.h"
+/* Formats log lines, applies their rate limit, and writes them without blocking. */
+#include "client/common/process/logger.h"
 
 #include <poll.h>
 #include <stdarg.h>
@@ -11,18 +10,18 @@
 #include <time.h>
 #include <unistd.h>
 
-#define LINE_SIZE 1024 /* under PIPE_BUF: a pipe takes it whole */
+#define LINE_SIZE 1024 /* Less than PIPE_BUF, so that a write to a pipe is atomic. */
 
-/* Of the second that is running. The loop's thread alone writes the journal. */
+/* The lines that were written and dropped in the current second. */
 static struct budget {
     time_t second;
     unsigned written;
     unsigned long omitted;
 } budget;
 
-/* Returns: the level in front of a line that goes to systemd's journal (sd-daemon(3)), so that
- * `journalctl -p warning` finds it. */
-static const char *priority_text(enum kz_log_event_level level)
+/* Returns the priority prefix of sd-daemon(3) if standard error is the systemd journal, and an
+ * empty string otherwise. */
+static const char *priority_text(enum kz_logger_level level)
 {
     static const char *const priorities[] = {"<6>", "<4>", "<3>"};
     const char *stream = getenv("JOURNAL_STREAM");
@@ -37,21 +36,22 @@ static const char *priority_text(enum kz_log_event_level level)
 
 static void write_line(char *line, size_t size)
 {
-    struct pollfd room = {.fd = STDERR_FILENO, .events = POLLOUT};
+    struct pollfd writable = {.fd = STDERR_FILENO, .events = POLLOUT};
 
     if (size > LINE_SIZE - 1) size = LINE_SIZE - 1;
     for (size_t i = 0; i < size; i++)
         if (line[i] == '\n' || line[i] == '\r') line[i] = ' ';
     line[size] = '\n';
-    if (poll(&room, 1, 0) != 1 || (room.revents & POLLOUT) == 0 ||
+    if (poll(&writable, 1, 0) != 1 || (writable.revents & POLLOUT) == 0 ||
         write(STDERR_FILENO, line, size + 1) < 0) {
         budget.omitted++;
     }
 }
 
-/* Writes a line unless this second has LINES_MAX of them. An error is always written. */
+/* Writes a line unless the current second already has LINES_MAX lines. An error is always written.
+ */
 __attribute__((format(printf, 3, 0))) static void
-tell(enum kz_log_event_level level, unsigned lines_max, const char *format, va_list arguments)
+write_event(enum kz_logger_level level, unsigned lines_max, const char *format, va_list arguments)
 {
     static const char *const levels[] = {"info", "warning", "error"};
     char line[LINE_SIZE];
@@ -63,13 +63,13 @@ tell(enum kz_log_event_level level, unsigned lines_max, const char *format, va_l
     if (now.tv_sec != budget.second) {
         unsigned long omitted = budget.omitted;
         budget = (struct budget){.second = now.tv_sec};
-        if (omitted > 0) kz_logger_write(KZ_LOG_EVENT_WARNING, "lines_omitted count=%lu", omitted);
+        if (omitted > 0) kz_logger_write(KZ_LEVEL_WARNING, "lines_omitted count=%lu", omitted);
     }
-    if (budget.written >= lines_max && level != KZ_LOG_EVENT_ERROR) {
+    if (budget.written >= lines_max && level != KZ_LEVEL_ERROR) {
         budget.omitted++;
         return;
     }
-    if (level != KZ_LOG_EVENT_ERROR) budget.written++;
+    if (level != KZ_LEVEL_ERROR) budget.written++;
 
     strftime(time, sizeof time, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now.tv_sec, &parts));
     size_t size = (size_t)snprintf(line, LINE_SIZE, "%s%s.%03ldZ %s ", priority_text(level), time,
@@ -78,20 +78,20 @@ tell(enum kz_log_event_level level, unsigned lines_max, const char *format, va_l
     if (rest > 0) write_line(line, size + (size_t)rest);
 }
 
-void kz_logger_write(enum kz_log_event_level level, const char *format, ...)
+void kz_logger_write(enum kz_logger_level level, const char *format, ...)
 {
     va_list arguments;
 
     va_start(arguments, format);
-    tell(level, KZ_LOG_LINES_MAX, format, arguments);
+    write_event(level, KZ_LOGGER_LINES_PER_SECOND, format, arguments);
     va_end(arguments);
 }
 
-void kz_logger_write_stranger(const char *format, ...)
+void kz_logger_write_untrusted(const char *format, ...)
 {
     va_list arguments;
 
     va_start(arguments, format);
-    tell(KZ_LOG_EVENT_WARNING, KZ_LOG_LINES_STRANGERS_MAX, format, arguments);
+    write_event(KZ_LEVEL_WARNING, KZ_LOGGER_UNTRUSTED_LINES_PER_SECOND, format, arguments);
     va_end(arguments);
 }

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+kz_library(kz_process logger.c LINKS kz_base)
