@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ledger on disk: an LMDB environment in DIR/ledger (format: log/FORMAT.md). Knows neither raft
- * nor the rules.
+/* The ledger on disk: an LMDB environment in DIR/ledger (format: docs/reference/ledger-format.md).
+ * Knows neither raft nor the rules.
  *
  * Invariants:
  * 1. The indexes 1 … last are there without a gap. An append is one transaction: all or nothing.

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the subcommands of `kezek-audit` share. All except `follow` work offline. */
-#ifndef KZ_AUDIT_H
-#define KZ_AUDIT_H
+#ifndef KZ_AUDIT_AUDIT_H
+#define KZ_AUDIT_AUDIT_H
 
 #include "log/backup/progress_line.h"
 #include "log/backup/source_ledger.h"

@@ -17,7 +17,8 @@ static const char lines_help[] =
     "{\"index\": 2, \"time\": 1756699200000, \"type\": \"territory\", \"territory\": 3, \"name\": "
     "\"Алматы\", \"utc_offset_minutes\": 300}\n\n"
     "Indexes begin with 1 and have no gap. Times are milliseconds since 1970, and never fall. All\n"
-    "fields of a type must be there, `evidence` and `secret_hash` too: log/FORMAT.md lists them.\n"
+    "fields of a type must be there, `evidence` and `secret_hash` too: "
+    "docs/reference/ledger-format.md lists them.\n"
     "To put an older register into a running cluster, see `kezek help load`, which needs fewer.\n";
 
 static const char when_help[] =

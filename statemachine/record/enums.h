@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words of the rules (RULES.md) and their numbers. Ledgers and messages contain the numbers, so
- * a number never changes and is never used again. */
+/* The words of the rules (docs/reference/rules.md) and their numbers. Ledgers and messages contain
+ * the numbers, so a number never changes and is never used again. */
 #ifndef KZ_RECORD_ENUMS_H
 #define KZ_RECORD_ENUMS_H
 
@@ -43,7 +43,7 @@ enum kz_entry_type {
     KZ_ENTRY_TYPE_END,
 };
 
-/* After `ok` in the order in which the rules check them (RULES.md, Results). */
+/* After `ok` in the order in which the rules check them (docs/reference/rules.md, Results). */
 enum kz_result {
     KZ_RESULT_OK = 0,
     KZ_RESULT_REPEATED = 1,

@@ -31,7 +31,7 @@ enum kz_field_form {
 };
 
 struct kz_field_type {
-    const char *name; /* in FORMAT.md and PROTOCOL.md */
+    const char *name; /* in docs/reference/ledger-format.md and docs/reference/protocol.md */
     uint8_t size;     /* of a value, as bytes and in memory; 0: not always the same */
     bool is_number;   /* and is spelled as one */
     int64_t min;      /* of a value of at most 8 bytes */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An entry of the ledger has two forms. It is decoded (struct kz_entry), or a record: the bytes
- * that are stored, sent, and hashed as a leaf of the Merkle tree. log/FORMAT.md describes the
- * format.
+ * that are stored, sent, and hashed as a leaf of the Merkle tree. docs/reference/ledger-format.md
+ * describes the format.
  *
  * Every record begins with the same 32 bytes:
  *
@@ -13,7 +13,7 @@
  *       12   16 request id; all zero: none
  *       28    4 actor, 0: the clock, the cluster or an import
  *       32    … the type's fields (schema.h): first those of a fixed size, in the order of
- *              RULES.md, then its text or list
+ *              docs/reference/rules.md, then its text or list
  *        …    … the signature, if there is one: signed_at (8), the key's size (1), the key, and the
  *              signature's 64 bytes
  *

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The table of the fields of every entry type. The record codec, the JSON lines, the options of the
- * command line and the tables of FORMAT.md all use it, so each field is described once. */
+ * command line and the tables of docs/reference/ledger-format.md all use it, so each field is
+ * described once. */
 #ifndef KZ_RECORD_SCHEMA_H
 #define KZ_RECORD_SCHEMA_H
 
@@ -11,11 +12,11 @@
 #include <stdint.h>
 
 struct kz_field {
-    const char *name; /* as in RULES.md's braces */
+    const char *name; /* as in docs/reference/rules.md's braces */
     enum kz_field_form form;
     uint16_t offset; /* of the member in struct kz_entry */
     const struct kz_enum_names *words;
-    int64_t min;   /* its range in RULES.md; for a text, of its size in bytes */
+    int64_t min;   /* its range in docs/reference/rules.md; for a text, of its size in bytes */
     int64_t max;   /* 0: any value */
     bool optional; /* a command may leave it out; it is zero then */
     uint8_t since; /* the version of records that brought it, when its type was there already. It
@@ -24,7 +25,7 @@ struct kz_field {
 };
 
 struct kz_schema {
-    const struct kz_field *fields; /* in the order of RULES.md's braces */
+    const struct kz_field *fields; /* in the order of docs/reference/rules.md's braces */
     uint8_t count;
     uint8_t version;      /* of records, which brought the type */
     uint16_t record_size; /* of the header and the fields of a fixed size */

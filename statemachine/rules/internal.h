@@ -298,8 +298,8 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_
 /* ---- permission.c: R30 and what an entry names ---- */
 
 struct kz_rule {
-    /* Looks for more reasons to refuse, in the order of RULES.md's "Results"; changes nothing.
-     * NULL: there are none. */
+    /* Looks for more reasons to refuse, in the order of docs/reference/rules.md's "Results";
+     * changes nothing. NULL: there are none. */
     enum kz_result (*judge)(const struct kz_machine *machine, struct kz_case *it);
     /* Makes the change of an entry that was not refused. It can not fail. */
     void (*carry_out)(struct kz_machine *machine, const struct kz_case *it);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state machine: one ledger entry in, one result out (RULES.md). It sees no clock, randomness,
- * float, address or I/O; two machines that applied the same entries are equal.
+/* The state machine: one ledger entry in, one result out (docs/reference/rules.md). It sees no
+ * clock, randomness, float, address or I/O; two machines that applied the same entries are equal.
  *
  * Invariants:
  * 1. `applied` is the index of the last entry; entries come without a gap, in order of index.

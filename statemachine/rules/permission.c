@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R30: who may write what, and what an entry names. The refusals come in the order of RULES.md's
- * "Results": by role; unknown; by scope. */
+/* R30: who may write what, and what an entry names. The refusals come in the order of
+ * docs/reference/rules.md's "Results": by role; unknown; by scope. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>

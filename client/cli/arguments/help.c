@@ -80,7 +80,8 @@ static const char about_lines[] =
     "sort by date, then by the number in the old register.\n"
     "When all is in, close the register: kezek policy set N --register-closed true\n"
     "Until then a clerk can enter any earlier date, which `kezek-audit findings` shows.\n\n"
-    "Times are milliseconds since 1970. log/FORMAT.md lists all types with their fields,\n"
+    "Times are milliseconds since 1970. docs/reference/ledger-format.md lists all types with their "
+    "fields,\n"
     "and each command prints its own line with -o json.\n";
 
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* CHANGE and CHANGED, the messages about a cluster's members and its leader. PROTOCOL.md has the
- * tables.
+/* CHANGE and CHANGED, the messages about a cluster's members and its leader.
+ * docs/reference/protocol.md has the tables.
  *
  * A change names the state that is wanted, so that a repeat of one that holds already is `done`. */
 #ifndef KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages between a client and a node (client/PROTOCOL.md has the tables). Each is the body of
- * a frame; encoders append one whole frame to a writer, decoders take a body. All decoders are
- * strict and give KZ_MALFORMED for anything but exactly one message; what they point to stays
+/* The messages between a client and a node (docs/reference/protocol.md has the tables). Each is the
+ * body of a frame; encoders append one whole frame to a writer, decoders take a body. All decoders
+ * are strict and give KZ_MALFORMED for anything but exactly one message; what they point to stays
  * inside the body. HELLO, WELCOME and what answers tell (result_fields.h) have room for later
  * fields: what follows the known ones is passed over, and a field that is added one day is zero
  * where an older sender left it out. */

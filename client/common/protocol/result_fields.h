@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What answers tell: the table of the fields of every thing. A node writes them from its structs, a
- * client reads them, libkezek brings them into its own structs, `kezek` shows them, and PROTOCOL.md
- * has them. So a new field is one line here.
+ * client reads them, libkezek brings them into its own structs, `kezek` shows them, and
+ * docs/reference/protocol.md has them. So a new field is one line here.
  *
  * Version 1 of the messages has the fields that were there at first, one after the other. From
  * version 2 on a `u16` before each thing is the size of its fields. Who reads passes over what it

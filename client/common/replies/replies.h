@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a state answers to a question of the client protocol (client/PROTOCOL.md). A node asks its
- * present state, and whoever looks back an earlier one: so both tell the same. STATUS and MEMBERS
- * are about a node, which answers them itself. */
+/* What a state answers to a question of the client protocol (docs/reference/protocol.md). A node
+ * asks its present state, and whoever looks back an earlier one: so both tell the same. STATUS and
+ * MEMBERS are about a node, which answers them itself. */
 #ifndef KZ_REPLIES_REPLIES_H
 #define KZ_REPLIES_REPLIES_H
 

@@ -37,7 +37,8 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
         signature_size != sizeof signature)
         return "signature: 64 bytes, in base64";
 
-    /* The time that was signed goes to the record's end: log/FORMAT.md, The signature. */
+    /* The time that was signed goes to the record's end: docs/reference/ledger-format.md, The
+     * signature. */
     struct kz_writer tail = kz_writer_init(record + size, KZ_TRAILER_SIZE_MAX);
     kz_write_u64(&tail, (uint64_t)kz_record_time(record));
     kz_write_u8(&tail, (uint8_t)key_size);

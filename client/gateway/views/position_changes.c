@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Returns: the rule in RULES.md that a cause follows from. */
+/* Returns: the rule in docs/reference/rules.md that a cause follows from. */
 static const char *rule_of(enum kz_cause cause)
 {
     static const char *const rules[KZ_CAUSE_END] = {

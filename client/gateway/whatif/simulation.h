@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other settings would have done in a town's last months (RULES.md, R11). */
+/* What other settings would have done in a town's last months (docs/reference/rules.md, R11). */
 #ifndef KZ_WHATIF_SIMULATION_H
 #define KZ_WHATIF_SIMULATION_H
 

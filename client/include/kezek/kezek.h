@@ -145,7 +145,8 @@ KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
 
 /* ---- Commands: one entry to append ---- */
 
-/* One entry of the ledger, with the fields of RULES.md by their names. Words are the rules' words
+/* One entry of the ledger, with the fields of docs/reference/rules.md by their names. Words are the
+ * rules' words
  * ("ordinary"), dates are days since 1970, hours are minutes since midnight.
  *
  * A member that is zero counts as not given. Each type needs its fields; only an application's
@@ -221,7 +222,8 @@ struct kezek_outcome {
     int64_t time;   /* of the entry, milliseconds since 1970 UTC; 0 when not known */
     uint8_t request[16];
     char text[512]; /* for people; empty when `result` says it all */
-    /* The entry as it was sent (log/FORMAT.md), with its actor and its signature; NULL: it was not.
+    /* The entry as it was sent (docs/reference/ledger-format.md), with its actor and its signature;
+     * NULL: it was not.
      */
     const uint8_t *record;
     size_t record_size;

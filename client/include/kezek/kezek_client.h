@@ -52,7 +52,8 @@ KEZEK_API enum kezek_code kezek_client_change(struct kezek_client *client,
                                               kezek_changed_callback callback, void *data,
                                               struct kezek_error *error);
 
-/* Submits a record made elsewhere (log/FORMAT.md). Its time is zero; it has a request id. */
+/* Submits a record made elsewhere (docs/reference/ledger-format.md). Its time is zero; it has a
+ * request id. */
 KEZEK_API enum kezek_code kezek_client_submit_record(struct kezek_client *client,
                                                      const uint8_t *record, size_t size,
                                                      kezek_outcome_callback callback, void *data,
@@ -83,7 +84,7 @@ struct kezek_entry {
     uint64_t index, term;
     int64_t time; /* milliseconds since 1970 UTC */
     const char *result;
-    const uint8_t *record; /* its bytes, as log/FORMAT.md has them */
+    const uint8_t *record; /* its bytes, as docs/reference/ledger-format.md has them */
     size_t size;
 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Who asks. A client is known by the key of its connection, and may do what any actor with this key
- * may do (PROTOCOL.md, "Who asks"). Before the first actor, who is on this machine may do all. */
+ * may do (docs/reference/protocol.md, "Who asks"). Before the first actor, who is on this machine
+ * may do all. */
 #ifndef KZ_CLIENTS_AUTHORIZATION_H
 #define KZ_CLIENTS_AUTHORIZATION_H
 

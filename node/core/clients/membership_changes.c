@@ -193,7 +193,7 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const str
     struct kz_changes *changes = &core->changes;
     struct kz_change change;
     if (kz_change_decode(frame, &change) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the CHANGE is malformed: see PROTOCOL.md");
+        kz_sessions_dismiss(core, link, "the CHANGE is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_change_waiting asked = {.link = link->number, .tag = frame->tag, .node = change.node};

@@ -316,7 +316,7 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct
     struct kz_link_state *link = kz_links_find(&core->links, submit->link);
     if (link == NULL) return;
     if (kz_submit_decode(&submit->frame, &commands) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the SUBMIT is malformed: see PROTOCOL.md");
+        kz_sessions_dismiss(core, link, "the SUBMIT is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_submission *submission =

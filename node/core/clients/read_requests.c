@@ -90,7 +90,7 @@ void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struc
 {
     struct kz_query query;
     if (kz_query_decode(frame, &query) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the QUERY is malformed: see PROTOCOL.md");
+        kz_sessions_dismiss(core, link, "the QUERY is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!query.local && core->phase != KZ_RUNNING) {

@@ -33,7 +33,7 @@ void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
     uint64_t first;
     const uint8_t *last;
     if (kz_watch_decode(frame, &first, &last) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the WATCH is malformed: see PROTOCOL.md");
+        kz_sessions_dismiss(core, link, "the WATCH is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!kz_sessions_admit_watch(core, link, frame->tag)) return;

@@ -5,7 +5,8 @@
  * 1. An application has one claim in flight, so its wishes never overtake each other.
  * 2. Wish n > 1 has the first 16 bytes of SHA-256(key ‖ n) as its request id, n being one byte. A
  *    repeat finds an earlier success by them, also after this gateway was started again.
- * 3. "Taken" is said only after the leader has said so: by an independent command (PROTOCOL.md). */
+ * 3. "Taken" is said only after the leader has said so: by an independent command
+ * (docs/reference/protocol.md). */
 #ifndef KZ_HANDLERS_CLAIMS_H
 #define KZ_HANDLERS_CLAIMS_H
 

@@ -18,7 +18,8 @@ static void on_tried(void *data, int code, char *text, size_t size)
     } else if (code == KZ_WHATIF_SHORT) {
         kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
     } else if (code == KZ_WHATIF_REFUSED) {
-        kz_reply_word(call, "invalid", "the rules refuse these settings (RULES.md, R11)");
+        kz_reply_word(call, "invalid",
+                      "the rules refuse these settings (docs/reference/rules.md, R11)");
     } else {
         kz_reply_word(call, "busy",
                       "this town's months are too much for now; the journal says why");
@@ -30,7 +31,8 @@ static void on_tried(void *data, int code, char *text, size_t size)
 static char *make_line(struct kz_call *call)
 {
     static struct kz_line line;
-    struct kz_error error = {.text = "a setting is out of its range (RULES.md, R11)"};
+    struct kz_error error = {.text =
+                                 "a setting is out of its range (docs/reference/rules.md, R11)"};
 
     (void)json_object_set_new(call->body, "type", json_string("policy"));
     (void)json_object_set_new(call->body, "territory", json_integer((json_int_t)call->numbers[0]));
