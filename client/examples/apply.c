@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Applies for one child and shows its place in the queue: the blocking calls.
+/* An example of the blocking API. It submits an application for one child and prints the child's
+ * position in the queue.
  *
- *     apply HOST:PORT,… TERRITORY BIRTH_YEAR */
+ *     apply HOST:PORT,… TERRITORY BIRTH_YEAR
+ */
 #include <kezek/kezek.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 static int apply(struct kezek_connection *connection, struct kezek_command *application)
 {
-    /* After KEZEK_UNKNOWN the same command is submitted again: it is acted on once. */
+    /* Retrying after KEZEK_UNKNOWN is safe, because the cluster executes a command only once. */
     const struct kezek_outcome *outcome = kezek_submit(connection, application);
     while (outcome->code == KEZEK_UNKNOWN)
         outcome = kezek_submit(connection, application);
@@ -47,8 +49,8 @@ int main(int argc, char **argv)
                                         .type = "application",
                                         .kind = "ordinary",
                                         .category = "general"};
-    /* A real portal asks for the child's pseudonym, which is the same in all portals:
-     * POST /api/v1/pseudonyms of the HTTP interface. This child is made up. */
+    /* This example makes up a random pseudonym. A real program must get the child's pseudonym from
+     * POST /api/v1/pseudonyms of the HTTP API, so that all programs use the same one. */
     int code = kezek_draw_request(application.child, &error);
     if (code == KEZEK_OK) code = kezek_command_set(&application, "territory", argv[2], &error);
     if (code == KEZEK_OK) code = kezek_command_set(&application, "birth_year", argv[3], &error);

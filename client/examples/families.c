@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Applies for many families at once, on a loop of libuv. Whatever happens to the nodes meanwhile,
- * each family gets exactly one answer.
+/* An example of the libuv adapter. It submits applications for many families concurrently. Each
+ * family gets exactly one outcome, even if nodes fail in the meantime.
  *
- *     families HOST:PORT,… TERRITORY COUNT */
+ *     families HOST:PORT,… TERRITORY COUNT
+ */
 #include <kezek/kezek_uv.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <uv.h>
 
-#define AT_ONCE 1000
+#define IN_FLIGHT_MAX 1000
 
 struct family {
     struct kezek_command application;
@@ -18,7 +19,7 @@ struct family {
 
 static struct kezek_uv *kezek;
 static struct family *families;
-static size_t count, begun, answered;
+static size_t count, started, answered;
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome);
 
@@ -34,7 +35,7 @@ static void submit(struct family *family)
 
 static void submit_next(uint32_t territory)
 {
-    struct family *family = &families[begun++];
+    struct family *family = &families[started++];
 
     family->application = (struct kezek_command){.size = sizeof family->application,
                                                  .type = "application",
@@ -50,7 +51,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct family *family = data;
 
-    if (outcome->retry_ms > 0) { /* no answer in time: the same command again */
+    if (outcome->retry_ms > 0) { /* The failure is temporary, so resubmit the command. */
         family->application.submitted = outcome->code == KEZEK_UNKNOWN;
         submit(family);
         return;
@@ -62,7 +63,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
                 outcome->text[0] != '\0' ? outcome->text : outcome->result);
     }
     answered++;
-    if (begun < count) submit_next(family->application.territory);
+    if (started < count) submit_next(family->application.territory);
     if (answered == count) kezek_uv_close(kezek, NULL, NULL);
 }
 
@@ -82,7 +83,7 @@ int main(int argc, char **argv)
         fprintf(stderr, "families: %s\n", error.text);
         return 2;
     }
-    while (begun < count && begun < AT_ONCE)
+    while (started < count && started < IN_FLIGHT_MAX)
         submit_next(territory);
     uv_run(uv_default_loop(), UV_RUN_DEFAULT);
 

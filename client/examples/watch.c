@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Prints every entry of the ledger as it is applied, in a loop of its own around poll().
+/* An example of a watch in a poll() loop. It prints every ledger entry as it is applied.
  *
- *     watch HOST:PORT,… [LAST-ENTRY] */
+ *     watch HOST:PORT,… [LAST-ENTRY]
+ */
 #include <kezek/kezek_client.h>
 #include <poll.h>
 #include <stdio.h>
@@ -13,10 +14,10 @@ static int ended;
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
     (void)data;
-    if (entries == NULL) ended = 1; /* main() says why */
+    if (entries == NULL) ended = 1; /* main() prints the reason. */
     for (uint32_t i = 0; i < count && !ended; i++) {
         struct kezek_command command = {.size = sizeof command};
-        const char *type = "?"; /* of a later version than the library */
+        const char *type = "?"; /* Printed if the entry is too new for the library. */
         if (kezek_entry_read(&entries[i], &command, NULL) == KEZEK_OK) type = command.type;
         printf("%llu %s %s", (unsigned long long)entries[i].index, type, entries[i].result);
         if (command.application != 0) {
@@ -46,7 +47,7 @@ int main(int argc, char **argv)
     if (argc > 2) last = strtoull(argv[2], NULL, 10);
     kezek_client_watch(kezek_connection_client(connection), 1, on_entries, NULL, NULL);
     while (!ended) {
-        struct pollfd polled[1]; /* with the program's own descriptors behind it */
+        struct pollfd polled[1]; /* A real program would add its own descriptors here. */
         int wait_ms = kezek_connection_pollfd(connection, &polled[0]);
         poll(polled, 1, wait_ms);
         kezek_connection_turn(connection, 0);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What answers hold, from the wire into the public structs. The table of fields
- * (client/common/protocol/result_fields.h) says how; here stands what answers have besides. */
+/* Decodes the content of an ANSWER message into libkezek's public structs. The field table in
+ * client/common/protocol/result_fields.h drives most of the conversion. This file adds the parts
+ * that the table does not describe, such as counts and nested lists. */
 #include "client/lib/client.h"
 
 #include "statemachine/base/utf8.h"
@@ -10,11 +11,11 @@
 
 /* ---- Fields ---- */
 
-static void take_text(const struct kz_text *text, char *to, size_t room)
+static void copy_text(const struct kz_text *text, char *to, size_t capacity)
 {
     size_t size = text->size;
-    if (size >= room) {
-        size = room - 1;
+    if (size >= capacity) {
+        size = capacity - 1;
         while (size > 0 && (text->bytes[size] & 0xc0) == 0x80)
             size--;
     }
@@ -34,37 +35,40 @@ void kz_contents_take(const struct kz_field *field, const void *from, void *to, 
         break;
     case KZ_FIELD_TYPE_TEXT:
     case KZ_FIELD_TYPE_ADDRESS:
-        take_text((const struct kz_text *)(const void *)member, to, size);
+        copy_text((const struct kz_text *)(const void *)member, to, size);
         break;
     case KZ_FIELD_TYPE_SETTING: *(bool *)to = *member == KZ_SETTING_ON; break;
     default: memcpy(to, member, size); break;
     }
 }
 
-/* Brings all fields of VIEW, the node's struct of ITEM, into OUT, libkezek's. */
-static void take_item(enum kz_item item, const void *view, void *out)
+/* Copies all fields of ITEM from VIEW, the node's struct, to OUT, the public struct. */
+static void convert_item(enum kz_item item, const void *view, void *out)
 {
     const struct kz_item_table *table = &kz_items[item];
     for (unsigned i = 0; i < table->count; i++) {
-        const struct kz_item_field *it = &table->fields[i];
-        if (it->size > 0) kz_contents_take(&it->field, view, (uint8_t *)out + it->offset, it->size);
+        const struct kz_item_field *item_field = &table->fields[i];
+        if (item_field->size > 0)
+            kz_contents_take(&item_field->field, view, (uint8_t *)out + item_field->offset,
+                             item_field->size);
     }
 }
 
 /* ---- Answers ---- */
 
-/* How many things an answer has. */
+/* How the number of items in an answer is determined. */
 enum amount {
     ONE,
-    AS_ASKED,
-    LISTED, /* it says so */
-    PAGE,   /* it says so, and where the next page begins */
+    AS_REQUESTED,
+    LISTED, /* The answer contains the count. */
+    PAGE,   /* The answer contains the count and the start of the next page. */
 };
 
-/* What answers a question, and where struct kezek_answer has it. */
+/* The type of item that answers a query, and the member of struct kezek_answer that points to
+ * it. */
 struct content {
     enum kz_item item;
-    uint16_t item_size; /* of the public struct */
+    uint16_t item_size; /* The size of the public struct. */
     uint16_t member;
     enum amount amount;
 };
@@ -77,7 +81,7 @@ struct content {
 static const struct content table[] = {
     [KEZEK_ASK_STATUS] = CONTENT(KZ_ITEM_STATUS, kezek_status, status, ONE),
     [KEZEK_ASK_APPLICATION] = CONTENT(KZ_ITEM_APPLICATION, kezek_application, application, ONE),
-    [KEZEK_ASK_POSITIONS] = CONTENT(KZ_ITEM_POSITION, kezek_position, positions, AS_ASKED),
+    [KEZEK_ASK_POSITIONS] = CONTENT(KZ_ITEM_POSITION, kezek_position, positions, AS_REQUESTED),
     [KEZEK_ASK_QUEUE] = CONTENT(KZ_ITEM_QUEUE, kezek_queue, queue, ONE),
     [KEZEK_ASK_BULLETINS] = CONTENT(KZ_ITEM_BULLETIN, kezek_bulletin, bulletins, LISTED),
     [KEZEK_ASK_REQUEST] = CONTENT(KZ_ITEM_REQUEST, kezek_outcome, outcome, ONE),
@@ -90,23 +94,23 @@ static const struct content table[] = {
     [KEZEK_ASK_ACTORS] = CONTENT(KZ_ITEM_ACTOR, kezek_actor, actors, PAGE),
 };
 
-/* An answer that is read. */
-struct reading {
+/* The state of decoding one answer. */
+struct decoder {
     struct kz_reader *reader;
-    uint32_t version; /* of the messages */
-    uint32_t asked;   /* how many things */
+    uint32_t version; /* The message version of the connection. */
+    uint32_t asked;   /* The number of items that the query requested. */
     struct kz_contents *contents;
 };
 
-static void add_health(struct reading *reading, const struct kz_text *health,
+static void add_health(struct decoder *decoder, const struct kz_text *health,
                        struct kezek_status *out)
 {
-    char *copy = reading->contents->health;
+    char *copy = decoder->contents->health;
 
     if (health->size == 0) return;
     if (health->size > KZ_STATUS_HEALTH_SIZE_MAX ||
         !kz_utf8_is_printable(health->bytes, health->size)) {
-        reading->reader->failed = true;
+        decoder->reader->failed = true;
         return;
     }
     memcpy(copy, health->bytes, health->size);
@@ -114,68 +118,68 @@ static void add_health(struct reading *reading, const struct kz_text *health,
     out->health = copy;
 }
 
-static void read_numbers(struct reading *reading, struct kezek_queue *out)
+static void read_numbers(struct decoder *decoder, struct kezek_queue *out)
 {
-    struct kz_reader *reader = reading->reader;
-    uint64_t *numbers = reading->contents->list.numbers;
+    struct kz_reader *reader = decoder->reader;
+    uint64_t *numbers = decoder->contents->list.numbers;
 
     out->count = kz_read_u32(reader);
-    if (out->count > reading->asked) reader->failed = true;
+    if (out->count > decoder->asked) reader->failed = true;
     for (uint32_t i = 0; !reader->failed && i < out->count; i++)
         numbers[i] = kz_read_u64(reader);
     out->numbers = numbers;
 }
 
-static void read_members(struct reading *reading, struct kezek_members *out)
+static void read_members(struct decoder *decoder, struct kezek_members *out)
 {
-    struct kezek_member *items = reading->contents->list.members;
+    struct kezek_member *items = decoder->contents->list.members;
     struct kz_members_view view;
 
-    kz_item_read_members(reading->reader, reading->version, &view);
-    if (reading->reader->failed) return;
-    take_item(KZ_ITEM_MEMBERS, &view, out);
+    kz_item_read_members(decoder->reader, decoder->version, &view);
+    if (decoder->reader->failed) return;
+    convert_item(KZ_ITEM_MEMBERS, &view, out);
     if (view.clock_trouble != KZ_REASON_NONE)
         out->clock_trouble = kz_reason_text(view.clock_trouble);
     out->count = view.count;
     out->members = items;
     memset(items, 0, view.count * sizeof *items);
     for (unsigned i = 0; i < view.count; i++)
-        take_item(KZ_ITEM_MEMBER, &view.members[i], &items[i]);
+        convert_item(KZ_ITEM_MEMBER, &view.members[i], &items[i]);
 }
 
-/* Reads one thing into OUT, its public struct. */
-static void read_item(struct reading *reading, enum kz_item item, void *out)
+/* Decodes one item into OUT, which is the item's public struct. */
+static void read_item(struct decoder *decoder, enum kz_item item, void *out)
 {
     union kz_item_view view;
 
     if (item == KZ_ITEM_MEMBERS) {
-        read_members(reading, out);
+        read_members(decoder, out);
         return;
     }
-    kz_item_read(reading->reader, item, reading->version, &view);
-    if (reading->reader->failed) return;
-    take_item(item, &view, out);
-    if (item == KZ_ITEM_STATUS) add_health(reading, &view.status.health, out);
-    if (item == KZ_ITEM_QUEUE) read_numbers(reading, out);
+    kz_item_read(decoder->reader, item, decoder->version, &view);
+    if (decoder->reader->failed) return;
+    convert_item(item, &view, out);
+    if (item == KZ_ITEM_STATUS) add_health(decoder, &view.status.health, out);
+    if (item == KZ_ITEM_QUEUE) read_numbers(decoder, out);
     if (item == KZ_ITEM_REQUEST && view.request.result != KZ_RESULT_OK)
         ((struct kezek_outcome *)out)->code = KEZEK_REFUSED;
     if (item == KZ_ITEM_PLACES && view.places.bulletin != 0)
         ((struct kezek_places *)out)->state = "bulletin";
 }
 
-/* Returns: how many things the answer has. The reader has failed if there can not be so many, which
- * bounds the memory that is asked for. */
-static uint32_t read_count(struct reading *reading, const struct content *content,
+/* Returns the number of items in the answer. Marks the reader as failed if that many items are
+ * impossible, which limits the memory that a malformed answer can make the client allocate. */
+static uint32_t read_count(struct decoder *decoder, const struct content *content,
                            struct kezek_answer *answer)
 {
-    struct kz_reader *reader = reading->reader;
+    struct kz_reader *reader = decoder->reader;
 
     if (content->amount == ONE) return 1;
     if (content->amount == PAGE) answer->next = kz_read_u32(reader);
-    answer->count = content->amount == AS_ASKED ? reading->asked : kz_read_u32(reader);
+    answer->count = content->amount == AS_REQUESTED ? decoder->asked : kz_read_u32(reader);
     if (answer->count >
-            kz_reader_left(reader) / kz_item_size_min(content->item, reading->version) ||
-        (content->amount == PAGE && answer->count > reading->asked))
+            kz_reader_left(reader) / kz_item_size_min(content->item, decoder->version) ||
+        (content->amount == PAGE && answer->count > decoder->asked))
         reader->failed = true;
     return answer->count;
 }
@@ -185,17 +189,17 @@ enum kezek_code kz_contents_read(uint8_t what, uint32_t asked, uint32_t version,
                                  struct kezek_answer *out_answer)
 {
     const struct content *content = &table[what];
-    struct reading reading = {reader, version, asked, contents};
+    struct decoder decoder = {reader, version, asked, contents};
 
     kz_contents_finish(contents);
-    uint32_t count = read_count(&reading, content, out_answer);
+    uint32_t count = read_count(&decoder, content, out_answer);
     if (reader->failed) return KEZEK_PROTOCOL;
-    /* An empty list has memory too. */
+    /* One extra item is allocated, so that an empty list also has a non-NULL pointer. */
     uint8_t *items = contents->items = calloc(count + (size_t)1, content->item_size);
     if (items == NULL) return KEZEK_NO_MEMORY;
     *(const void **)(void *)((uint8_t *)out_answer + content->member) = items;
     for (uint32_t i = 0; i < count && !reader->failed; i++)
-        read_item(&reading, content->item, items + (size_t)i * content->item_size);
+        read_item(&decoder, content->item, items + (size_t)i * content->item_size);
     return kz_reader_done(reader) ? KEZEK_OK : KEZEK_PROTOCOL;
 }
 

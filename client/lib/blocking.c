@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The blocking wrapper: a client, and a socket in an epoll, whose descriptor stays the same. */
+/* The blocking API. A connection combines a client with a socket. The socket is registered in an
+ * epoll instance, so the descriptor that callers poll stays the same across reconnections. */
 #include "client/lib/client.h"
 #include "client/lib/dial.h"
 
@@ -17,18 +18,20 @@
 #define AWAY_MS   50
 
 #define NO_CONNECTION "the connection is NULL"
-#define WAITING       KEZEK_CLOSED /* no call that waits here ends with it */
+#define WAITING       KEZEK_CLOSED /* Marks a call as pending. No blocking call returns it. */
 
 struct kezek_connection {
     struct kezek_client *client;
-    int socket;                         /* -1: none */
-    bool is_full;                       /* it took less than there was: it is waited for */
-    struct kz_dials dials;              /* those that may become it */
-    struct kezek_outcome outcome;       /* of the last call of each kind */
-    uint8_t record[KZ_RECORD_SIZE_MAX]; /* of that outcome */
+    int socket;            /* The connected socket, or -1 if there is none. */
+    bool is_full;          /* True while waiting for the socket to become writable. */
+    struct kz_dials dials; /* The connection attempts in progress. */
+    /* The results of the most recent command, query and change are stored in `outcome`, `answer`
+     * and `changed`. */
+    struct kezek_outcome outcome;
+    uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
     struct kezek_changed changed;
-    kz_answering answering; /* NULL: the nodes answer */
+    kz_answering answering; /* The local query handler, or NULL if queries go to the nodes. */
     void *data_of_answering;
     uint8_t input[READ_SIZE];
 };
@@ -51,7 +54,8 @@ struct kezek_connection *kezek_connect(const struct kezek_options *options,
     connection->socket = -1;
     connection->dials.events = epoll_create1(EPOLL_CLOEXEC);
     if (connection->dials.events < 0)
-        (void)kz_fail(error, KEZEK_UNAVAILABLE, "no descriptor is left: %s", strerror(errno));
+        (void)kz_fail(error, KEZEK_UNAVAILABLE, "cannot create an epoll descriptor: %s",
+                      strerror(errno));
     else
         connection->client = kezek_client_create(options, error);
     if (connection->client == NULL) {
@@ -94,14 +98,15 @@ struct kezek_client *kezek_connection_client(struct kezek_connection *connection
     return connection == NULL ? NULL : connection->client;
 }
 
-/* Tells the client that its connection is gone, and why. */
-static void lost(struct kezek_connection *connection, const char *reason)
+/* Closes the socket and reports the REASON to the client. */
+static void drop_connection(struct kezek_connection *connection, const char *reason)
 {
     close_socket(connection);
     kezek_client_on_closed(connection->client, kezek_now_ms(), reason);
 }
 
-/* Returns: whether anything had come. */
+/* Reads from the socket once. Returns true if it received data, the end of the stream or an
+ * error. */
 static bool receive(struct kezek_connection *connection)
 {
     ssize_t got = recv(connection->socket, connection->input, READ_SIZE, MSG_DONTWAIT);
@@ -110,25 +115,26 @@ static bool receive(struct kezek_connection *connection)
     if (got > 0) {
         kezek_client_on_bytes(connection->client, kezek_now_ms(), connection->input, (size_t)got);
     } else {
-        lost(connection, got == 0 ? "the node closed the connection" : strerror(errno));
+        drop_connection(connection, got == 0 ? "the node closed the connection" : strerror(errno));
     }
     return true;
 }
 
-/* Tells the client the time. If the program was busy with other things, what came meanwhile is read
- * first: an answer that waits in the socket is not late. Returns: whether anything had come. */
+/* Passes the current time to the client. If the program has not called the library for a while,
+ * this first reads the socket, so that a response that has already arrived does not time out.
+ * Returns true if anything was received. */
 static bool tick(struct kezek_connection *connection)
 {
     uint64_t now_ms = kezek_now_ms();
     bool was_away = connection->socket >= 0 && now_ms >= connection->client->now_ms + AWAY_MS;
-    bool has_come = was_away && receive(connection);
+    bool has_received = was_away && receive(connection);
 
     kezek_client_on_tick(connection->client, now_ms);
-    return has_come;
+    return has_received;
 }
 
-/* Does what the client wants until it wants nothing. */
-static void follow_wants(struct kezek_connection *connection)
+/* Performs the connect and close actions that the client requests, until there are none left. */
+static void perform_actions(struct kezek_connection *connection)
 {
     char address[KEZEK_ADDRESS_SIZE];
 
@@ -137,7 +143,7 @@ static void follow_wants(struct kezek_connection *connection)
         case KEZEK_WANT_NOTHING: return;
         case KEZEK_WANT_CLOSE:
             connection->dials.turn += connection->dials.count > 0;
-            lost(connection, "closed");
+            drop_connection(connection, "closed");
             break;
         case KEZEK_WANT_CONNECT: {
             const char *reason = kz_dials_begin(&connection->dials, address);
@@ -149,8 +155,8 @@ static void follow_wants(struct kezek_connection *connection)
     }
 }
 
-/* Waits for what comes, and while the socket is full for room in it. */
-static void await(struct kezek_connection *connection, bool is_full)
+/* Makes epoll wait until the socket is readable or, if IS_FULL is true, writable. */
+static void set_events(struct kezek_connection *connection, bool is_full)
 {
     struct epoll_event event = {.events = EPOLLIN | (is_full ? EPOLLOUT : 0)};
 
@@ -158,7 +164,8 @@ static void await(struct kezek_connection *connection, bool is_full)
     (void)epoll_ctl(connection->dials.events, EPOLL_CTL_MOD, connection->socket, &event);
 }
 
-/* The first connection that is there is that to the nearest node. */
+/* Handles finished connection attempts. The first one that succeeds is kept, because it leads to
+ * the nearest node. */
 static void on_dialed(struct kezek_connection *connection)
 {
     struct kz_dial dialed;
@@ -171,7 +178,7 @@ static void on_dialed(struct kezek_connection *connection)
         }
         connection->socket = dialed.handle;
         kz_dials_end(&connection->dials);
-        await(connection, false);
+        set_events(connection, false);
         kezek_client_on_connected_to(connection->client, kezek_now_ms(), dialed.address);
     }
 }
@@ -187,25 +194,25 @@ static void send_output(struct kezek_connection *connection)
         if (sent >= 0) {
             kezek_client_on_sent(connection->client, (size_t)sent);
         } else if (errno == EAGAIN) {
-            if (!connection->is_full) await(connection, true);
+            if (!connection->is_full) set_events(connection, true);
             return;
         } else if (errno != EINTR) {
-            lost(connection, strerror(errno));
+            drop_connection(connection, strerror(errno));
         }
     }
-    if (connection->socket >= 0 && connection->is_full) await(connection, false);
+    if (connection->socket >= 0 && connection->is_full) set_events(connection, false);
 }
 
 int kezek_connection_pollfd(struct kezek_connection *connection, struct pollfd *out_polled)
 {
     if (connection == NULL || out_polled == NULL) return TURN_MS;
-    bool has_come = tick(connection);
-    follow_wants(connection);
+    bool has_received = tick(connection);
+    perform_actions(connection);
     send_output(connection);
     *out_polled = (struct pollfd){.fd = connection->dials.events, .events = POLLIN};
     uint64_t deadline = kezek_client_deadline(connection->client);
     uint64_t now = kezek_now_ms();
-    if (has_come || deadline <= now) return 0;
+    if (has_received || deadline <= now) return 0;
     return deadline - now < TURN_MS ? (int)(deadline - now) : TURN_MS;
 }
 
@@ -240,12 +247,12 @@ uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t wait
     return kezek_client_waiting(client);
 }
 
-/* ---- Calls that wait ---- */
+/* ---- Blocking calls ---- */
 
-/* Waits until a callback has set CODE. A call ends at the latest when its time is over. If ERROR
- * says that it was not begun, that goes into CODE and the members beside it. */
-static void await_end(struct kezek_connection *connection, const struct kezek_error *error,
-                      enum kezek_code *code, uint32_t *retry_ms, char *text)
+/* Performs I/O until a callback sets CODE, which happens at the latest when the request times out.
+ * If ERROR shows that the request was not started, copies it to CODE, RETRY_MS and TEXT instead. */
+static void wait_for_result(struct kezek_connection *connection, const struct kezek_error *error,
+                            enum kezek_code *code, uint32_t *retry_ms, char *text)
 {
     if (error->code != KEZEK_OK) {
         *code = error->code;
@@ -256,7 +263,7 @@ static void await_end(struct kezek_connection *connection, const struct kezek_er
         kezek_connection_turn(connection, TURN_MS);
 }
 
-static void keep_outcome(void *data, const struct kezek_outcome *outcome)
+static void store_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct kezek_connection *connection = data;
 
@@ -275,13 +282,13 @@ const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
 
     struct kezek_outcome *outcome = &connection->outcome;
     *outcome = (struct kezek_outcome){.code = WAITING};
-    (void)kezek_client_submit(connection->client, command, keep_outcome, connection, &error);
-    await_end(connection, &error, &outcome->code, &outcome->retry_ms, outcome->text);
+    (void)kezek_client_submit(connection->client, command, store_outcome, connection, &error);
+    wait_for_result(connection, &error, &outcome->code, &outcome->retry_ms, outcome->text);
     if (error.code == KEZEK_OK) command->submitted = outcome->code == KEZEK_UNKNOWN;
     return outcome;
 }
 
-static void keep_answer(void *data, const struct kezek_answer *answer)
+static void store_answer(void *data, const struct kezek_answer *answer)
 {
     *(struct kezek_answer *)data = *answer;
 }
@@ -297,12 +304,12 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
 
     struct kezek_answer *answer = &connection->answer;
     *answer = (struct kezek_answer){.code = WAITING};
-    (void)kezek_client_ask(connection->client, question, keep_answer, answer, &error);
-    await_end(connection, &error, &answer->code, &answer->retry_ms, answer->text);
+    (void)kezek_client_ask(connection->client, question, store_answer, answer, &error);
+    wait_for_result(connection, &error, &answer->code, &answer->retry_ms, answer->text);
     return answer;
 }
 
-static void keep_changed(void *data, const struct kezek_changed *changed)
+static void store_changed(void *data, const struct kezek_changed *changed)
 {
     *(struct kezek_changed *)data = *changed;
 }
@@ -316,7 +323,7 @@ const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connec
 
     struct kezek_changed *changed = &connection->changed;
     *changed = (struct kezek_changed){.code = WAITING};
-    (void)kezek_client_change(connection->client, change, keep_changed, changed, &error);
-    await_end(connection, &error, &changed->code, &changed->retry_ms, changed->text);
+    (void)kezek_client_change(connection->client, change, store_changed, changed, &error);
+    wait_for_result(connection, &error, &changed->code, &changed->retry_ms, changed->text);
     return changed;
 }

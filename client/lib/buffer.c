@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A FIFO byte buffer. When it is full, it moves its content to the front or doubles its
+ * capacity. */
 #include "client/lib/buffer.h"
 
 #include <stdlib.h>
@@ -42,10 +44,10 @@ void kz_buffer_added(struct kz_buffer *buffer, size_t size)
 
 bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size)
 {
-    uint8_t *room = kz_buffer_room(buffer, size);
-    if (room == NULL) return false;
+    uint8_t *space = kz_buffer_room(buffer, size);
+    if (space == NULL) return false;
 
-    memcpy(room, bytes, size);
+    memcpy(space, bytes, size);
     kz_buffer_added(buffer, size);
     return true;
 }

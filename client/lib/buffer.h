@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A queue of bytes: appended at its end, taken from its start. */
+/* A growable FIFO byte buffer. Bytes are appended at the end and consumed from the start. */
 #ifndef KZ_LIB_BUFFER_H
 #define KZ_LIB_BUFFER_H
 
@@ -9,19 +9,19 @@
 
 struct kz_buffer {
     uint8_t *bytes;
-    size_t first; /* bytes before it were taken */
+    size_t first; /* The offset of the first byte that has not been consumed. */
     size_t end;
     size_t capacity;
 };
 
 void kz_buffer_finish(struct kz_buffer *buffer);
 
-/* Returns: room for SIZE bytes behind the end (kz_buffer_added() takes them in); NULL without
- * memory. */
+/* Returns a pointer to SIZE writable bytes at the end of the buffer, or NULL if memory runs out.
+ * Call kz_buffer_added() afterwards with the number of bytes that were written. */
 uint8_t *kz_buffer_room(struct kz_buffer *buffer, size_t size);
 void kz_buffer_added(struct kz_buffer *buffer, size_t size);
 
-/* Appends SIZE bytes. Returns: false without memory. */
+/* Appends SIZE bytes. Returns false if memory runs out. */
 bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size);
 
 void kz_buffer_take(struct kz_buffer *buffer, size_t size);
@@ -33,7 +33,7 @@ static inline size_t kz_buffer_size(const struct kz_buffer *buffer)
 
 static inline uint8_t *kz_buffer_start(const struct kz_buffer *buffer)
 {
-    return buffer->end == 0 ? buffer->bytes : buffer->bytes + buffer->first; /* may be NULL then */
+    return buffer->end == 0 ? buffer->bytes : buffer->bytes + buffer->first; /* Avoids NULL + 0. */
 }
 
 #endif

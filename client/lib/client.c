@@ -1,29 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The core without I/O, as <kezek/kezek_client.h> has it: bytes, times and connections go in; bytes
- * and wants come out. */
+/* The event interface of the non-blocking client in <kezek/kezek_client.h>. The adapter passes in
+ * received bytes, connection events and the time, and takes out the bytes to send. This file splits
+ * the input into frames, dispatches them, and reports changes of the connection state. */
 #include "client/lib/client.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-/* ---- What the program is told about the connection ---- */
+/* ---- Reporting the connection state ---- */
 
-/* Returns: whether there is something new. While no node can be reached, each endpoint's failure is
- * told once, and so is the first node that answers and refuses, or is not trusted. */
-static bool is_new(const struct kezek_client *client, const struct kezek_state *state)
+/* Returns true if STATE should be reported. While no node is reachable, the failure of each
+ * endpoint is reported once, as is the first node that rejects the client or is not trusted. */
+static bool should_report(const struct kezek_client *client, const struct kezek_state *state)
 {
-    const struct told *told = &client->told;
+    const struct reported_state *reported = &client->told;
 
-    if (state->ready != told->ready || state->node != told->node || state->leader != told->leader ||
-        state->actor != told->actor || client->was_refused != told->was_refused)
+    if (state->ready != reported->ready || state->node != reported->node ||
+        state->leader != reported->leader || state->actor != reported->actor ||
+        client->was_refused != reported->was_refused)
         return true;
-    return !state->ready && client->failures != told->failures &&
+    return !state->ready && client->failures != reported->failures &&
            client->failures <= client->endpoint_count;
 }
 
-/* Says whom the client speaks with, and who it is there. */
-static void write_welcome(const struct kezek_client *client, const struct kezek_state *state,
-                          char *out, size_t size)
+/* Formats a message that names the connected node and the actor that the client is authenticated
+ * as. */
+static void format_connected(const struct kezek_client *client, const struct kezek_state *state,
+                             char *out, size_t size)
 {
     int written =
         snprintf(out, size, "%s: connected to node %" PRIu64, client->address, state->node);
@@ -33,12 +36,12 @@ static void write_welcome(const struct kezek_client *client, const struct kezek_
                        state->role);
     } else if (client->welcome.has_actors) {
         (void)snprintf(out + written, size - (size_t)written,
-                       "; no actor has this client's key, so it may only ask for the status");
+                       "; no actor has this client's key, so it can only query the status");
     }
 }
 
-/* Tells the program when the state of the connection is another than it was told last. */
-static void tell_state(struct kezek_client *client)
+/* Calls the `on_state` callback if the connection state has changed since the last report. */
+static void report_state(struct kezek_client *client)
 {
     char text[sizeof client->trouble + KEZEK_ADDRESS_SIZE];
     struct kezek_state state = {.address = client->address, .text = client->trouble};
@@ -52,22 +55,22 @@ static void tell_state(struct kezek_client *client)
         state.role =
             client->welcome.actor == 0 ? NULL : kz_enum_name(&kz_role_words, client->welcome.role);
         state.text = text;
-        write_welcome(client, &state, text, sizeof text);
+        format_connected(client, &state, text, sizeof text);
     } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
                client->is_looking) {
-        return; /* on its way to one of the others */
+        return; /* The client is between two states that are reported. */
     } else if (client->redirect[0] != '\0') {
         state.text = text;
-        (void)snprintf(text, sizeof text, "%s: it does not lead; next is %s", client->address,
-                       client->redirect);
+        (void)snprintf(text, sizeof text, "%s: the node is not the leader; trying %s",
+                       client->address, client->redirect);
     }
-    if (!is_new(client, &state)) return;
-    client->told = (struct told){state.ready, state.node,       state.leader,
-                                 state.actor, client->failures, client->was_refused};
+    if (!should_report(client, &state)) return;
+    client->told = (struct reported_state){state.ready, state.node,       state.leader,
+                                           state.actor, client->failures, client->was_refused};
     client->options.on_state(client->options.data, &state);
 }
 
-/* ---- What the I/O does ---- */
+/* ---- Events from the adapter ---- */
 
 void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms)
 {
@@ -94,7 +97,7 @@ void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const
     }
     kz_pending_advance(client, now_ms);
     kz_link_note_trouble(client, reason == NULL ? "no connection" : reason);
-    tell_state(client);
+    report_state(client);
 }
 
 void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const char *reason)
@@ -106,14 +109,14 @@ void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const 
     if (client->strangers >= client->endpoint_count)
         kz_pending_end(client, KEZEK_UNTRUSTED, client->trouble);
     client->watch.sent = false;
-    tell_state(client);
+    report_state(client);
 }
 
 static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
 {
     if (client->phase == PHASE_GREETING && frame->type != KZ_MESSAGE_WELCOME &&
         frame->type != KZ_MESSAGE_GOODBYE) {
-        kz_link_close(client, "this is not the port for clients");
+        kz_link_close(client, "this is not a node's client port");
         return;
     }
     bool is_answer = frame->type == KZ_MESSAGE_RESULTS || frame->type == KZ_MESSAGE_ANSWER ||
@@ -121,7 +124,7 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
     if (is_answer) {
         bool is_results = frame->type == KZ_MESSAGE_RESULTS;
         if (client->unanswered == 0 || (is_results && client->unanswered_submits == 0)) {
-            kz_link_close(client, "it answered what nobody asked");
+            kz_link_close(client, "the node sent an unexpected response");
             return;
         }
         client->unanswered--;
@@ -144,19 +147,20 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
         }
         return;
     case KZ_MESSAGE_CHANGED: kz_changes_on_changed(client, frame); return;
-    default: kz_link_close(client, "it sent a message of an unknown type"); return;
+    default: kz_link_close(client, "the node sent a message of an unknown type"); return;
     }
 }
 
-static const char *frame_trouble(enum kz_status status)
+static const char *frame_error_text(enum kz_status status)
 {
-    if (status == KZ_NEWER) return "it speaks another version of the protocol";
+    if (status == KZ_NEWER) return "the node uses a different protocol version";
     if (status == KZ_TOO_LARGE)
-        return "it sent a frame over the bound: is this a node's client port?";
-    return "what it sent is no frame of this protocol: is this a node's client port?";
+        return "the server sent a frame that is too large; is this a node's client port?";
+    return "the server sent an invalid frame; is this a node's client port?";
 }
 
-/* Returns: whether a server of SSH, HTTP, mail … says this. No node does. */
+/* Returns true if BYTES begins with printable text. SSH, HTTP and mail servers send such text, but
+ * a node never does. */
 static bool is_text(const uint8_t *bytes, size_t size)
 {
     for (size_t i = 0; i < 4; i++)
@@ -173,9 +177,9 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
     kz_pending_advance(client, now_ms);
     client->quiet_since_ms = client->now_ms;
     client->is_pinged = false;
-    bool is_greeting = !kz_tls_is_ready(client->tls);
+    bool is_handshaking = !kz_tls_is_ready(client->tls);
     if (kz_session_receive(client, bytes, size, &error) != KZ_OK) {
-        if (is_greeting && is_text(bytes, size)) client->foreign++;
+        if (is_handshaking && is_text(bytes, size)) client->foreign++;
         kz_link_close(client, error.text);
         return;
     }
@@ -187,13 +191,13 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
                            KZ_NODE_FRAME_SIZE_MAX, &frame, &frame_size);
         if (status == KZ_NOT_FOUND) break;
         if (status != KZ_OK) {
-            kz_link_close(client, frame_trouble(status));
+            kz_link_close(client, frame_error_text(status));
             break;
         }
         on_frame(client, &frame);
         kz_buffer_take(&client->input, frame_size);
     }
-    tell_state(client);
+    report_state(client);
 }
 
 size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_bytes)

@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The client's parts, inside the library. README.md says what each file is for.
+/* The internal structs and functions of libkezek's client. The declarations are grouped by the file
+ * that implements them. "The adapter" is the code that performs the client's network I/O.
  *
  * Invariants:
- * 1. Every callback is called exactly once, never from the call that asked; a cancelled one never.
- * 2. A command is sent again only with the same record, so with the same request id. Its signature
- *    is new.
- * 3. `sent` is set before a byte of a command can have left, and becomes `uncertain` when the
- *    connection ends: only a command with neither may end as KEZEK_UNAVAILABLE ("nothing was
- *    appended").
- * 4. The list of calls is in the order of asking. While no node takes a command, those behind it
- *    wait too.
- * 5. All calls before `unsent` are sent.
- * 6. The time of the calls from `unbegun` on begins when the client is next told the time. No call
- *    ends before `earliest_ms`. */
+ * 1. The callback of a request is called exactly once, and never from the function that started the
+ *    request. The callback of a cancelled request is never called.
+ * 2. A command is always resent with the same record, and therefore with the same request id. Only
+ *    its signature is new.
+ * 3. A request's `sent` flag is set before any of its bytes can have left. When the connection
+ *    closes, `sent` turns into `uncertain`. Only a command with neither flag may fail with
+ *    KEZEK_UNAVAILABLE, which promises that nothing was appended.
+ * 4. The list of pending requests is in the order of submission. While no node accepts a command,
+ *    the commands after it also wait.
+ * 5. All requests before `unsent` have been sent.
+ * 6. The timeouts of the requests from `unbegun` onwards start when the client next receives the
+ *    current time. No request times out before `earliest_ms`.
+ */
 #ifndef KZ_LIB_CLIENT_H
 #define KZ_LIB_CLIENT_H
 
@@ -26,41 +29,42 @@
 
 #define ENDPOINTS_MAX    16
 #define TROUBLE_SIZE     640
-#define SMALL_FRAME_SIZE 128 /* enough for a HELLO, a WATCH, or a QUERY without numbers */
+#define SMALL_FRAME_SIZE 128 /* Enough for a HELLO, a WATCH, or a QUERY without a list. */
 
 enum phase {
-    PHASE_IDLE,       /* no connection; the next one is wanted at `until_ms` */
-    PHASE_CONNECTING, /* the I/O was told to connect */
-    PHASE_GREETING,   /* TLS's handshake is under way, or HELLO is sent */
-    PHASE_READY,      /* WELCOME came */
-    PHASE_CLOSING,    /* the I/O is to be told to close */
-    PHASE_CLOSED,     /* it was told */
+    PHASE_IDLE,       /* There is no connection. The next attempt starts at `until_ms`. */
+    PHASE_CONNECTING, /* The adapter has been asked to connect. */
+    PHASE_GREETING,   /* The TLS handshake is in progress, or HELLO has been sent. */
+    PHASE_READY,      /* WELCOME has been received. */
+    PHASE_CLOSING,    /* The adapter has yet to be asked to close the connection. */
+    PHASE_CLOSED,     /* The adapter has been asked to close the connection. */
 };
 
-/* A command, a question or a change that waits for its answer: the head of what each file keeps. */
-struct call {
-    struct call *next;
-    uint8_t message;  /* that it is sent in: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE */
-    bool sent;        /* on the present connection, and not answered */
-    bool uncertain;   /* sent earlier, and perhaps done */
-    bool busy;        /* the node had too much to do for it: others may overtake it */
-    bool cancelled;   /* nobody wants to know what becomes of it */
-    bool is_foreign;  /* the node's messages are older than `version` */
-    uint32_t version; /* the first of the messages that has it; 0: all do */
-    const char *why;  /* it was not done so far; NULL: not known */
-    uint64_t tag;     /* of its frame */
+/* A command, query or cluster change that is waiting for its response. This struct is the first
+ * member of the struct for each kind of request. */
+struct pending_request {
+    struct pending_request *next;
+    uint8_t message;  /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
+    bool sent;        /* True if it was sent on the current connection and is unanswered. */
+    bool uncertain;   /* True if an earlier attempt may have been executed. */
+    bool busy;        /* True if the node was busy. Later requests may then overtake it. */
+    bool cancelled;   /* True if the callback must not be called. */
+    bool is_foreign;  /* True if the node's message version is older than `version`. */
+    uint32_t version; /* The minimum message version for this request, or 0 for any. */
+    const char *why;  /* The reason why the last attempt failed, or NULL if unknown. */
+    uint64_t tag;     /* The tag of the frame that carries the request. */
     uint32_t timeout_ms;
     uint64_t deadline_ms;
-    uint64_t not_before_ms; /* it is not sent before */
-    const uint8_t *bytes;   /* its frame; a command's record */
+    uint64_t not_before_ms; /* The earliest time at which the request may be sent. */
+    const uint8_t *bytes;   /* The encoded frame or, for a command, the record. */
     size_t size;
-    void *data; /* of its callback */
-    /* Tells that it got no answer, and why, and frees it. */
-    void (*fail)(struct call *call, enum kezek_code code, const char *text);
+    void *data; /* The argument for the callback. */
+    /* Completes the request with the error CODE and the message TEXT, and frees it. */
+    void (*fail)(struct pending_request *pending, enum kezek_code code, const char *text);
 };
 
-/* What on_state was last told. */
-struct told {
+/* The connection state that was last reported to the `on_state` callback. */
+struct reported_state {
     bool ready;
     uint64_t node;
     uint64_t leader;
@@ -72,188 +76,216 @@ struct told {
 struct watch {
     bool on;
     bool sent;
-    uint64_t tag;   /* of the last WATCH */
-    uint64_t asked; /* its first index */
+    uint64_t tag;   /* The tag of the last WATCH message. */
+    uint64_t asked; /* The first index that the last WATCH message requested. */
     uint64_t next_index;
-    bool has_last; /* the entry before that one is known: its leaf hash is `last` */
+    bool has_last; /* True if `last` holds the leaf hash of the entry before `next_index`. */
     uint8_t last[KZ_HASH_SIZE];
     kezek_entries_callback callback;
     void *data;
-    struct kezek_watch_end end; /* why it is not on any more */
-    char text[200];             /* of that */
+    struct kezek_watch_end end; /* The reason why the watch ended. */
+    char text[200];             /* The buffer for the message in `end`. */
 };
 
 struct kezek_client {
-    struct kezek_options options; /* without their texts, which were the caller's */
+    /* A copy of the options, with the caller's strings set to NULL. */
+    struct kezek_options options;
     struct kz_key *key;
     uint8_t key_hash[KZ_KEY_HASH_SIZE];
     struct kz_tls_context *tls_context;
     struct kz_trust_store known;
 
-    bool knows_endpoints; /* they come from the cluster file, and follow it */
+    /* True if the endpoints come from the cluster file, and are updated when it changes. */
+    bool knows_endpoints;
     char endpoints[ENDPOINTS_MAX][KEZEK_ADDRESS_SIZE];
     unsigned endpoint_count;
-    unsigned endpoint; /* the next to try */
-    uint32_t useless;  /* endpoints that failed since one was of use, a bit for each */
-    uint32_t named;    /* endpoints that the I/O was told of since the last connection */
-    bool settles;      /* all endpoints were tried in vain, so one that is behind will do */
-    bool races;        /* the I/O connects to all of them at once */
-    unsigned dialing;  /* addresses that it is connecting to */
+    unsigned endpoint; /* The index of the next endpoint to try. */
+    /* A bit mask of the endpoints that have failed since the last good connection. */
+    uint32_t useless;
+    /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
+    uint32_t named;
+    /* True if all endpoints have failed, so that a lagging node is acceptable. */
+    bool settles;
+    bool races;       /* True if the adapter connects to all endpoints at once. */
+    unsigned dialing; /* The number of addresses that the adapter is connecting to. */
     uint64_t dialed_ms;
-    struct told told;
+    struct reported_state told;
 
     enum phase phase;
-    char address[KEZEK_ADDRESS_SIZE];  /* of the present or next connection */
-    char redirect[KEZEK_ADDRESS_SIZE]; /* of the leader, when the node named it; else empty */
-    struct kz_welcome welcome; /* the last one of the node that we speak with; without its text */
-    uint64_t until_ms;         /* the phase lasts so long, until PHASE_READY */
-    unsigned late;             /* connections that were given up as too slow, one after the other */
-    uint32_t distance_ms;      /* how long the present connection took to be there */
-    uint32_t leader_distance_ms;  /* the last one to a leader that another node named */
-    uint64_t look_at_ms;          /* when a nearer node is looked for; UINT64_MAX: never */
-    uint32_t look_after_ms;       /* the last time to wait for that; 0: none yet */
-    bool is_looking;              /* the connection was ended for that */
-    uint64_t leaderless_since_ms; /* the node knows no leader since then */
-    uint64_t quiet_since_ms;      /* nothing came since then */
-    bool is_pinged;               /* and the node was asked whether it lives */
-    uint32_t unanswered;          /* frames of the present connection that the node has to answer */
-    uint32_t unanswered_submits;  /* among them */
-    bool flowing; /* the node has taken a command, so more than one SUBMIT may be under way */
-    uint64_t redirected_ms;              /* when a redirect was last followed */
-    unsigned failures;                   /* connections that failed one after the other */
-    unsigned foreign;                    /* of them, ends that speak something else */
-    bool was_refused;                    /* of them, one was a GOODBYE, or a stranger */
-    unsigned strangers;                  /* endpoints without a known key, one after the other */
-    bool was_redirected;                 /* the present connection is none to an endpoint */
-    uint64_t members_tag;                /* of the question that keeps the cluster file fresh */
-    char trouble[TROUBLE_SIZE];          /* the last connection's end, for people */
-    char closed[KZ_REASON_SIZE_MAX];     /* why a node takes no commands, as it said last */
-    char leaderless[KEZEK_ADDRESS_SIZE]; /* the last node that knew no leader, until one is known */
+    char address[KEZEK_ADDRESS_SIZE]; /* The address of the current or next connection. */
+    /* The leader's address if a node has redirected the client there, or else empty. */
+    char redirect[KEZEK_ADDRESS_SIZE];
+    /* The last WELCOME from the connected node, without the leader's address. */
+    struct kz_welcome welcome;
+    /* The deadline of the current phase, for the phases before PHASE_READY. */
+    uint64_t until_ms;
+    unsigned late;        /* The number of consecutive connection attempts that timed out. */
+    uint32_t distance_ms; /* The time that it took to establish the current connection. */
+    /* The time that it took to connect to the leader after the last redirect. */
+    uint32_t leader_distance_ms;
+    /* The time of the next search for a nearer node, or UINT64_MAX for never. */
+    uint64_t look_at_ms;
+    /* The most recent interval between such searches, or 0 if none was scheduled. */
+    uint32_t look_after_ms;
+    /* True if the connection was closed to search for a nearer node. */
+    bool is_looking;
+    uint64_t leaderless_since_ms; /* The time since which the connected node has known no leader. */
+    /* The time since which nothing has been received from the node. */
+    uint64_t quiet_since_ms;
+    bool is_pinged; /* True if a ping was sent during the current silence. */
+    /* The number of frames on the current connection that await a response. */
+    uint32_t unanswered;
+    uint32_t unanswered_submits; /* The number of SUBMIT frames among the unanswered frames. */
+    /* True if the node has accepted a command, so that several SUBMIT frames may be in flight. */
+    bool flowing;
+    uint64_t redirected_ms; /* The time at which the last redirect was followed. */
+    unsigned failures;      /* The number of consecutive connections that failed. */
+    /* The number of those failures in which the server used a different protocol. */
+    unsigned foreign;
+    /* True if one of those failures was a GOODBYE or an untrusted key. */
+    bool was_refused;
+    /* The number of consecutive endpoints that presented an untrusted key. */
+    unsigned strangers;
+    /* True if the current connection follows a redirect, instead of going to an endpoint. */
+    bool was_redirected;
+    /* The tag of the MEMBERS query that updates the cluster file. */
+    uint64_t members_tag;
+    char trouble[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
+    /* The most recent reason that a node gave for not accepting commands. */
+    char closed[KZ_REASON_SIZE_MAX];
+    /* The address of the last node that knew no leader. It is cleared when a leader is known. */
+    char leaderless[KEZEK_ADDRESS_SIZE];
 
     bool ended;
-    uint64_t now_ms; /* the latest time that the client was told */
+    uint64_t now_ms; /* The latest time that the adapter has passed in. */
     uint64_t next_tag;
-    struct kz_tls *tls;              /* of the present connection */
-    struct kz_tls_output travelling; /* encrypted, to be sent */
-    size_t travelled;                /* bytes of it that are sent */
-    struct kz_buffer input;          /* plain, both */
+    struct kz_tls *tls;              /* The TLS session of the current connection. */
+    struct kz_tls_output travelling; /* The encrypted bytes to send. */
+    size_t travelled;                /* The number of those encrypted bytes that have been sent. */
+    struct kz_buffer input;          /* The received plaintext, and the plaintext to send. */
     struct kz_buffer output;
 
-    struct call *calls;
-    struct call **end; /* where the next one is linked in */
-    struct call *unsent;
-    struct call *unbegun;
+    struct pending_request *calls;
+    struct pending_request *
+        *end; /* The link at the end of the list, where the next request is added. */
+    struct pending_request *unsent;
+    struct pending_request *unbegun;
     uint64_t earliest_ms;
-    uint32_t waiting; /* how many calls there are */
+    uint32_t waiting; /* The number of pending requests. */
     struct watch watch;
-    struct kz_contents contents; /* of the last answer */
+    struct kz_contents contents; /* The memory that the most recent answer points to. */
 };
 
 /* ---- error.c ---- */
 
 enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Says that an argument is NULL. Returns: KEZEK_USAGE. */
+/* Fills ERROR with the message for a NULL argument. Returns KEZEK_USAGE. */
 enum kezek_code kz_fail_null(struct kezek_error *error);
-/* Returns: after how many milliseconds what ended with CODE may succeed; 0: never. */
+/* Returns the delay in milliseconds before retrying after CODE, or 0 if a retry cannot help. */
 uint32_t kz_retry_ms(enum kezek_code code);
-/* Copies a struct that begins with its size from the caller's GIVEN into OUT of SIZE bytes. What an
- * older program does not have is zero. Returns: KEZEK_OK; KEZEK_USAGE when GIVEN has no size, or
- * has something set that OUT has no member for. */
+/* Copies the caller's struct GIVEN, which begins with its size, to OUT, which has SIZE bytes.
+ * Members that an older caller's struct lacks are set to zero. Returns KEZEK_OK, or KEZEK_USAGE if
+ * the size in GIVEN is invalid or if GIVEN has nonzero bytes beyond SIZE. */
 enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct kezek_error *error);
-/* Returns: what a node's REASON means; NULL when it gave none. */
+/* Returns the message for a node's reason code, or NULL for KZ_REASON_NONE. */
 const char *kz_why(uint8_t reason);
 
 /* ---- tls_session.c ---- */
 
-/* Begins TLS on a new connection. Errors: those of TLS. */
+/* Starts the TLS handshake on a new connection. Errors: KZ_NO_MEMORY, and those of
+ * kz_tls_handshake(). */
 enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error);
 void kz_session_end(struct kezek_client *client);
-/* Takes SIZE bytes that came; what they say goes to the input. Errors: as above. */
+/* Decrypts SIZE received bytes and appends the plaintext to the client's input. Errors:
+ * KZ_NO_MEMORY, and those of kz_tls_handshake() and kz_tls_read(). */
 enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
                                   struct kz_error *error);
-/* Returns: how many bytes are to be sent, at OUT_BYTES; those of the output are among them. */
+/* Encrypts pending output. Returns the number of bytes to send, and points OUT_BYTES to them. */
 size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes);
 
 /* ---- endpoints.c ---- */
 
-/* Takes the present nodes' addresses of the cluster that is known. */
+/* Replaces the endpoints with the addresses of the current nodes in the trust store. */
 void kz_endpoints_take_known(struct kezek_client *client);
-/* The node at the present address is of no use: the others are tried before it … */
+/* Marks the current address as failed, so that the other endpoints are tried before it. */
 void kz_endpoints_failed(struct kezek_client *client);
-/* … or is as good as any other: it is tried before them. */
+/* Makes the current address the first endpoint to try in the next attempt. */
 void kz_endpoints_prefer_present(struct kezek_client *client);
-/* Decides when to connect again. */
+/* Sets the time of the next connection attempt. */
 void kz_endpoints_schedule(struct kezek_client *client);
 
 /* ---- node_link.c ---- */
 
-/* The I/O connected: greets the node. */
+/* Starts the TLS handshake and queues HELLO, after the adapter has connected. */
 void kz_link_open(struct kezek_client *client);
-/* Notes why a connection failed. */
+/* Records that a connection failed, and why. */
 void kz_link_note_trouble(struct kezek_client *client, const char *reason);
-/* Gives the connection up: the I/O is told to close it. */
+/* Abandons the connection for REASON. The adapter is then asked to close it. */
 void kz_link_close(struct kezek_client *client, const char *reason);
-/* The I/O closed it, or it broke. */
+/* Resets the connection state after the adapter has closed or lost the connection. */
 void kz_link_on_closed(struct kezek_client *client, const char *reason);
 void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *frame);
-/* Takes what the node says about the members, which was asked to keep the cluster file fresh. */
+/* Handles the answer to the client's own MEMBERS query, and updates the cluster file. */
 void kz_link_on_members(struct kezek_client *client, const struct kz_frame *frame);
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame);
-/* Returns: whether the node that we speak with takes commands, as far as we know. */
+/* Returns true if the connected node reports that it is the leader, or if `any_node` is set. */
 bool kz_link_leads(const struct kezek_client *client);
-/* A frame that the node has to answer was put into the output. */
+/* Records that a frame that needs a response was added to the output. */
 void kz_link_sent(struct kezek_client *client);
-/* Gives up a node that says nothing, or knows no leader; asks one that may be silent for a sign. */
+/* Checks the connection's timers. It abandons a node that does not respond or knows no leader, and
+ * pings a node that has been silent. */
 void kz_link_check(struct kezek_client *client);
 uint64_t kz_link_deadline(const struct kezek_client *client);
 
 /* ---- pending_requests.c ---- */
 
-/* Returns: KEZEK_OK; KEZEK_CLOSED while the client is destroyed, when nothing more may be asked. */
+/* Returns KEZEK_OK if requests may be started, or KEZEK_CLOSED if the client is being destroyed. */
 enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error);
-/* Adds CALL. Without a time of its own it gets the client's. */
-void kz_pending_add(struct kezek_client *client, struct call *call);
-/* Takes the time, and begins that of the calls that were added since the last one. */
+/* Appends PENDING to the list. If it has no timeout of its own, it gets the client's timeout. */
+void kz_pending_add(struct kezek_client *client, struct pending_request *pending);
+/* Advances the client's clock, and starts the timeouts of the requests added since the last
+ * call. */
 void kz_pending_advance(struct kezek_client *client, uint64_t now_ms);
-/* Returns: the place in the list of the call that was sent in a MESSAGE with TAG, at or after AT;
- * NULL when there is none: it expired, say. */
-struct call **kz_pending_find(struct call **at, enum kz_message_type message, uint64_t tag);
-/* Takes the call at AT out of the list. */
-struct call *kz_pending_take(struct kezek_client *client, struct call **at);
-/* The node answered CALL, which is in the list, with CODE and did not do it. It is sent again after
- * RETRY_MS (0: soon). */
-void kz_pending_again(struct kezek_client *client, struct call *call, uint8_t code, const char *why,
-                      uint32_t retry_ms);
-/* Returns: the first call that is not sent; NULL when all are. */
-struct call *kz_pending_unsent(struct kezek_client *client);
-/* Sends the questions, and to a leader the changes. */
+/* Finds the request that was sent in a MESSAGE with TAG, searching from AT. Returns the link that
+ * points to it, or NULL if there is none, for example because it has timed out. */
+struct pending_request **kz_pending_find(struct pending_request **at, enum kz_message_type message,
+                                         uint64_t tag);
+/* Removes the request at AT from the list and returns it. */
+struct pending_request *kz_pending_take(struct kezek_client *client, struct pending_request **at);
+/* Schedules PENDING, which stays in the list, to be resent because the node responded with the
+ * temporary failure CODE. The delay is RETRY_MS, or a short default if that is 0. */
+void kz_pending_again(struct kezek_client *client, struct pending_request *pending, uint8_t code,
+                      const char *why, uint32_t retry_ms);
+/* Returns the first request that has not been sent, or NULL if all have been sent. */
+struct pending_request *kz_pending_unsent(struct kezek_client *client);
+/* Sends the pending queries and, if the node is the leader, the pending cluster changes. */
 void kz_pending_send(struct kezek_client *client);
 void kz_pending_on_closed(struct kezek_client *client);
 void kz_pending_expire(struct kezek_client *client);
 uint64_t kz_pending_deadline(const struct kezek_client *client);
-/* Ends all calls: with KEZEK_UNTRUSTED, as every node showed a key that is not known, or with
- * KEZEK_CLOSED. */
+/* Fails all pending requests. CODE is KEZEK_UNTRUSTED if every node presented an untrusted key, or
+ * KEZEK_CLOSED if the client is being destroyed. */
 void kz_pending_end(struct kezek_client *client, enum kezek_code code, const char *text);
 
 /* ---- answer_decode.c ---- */
 
-/* Brings FIELD of the struct FROM, an entry or what a node tells, into the member TO of a public
- * struct, which has SIZE bytes. Words are spelled, settings are true or false, texts end with a
- * zero. A text that is too long is cut at a character's end. */
+/* Copies FIELD from the struct FROM, which is an entry or a query result, to the member TO of a
+ * public struct. The member has SIZE bytes. Enum values become names, settings become booleans, and
+ * strings are NUL-terminated. A string that is too long is truncated at a character boundary. */
 void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size);
 
 /* ---- command_convert.c ---- */
 
-/* Makes the entry that COMMAND asks for. Its texts stay in COMMAND, and so does its `code` if that
- * is to be sent beside the entry. Returns: KEZEK_OK; KEZEK_USAGE with all fields that are missing
- * or wrong. */
+/* Converts COMMAND into the entry OUT, whose strings point into COMMAND. The `code` of COMMAND
+ * remains set only if it must be sent along with the entry. Returns KEZEK_OK, or KEZEK_USAGE with a
+ * message that lists all missing and invalid fields. */
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
                                  struct kezek_error *error);
 
 /* ---- family_code.c ---- */
 
-/* Reads a family's code from its digits. Returns: KEZEK_OK or KEZEK_USAGE. */
+/* Parses the digits of a family code. Returns KEZEK_OK, or KEZEK_USAGE if the code is invalid. */
 enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_SIZE],
                              struct kezek_error *error);
 
@@ -267,7 +299,7 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
 void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);
-/* The node does not let this client watch. */
+/* Ends the watch with KEZEK_REFUSED, because the node does not authorize this client to watch. */
 void kz_watch_refuse(struct kezek_client *client);
 void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *frame);
 

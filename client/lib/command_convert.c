@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A command as the caller has it (struct kezek_command) and as an entry. Both have the same fields
- * by the same names, so one table and the schema bring one into the other. */
+/* Converts between the public struct kezek_command and ledger entries. Both use the same field
+ * names, so the conversion needs only the schema and one table of member offsets. */
 #include "client/common/json/field_text.h"
 #include "client/lib/client.h"
 #include "statemachine/base/assert.h"
@@ -11,8 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define STRANGER_SIZE 64
-#define LIST_SIZE     512
+#define HINT_SIZE 64
+#define LIST_SIZE 512
 
 /* ---- Members ---- */
 
@@ -56,23 +56,24 @@ static const struct member *member_of(const struct kz_field *field)
 
 static bool is_zero(const struct kezek_command *command, const struct member *member)
 {
-    static const uint8_t zeros[sizeof command->name]; /* the largest member */
+    static const uint8_t zeros[sizeof command->name]; /* `name` is the largest member. */
 
     KZ_ASSERT(member->size <= sizeof zeros);
     return memcmp((const uint8_t *)command + member->offset, zeros, member->size) == 0;
 }
 
-/* Brings FIELD from MEMBER of the command into the entry. Returns: false when the entry can not
- * hold it. */
-static bool put(const struct kz_field *field, const struct member *member,
-                const struct kezek_command *command, struct kz_entry *entry)
+/* Copies FIELD from MEMBER of the command to the entry. Returns false if the entry cannot represent
+ * the value. */
+static bool copy_to_entry(const struct kz_field *field, const struct member *member,
+                          const struct kezek_command *command, struct kz_entry *entry)
 {
     const uint8_t *from = (const uint8_t *)command + member->offset;
     uint8_t *to = (uint8_t *)entry + field->offset;
 
     if (field->form == KZ_FIELD_TYPE_ENUM) {
-        const char *word = *(const char *const *)(const void *)from;
-        return word != NULL && kz_enum_name_find(field->words, word, strlen(word), to);
+        const char *enum_name = *(const char *const *)(const void *)from;
+        return enum_name != NULL &&
+               kz_enum_name_find(field->words, enum_name, strlen(enum_name), to);
     }
     if (field->form == KZ_FIELD_TYPE_TEXT) {
         const char *text = (const char *)from;
@@ -90,20 +91,20 @@ static bool put(const struct kz_field *field, const struct member *member,
     return field->form != KZ_FIELD_TYPE_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
 }
 
-/* Brings FIELD from the entry into the command. */
-static void take(const struct kz_field *field, const struct kz_entry *entry,
-                 struct kezek_command *command)
+/* Copies FIELD from the entry to the command. */
+static void copy_to_command(const struct kz_field *field, const struct kz_entry *entry,
+                            struct kezek_command *command)
 {
     const struct member *member = member_of(field);
     kz_contents_take(field, entry, (uint8_t *)command + member->offset, member->size);
 }
 
-/* ---- What a field may be ---- */
+/* ---- Error hints ---- */
 
-/* Writes what no eye sees in the VALUE of a field that only has ASCII: a Cyrillic letter that looks
- * like a Latin one. */
-static void describe_stranger(const struct kz_field *field, const char *value,
-                              char out[static STRANGER_SIZE])
+/* Writes a hint that names the first non-ASCII character in VALUE, if FIELD allows only ASCII. This
+ * exposes a Cyrillic letter that looks like a Latin one. OUT is empty if there is no hint. */
+static void describe_non_ascii(const struct kz_field *field, const char *value,
+                               char out[static HINT_SIZE])
 {
     size_t begin = 0;
     size_t size = 1;
@@ -115,20 +116,21 @@ static void describe_stranger(const struct kz_field *field, const char *value,
     if (!kz_utf8_is_text(value, strlen(value))) return;
     while ((value[begin + size] & 0xc0) == 0x80)
         size++;
-    (void)snprintf(out, STRANGER_SIZE, "; its \"%.*s\" is a letter of another alphabet", (int)size,
+    (void)snprintf(out, HINT_SIZE, "; \"%.*s\" is a letter of another alphabet", (int)size,
                    value + begin);
 }
 
-/* ---- From text ---- */
+/* ---- Setting a field from a string ---- */
 
-/* Finds the type's number. Returns: KEZEK_OK, or KEZEK_USAGE when clients write no such entry. */
+/* Looks up the number of the command's entry type. Returns KEZEK_OK, or KEZEK_USAGE if the type is
+ * unknown or clients cannot submit it. */
 static enum kezek_code find_type(const struct kezek_command *command, uint8_t *out_type,
                                  struct kezek_error *error)
 {
     const char *type = command->type == NULL ? "" : command->type;
 
     if (!kz_enum_name_find(&kz_entry_type_words, type, strlen(type), out_type)) {
-        return kz_fail(error, KEZEK_USAGE, "\"%s\" is no type of entry", type);
+        return kz_fail(error, KEZEK_USAGE, "\"%s\" is not an entry type", type);
     }
     if (kz_type_is_clock(*out_type) || kz_type_is_cluster(*out_type)) {
         return kz_fail(error, KEZEK_USAGE, "only the cluster writes entries of type \"%s\"", type);
@@ -156,20 +158,19 @@ enum kezek_code kezek_command_set(struct kezek_command *command, const char *nam
     const struct kz_field *field = &schema->fields[i];
     if (!kz_field_parse(field, value, strlen(value), &entry) || !kz_field_in_range(field, &entry)) {
         char allowed[KZ_ALLOWED_SIZE];
-        char stranger[STRANGER_SIZE];
+        char hint[HINT_SIZE];
         kz_field_describe(field, allowed);
-        describe_stranger(field, value, stranger);
-        return kz_fail(error, KEZEK_USAGE, "%s: %s, not \"%.48s\"%s", name, allowed, value,
-                       stranger);
+        describe_non_ascii(field, value, hint);
+        return kz_fail(error, KEZEK_USAGE, "%s: %s, not \"%.48s\"%s", name, allowed, value, hint);
     }
-    take(field, &entry, command);
+    copy_to_command(field, &entry, command);
     command->given |= 1u << i;
     return KEZEK_OK;
 }
 
-/* ---- To an entry ---- */
+/* ---- Converting a command to an entry ---- */
 
-/* Names of fields, as many as fit. */
+/* A comma-separated list of field names for an error message. It is truncated when it is full. */
 struct list {
     char text[LIST_SIZE];
     size_t size;
@@ -177,21 +178,22 @@ struct list {
 
 static void add(struct list *list, const char *name, const char *allowed)
 {
-    size_t room = LIST_SIZE - list->size;
-    int size = snprintf(list->text + list->size, room, "%s%s%s%s", list->size == 0 ? "" : ", ",
+    size_t capacity = LIST_SIZE - list->size;
+    int size = snprintf(list->text + list->size, capacity, "%s%s%s%s", list->size == 0 ? "" : ", ",
                         name, allowed[0] == '\0' ? "" : ": ", allowed);
-    list->size = (size_t)size < room ? list->size + (size_t)size : LIST_SIZE - 1;
+    list->size = (size_t)size < capacity ? list->size + (size_t)size : LIST_SIZE - 1;
 }
 
-/* Fills OUT with the fields of COMMAND. Returns: KEZEK_OK; KEZEK_USAGE with all that are wrong. */
+/* Copies the fields of COMMAND to OUT. Returns KEZEK_OK, or KEZEK_USAGE with a message that lists
+ * all invalid fields. */
 static enum kezek_code fill(const struct kezek_command *command, struct kz_entry *out,
                             struct kezek_error *error)
 {
     struct list missing = {.size = 0};
-    struct list wrong = {.size = 0};  /* out of its range */
-    struct list others = {.size = 0}; /* set, and no field of the type */
+    struct list wrong = {.size = 0};  /* Fields that are out of range. */
+    struct list others = {.size = 0}; /* Members that are set but do not belong to the type. */
     const struct kz_schema *schema = kz_schema_of(out->type);
-    uint64_t fields = 0; /* bit N: members[N] is one */
+    uint64_t fields = 0; /* Bit N is set if members[N] is a field of the type. */
 
     for (unsigned i = 0; i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
@@ -200,7 +202,7 @@ static enum kezek_code fill(const struct kezek_command *command, struct kz_entry
         fields |= UINT64_C(1) << (member - members);
         if ((command->given & 1u << i) == 0 && is_zero(command, member)) {
             if (!field->optional) add(&missing, field->name, "");
-        } else if (!put(field, member, command, out) || !kz_field_in_range(field, out)) {
+        } else if (!copy_to_entry(field, member, command, out) || !kz_field_in_range(field, out)) {
             kz_field_describe(field, allowed);
             add(&wrong, field->name, allowed);
         }
@@ -218,7 +220,7 @@ static enum kezek_code fill(const struct kezek_command *command, struct kz_entry
                    others.text);
 }
 
-/* Looks at fields that are right by themselves and not together. */
+/* Checks the constraints between the fields of an `actor` entry. */
 static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct kezek_error *error)
 {
     bool needs_kindergarten = actor->role == KZ_ROLE_KINDERGARTEN;
@@ -226,16 +228,17 @@ static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct k
     if (needs_kindergarten != (actor->kindergarten != 0)) {
         return kz_fail(error, KEZEK_USAGE, "kindergarten: %s",
                        needs_kindergarten
-                           ? "the role kindergarten needs the number of one"
-                           : "it goes with the role kindergarten, and with no other");
+                           ? "the role kindergarten requires a kindergarten number"
+                           : "this field is allowed only with the role kindergarten");
     }
     if (!kz_actor_lacks_key(actor)) return KEZEK_OK;
     return kz_fail(error, KEZEK_USAGE,
-                   "key_hash: every role but none needs a key. `kezek key show` prints the 64 "
-                   "digits of yours; another person types it and tells you theirs");
+                   "key_hash: every role except none requires a key. The key's owner can print its "
+                   "64-digit hash with `kezek key show`");
 }
 
-/* One of the two hours may be as it was, so both are told. */
+/* Checks that the morning is before the evening. The message shows both times, because the user may
+ * have changed only one of them. */
 static enum kezek_code check_policy(const struct kz_policy_fields *policy,
                                     struct kezek_error *error)
 {
@@ -246,11 +249,12 @@ static enum kezek_code check_policy(const struct kz_policy_fields *policy,
     kz_hour_format(policy->morning, morning);
     kz_hour_format(policy->evening, evening);
     return kz_fail(error, KEZEK_USAGE,
-                   "the morning, %s, is to be earlier in the day than the evening, %s", morning,
+                   "the morning, %s, must be earlier in the day than the evening, %s", morning,
                    evening);
 }
 
-/* A family's code is stored as a hash, or sent beside what the family does. */
+/* Applies the command's family code. Depending on TYPE, the code is either replaced by its hash in
+ * `secret_hash`, or validated and kept to be sent along with the record. */
 static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
                                 struct kezek_error *error)
 {
@@ -291,7 +295,7 @@ enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry 
     return type == KZ_ACTOR ? check_actor(&out->actor_entry, error) : KEZEK_OK;
 }
 
-/* ---- From an entry ---- */
+/* ---- Converting an entry to a command ---- */
 
 enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_command *out_command,
                                  struct kezek_error *error)
@@ -304,7 +308,7 @@ enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_c
     if (code != KEZEK_OK) return code;
     if (kz_record_decode(given->record, given->size, &entry) != KZ_OK) {
         return kz_fail(error, KEZEK_PROTOCOL,
-                       "entry %" PRIu64 " is of a later version than libkezek %s knows",
+                       "entry %" PRIu64 " has a newer format than libkezek %s supports",
                        given->index, kezek_version());
     }
     size_t size = command.size;
@@ -318,7 +322,7 @@ enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_c
     for (unsigned i = 0; !kz_type_is_cluster(entry.type) && i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
         if (!kz_field_is_given(field, &entry)) continue;
-        take(field, &entry, &command);
+        copy_to_command(field, &entry, &command);
         command.given |= 1u << i;
     }
     memcpy(out_command, &command, size < sizeof command ? size : sizeof command);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A host name is looked up on a thread that nobody waits for, as a name server may be silent for
- * half a minute. The thread says what it found to a pair of sockets, and ends. If nobody listens
- * any more, it ends too. */
+/* Concurrent TCP connection attempts. Each host name is resolved on a detached thread, because a
+ * name server can take half a minute to respond. The thread sends its result through a socket pair
+ * and exits, even if the attempt has been cancelled in the meantime. */
 #include "client/lib/dial.h"
 
 #include <errno.h>
@@ -17,23 +17,23 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-struct found {
-    int failure; /* of getaddrinfo(), 0: none */
+struct resolved {
+    int failure; /* The error code of getaddrinfo(), or 0 on success. */
     socklen_t size;
     struct sockaddr_storage address;
 };
 
 struct lookup {
-    int handle; /* where it is said */
+    int handle; /* The socket to which the thread sends the result. */
     unsigned turn;
     char address[KEZEK_ADDRESS_SIZE];
 };
 
-/* ---- Looking names up ---- */
+/* ---- Name resolution ---- */
 
-/* Finds ADDRESS, "host:port" or "[host]:port". TURN: which of several is wanted (localhost has ::1
- * and 127.0.0.1). */
-static void find(const char *address, unsigned turn, int flags, struct found *out)
+/* Resolves ADDRESS, which is "host:port" or "[host]:port". If the host has several IP addresses, as
+ * localhost has ::1 and 127.0.0.1, TURN selects one of them in round-robin order. */
+static void resolve(const char *address, unsigned turn, int flags, struct resolved *out)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = flags};
     struct addrinfo *all = NULL;
@@ -41,12 +41,12 @@ static void find(const char *address, unsigned turn, int flags, struct found *ou
     const char *colon = strrchr(address, ':');
     int size = (int)(colon - address);
 
-    if (size >= 2 && address[0] == '[' && colon[-1] == ']') { /* [::1]:7000 */
+    if (size >= 2 && address[0] == '[' && colon[-1] == ']') { /* IPv6, as in [::1]:7000. */
         address++;
         size -= 2;
     }
     (void)snprintf(host, sizeof host, "%.*s", size, address);
-    *out = (struct found){.failure = getaddrinfo(host, colon + 1, &hints, &all)};
+    *out = (struct resolved){.failure = getaddrinfo(host, colon + 1, &hints, &all)};
     if (out->failure != 0) return;
     const struct addrinfo *chosen = all;
     for (; turn > 0; turn--)
@@ -56,21 +56,21 @@ static void find(const char *address, unsigned turn, int flags, struct found *ou
     freeaddrinfo(all);
 }
 
-static void *run(void *context)
+static void *run_resolver(void *context)
 {
     struct lookup *lookup = context;
-    struct found found;
+    struct resolved resolved;
 
-    find(lookup->address, lookup->turn, 0, &found);
-    (void)send(lookup->handle, &found, sizeof found, MSG_NOSIGNAL);
+    resolve(lookup->address, lookup->turn, 0, &resolved);
+    (void)send(lookup->handle, &resolved, sizeof resolved, MSG_NOSIGNAL);
     (void)close(lookup->handle);
     free(lookup);
     return NULL;
 }
 
-/* Starts a thread that takes none of the program's signals, and says to HANDLE what it found.
- * Returns: 0 or an errno. */
-static int start(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsigned turn)
+/* Starts a resolver thread, which blocks all signals and sends its result to HANDLE. Returns 0 or
+ * an errno value. */
+static int start_resolver(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsigned turn)
 {
     pthread_t thread;
     sigset_t all;
@@ -82,7 +82,7 @@ static int start(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsi
     memcpy(lookup->address, address, sizeof lookup->address);
     (void)sigfillset(&all);
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    int failure = pthread_create(&thread, NULL, run, lookup);
+    int failure = pthread_create(&thread, NULL, run_resolver, lookup);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (failure == 0)
         (void)pthread_detach(thread);
@@ -91,67 +91,71 @@ static int start(int handle, const char address[static KEZEK_ADDRESS_SIZE], unsi
     return failure;
 }
 
-/* ---- The steps of a dial. Each returns NULL, or why it failed; then the caller drops it ---- */
+/* ---- The steps of an attempt. Each returns NULL, or an error message if the attempt failed
+ * ---- */
 
-static const char *await(const struct kz_dials *dials, struct kz_dial *dial, uint32_t events)
+static const char *add_to_epoll(const struct kz_dials *dials, struct kz_dial *dial, uint32_t events)
 {
     struct epoll_event event = {.events = events, .data.ptr = dial};
     return epoll_ctl(dials->events, EPOLL_CTL_ADD, dial->handle, &event) == 0 ? NULL
                                                                               : strerror(errno);
 }
 
-/* Its handle is readable when the name was looked up. */
+/* Starts resolving the host name. The attempt's handle becomes readable when the result is
+ * ready. */
 static const char *look_up(const struct kz_dials *dials, struct kz_dial *dial)
 {
     int pair[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) != 0) return strerror(errno);
 
     dial->handle = pair[0];
-    int failure = start(pair[1], dial->address, dials->turn);
-    if (failure == 0) return await(dials, dial, EPOLLIN);
+    int failure = start_resolver(pair[1], dial->address, dials->turn);
+    if (failure == 0) return add_to_epoll(dials, dial, EPOLLIN);
     (void)close(pair[1]);
     return strerror(failure);
 }
 
-/* Its handle is writable when it is connected, or has failed. */
+/* Starts connecting. The attempt's handle becomes writable when it has connected or failed. */
 static const char *connect_to(const struct kz_dials *dials, struct kz_dial *dial,
-                              const struct found *found)
+                              const struct resolved *resolved)
 {
     int on = 1;
 
     dial->is_looked_up = true;
-    dial->handle = socket(found->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    dial->handle =
+        socket(resolved->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (dial->handle < 0) return strerror(errno);
     (void)setsockopt(dial->handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    if (connect(dial->handle, (const struct sockaddr *)&found->address, found->size) != 0 &&
+    if (connect(dial->handle, (const struct sockaddr *)&resolved->address, resolved->size) != 0 &&
         errno != EINPROGRESS)
         return strerror(errno);
-    return await(dials, dial, EPOLLOUT);
+    return add_to_epoll(dials, dial, EPOLLOUT);
 }
 
-/* Its name was looked up: connects. */
-static const char *go_on(const struct kz_dials *dials, struct kz_dial *dial)
+/* Reads the resolver thread's result and starts connecting. */
+static const char *connect_after_lookup(const struct kz_dials *dials, struct kz_dial *dial)
 {
-    struct found found;
+    struct resolved resolved;
 
-    if (recv(dial->handle, &found, sizeof found, MSG_DONTWAIT) != sizeof found)
-        return "the name could not be looked up";
-    if (found.failure != 0) return gai_strerror(found.failure);
+    if (recv(dial->handle, &resolved, sizeof resolved, MSG_DONTWAIT) != sizeof resolved)
+        return "cannot resolve the host name";
+    if (resolved.failure != 0) return gai_strerror(resolved.failure);
     (void)close(dial->handle);
-    return connect_to(dials, dial, &found);
+    return connect_to(dials, dial, &resolved);
 }
 
-/* Its connecting has ended. */
-static const char *trouble_of(const struct kz_dial *dial)
+/* Returns the error of a finished connect(), or NULL if it succeeded. */
+static const char *connect_error(const struct kz_dial *dial)
 {
-    int trouble = 0;
-    socklen_t size = sizeof trouble;
+    int socket_error = 0;
+    socklen_t size = sizeof socket_error;
 
-    if (getsockopt(dial->handle, SOL_SOCKET, SO_ERROR, &trouble, &size) != 0) trouble = errno;
-    return trouble == 0 ? NULL : strerror(trouble);
+    if (getsockopt(dial->handle, SOL_SOCKET, SO_ERROR, &socket_error, &size) != 0)
+        socket_error = errno;
+    return socket_error == 0 ? NULL : strerror(socket_error);
 }
 
-/* ---- All dials ---- */
+/* ---- The set of attempts ---- */
 
 static void drop(struct kz_dials *dials, struct kz_dial *dial)
 {
@@ -162,7 +166,7 @@ static void drop(struct kz_dials *dials, struct kz_dial *dial)
 
 const char *kz_dials_begin(struct kz_dials *dials, const char *address)
 {
-    struct found found;
+    struct resolved resolved;
     struct kz_dial *dial = dials->dials;
 
     while (dial->address[0] != '\0')
@@ -170,9 +174,9 @@ const char *kz_dials_begin(struct kz_dials *dials, const char *address)
     *dial = (struct kz_dial){.handle = -1};
     (void)snprintf(dial->address, sizeof dial->address, "%s", address);
     dials->count++;
-    find(address, 0, AI_NUMERICHOST | AI_NUMERICSERV, &found);
+    resolve(address, 0, AI_NUMERICHOST | AI_NUMERICSERV, &resolved);
     const char *reason =
-        found.failure == 0 ? connect_to(dials, dial, &found) : look_up(dials, dial);
+        resolved.failure == 0 ? connect_to(dials, dial, &resolved) : look_up(dials, dial);
     if (reason != NULL) drop(dials, dial);
     return reason;
 }
@@ -184,11 +188,11 @@ bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial)
     while (dials->count > 0 && epoll_wait(dials->events, &event, 1, 0) == 1) {
         struct kz_dial *dial = event.data.ptr;
         bool was_connecting = dial->is_looked_up;
-        dial->reason = was_connecting ? trouble_of(dial) : go_on(dials, dial);
+        dial->reason = was_connecting ? connect_error(dial) : connect_after_lookup(dials, dial);
         if (dial->reason == NULL && !was_connecting) continue;
 
         *out_dial = *dial;
-        if (dial->reason == NULL) dial->handle = -1; /* it is the caller's */
+        if (dial->reason == NULL) dial->handle = -1; /* The caller now owns the socket. */
         drop(dials, dial);
         if (dial->reason != NULL) out_dial->handle = -1;
         dials->turn += dial->reason != NULL && dials->count == 0;

@@ -1,33 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* TCP for the blocking wrapper: connects to several addresses at once, and waits for none. */
+/* Non-blocking TCP connection attempts to several addresses at once, for use by blocking.c. */
 #ifndef KZ_LIB_DIAL_H
 #define KZ_LIB_DIAL_H
 
 #include "client/lib/client.h"
 
-/* One address: its host name is looked up, or the connection is on its way. */
+/* A connection attempt to one address. It first resolves the host name, and then connects. */
 struct kz_dial {
     int handle;
     bool is_looked_up;
     char address[KEZEK_ADDRESS_SIZE];
-    const char *reason; /* why it failed, static; NULL: it has not */
+    const char *reason; /* A static string that says why the attempt failed, or NULL. */
 };
 
 struct kz_dials {
-    int events; /* an epoll of the caller: readable when one of them has come to an end */
+    /* The caller's epoll descriptor. It becomes readable when an attempt makes progress. */
+    int events;
     unsigned count;
-    unsigned turn; /* of a host's addresses (localhost has ::1 and 127.0.0.1) */
+    /* A counter that selects among a host's IP addresses, such as ::1 and 127.0.0.1 for
+     * localhost. */
+    unsigned turn;
     struct kz_dial dials[ENDPOINTS_MAX];
 };
 
-/* Begins to connect to ADDRESS, "host:port". Returns: NULL, or why it can not be (static). */
+/* Starts connecting to ADDRESS, which is "host:port". Returns NULL on success, or a static error
+ * message. */
 const char *kz_dials_begin(struct kz_dials *dials, const char *address);
 
-/* Takes the next one that has come to an end. Its handle is -1 if it failed, else a socket, the
- * caller's from now on, which stays in `events`. Returns: false when none has. */
+/* Moves the next finished attempt to OUT_DIAL, or returns false if none has finished. The attempt's
+ * handle is -1 if it failed. Otherwise it is a connected socket, which now belongs to the caller
+ * and remains registered in `events`. */
 bool kz_dials_take(struct kz_dials *dials, struct kz_dial *out_dial);
 
-/* Gives up all that are left. */
+/* Cancels all remaining attempts. */
 void kz_dials_end(struct kz_dials *dials);
 
 #endif

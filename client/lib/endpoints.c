@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which node to connect to next: the leader when it is known, else the endpoints in turn. */
+/* Selects the node to connect to next, and the time of the attempt. The client goes to the leader
+ * if it was redirected there, and otherwise tries the endpoints in turn. */
 #include "client/lib/client.h"
 
 #include <string.h>
 
-#define PATIENCE_MS      2000 /* for the first connection, from the dialing to the greeting */
-#define BACKOFF_FIRST_MS 20
-#define BACKOFF_MAX_MS   500
-#define DOUBLINGS_MAX    5
-#define REDIRECT_MS      50 /* from one redirect to the next */
+#define CONNECT_TIMEOUT_MS 2000 /* The initial timeout from connecting until WELCOME. */
+#define BACKOFF_FIRST_MS   20
+#define BACKOFF_MAX_MS     500
+#define DOUBLINGS_MAX      5
+#define REDIRECT_MS        50 /* The minimum interval between two redirects. */
 
 void kz_endpoints_take_known(struct kezek_client *client)
 {
@@ -25,9 +26,9 @@ void kz_endpoints_take_known(struct kezek_client *client)
     client->useless = 0;
 }
 
-/* Takes the next endpoint that may be of use and was not named yet. Returns: false: there is none.
- */
-static bool take(struct kezek_client *client)
+/* Selects the next endpoint that has not failed and is not yet part of the current attempt. Returns
+ * false if there is none. */
+static bool select_next(struct kezek_client *client)
 {
     for (unsigned i = 0; i < client->endpoint_count; i++) {
         unsigned at = (client->endpoint + i) % client->endpoint_count;
@@ -40,32 +41,33 @@ static bool take(struct kezek_client *client)
     return false;
 }
 
-/* Takes the first address of a new attempt: the leader's when a node named it. */
-static void take_first(struct kezek_client *client)
+/* Selects the first address of a new attempt. After a redirect, this is the leader's address. */
+static void select_first(struct kezek_client *client)
 {
     client->was_redirected = client->redirect[0] != '\0';
     client->named = 0;
     if (client->was_redirected) {
         memcpy(client->address, client->redirect, KEZEK_ADDRESS_SIZE);
         client->redirect[0] = '\0';
-    } else if (!take(client)) {
+    } else if (!select_next(client)) {
         client->settles = true;
         client->is_looking = false;
         client->useless = 0;
-        (void)take(client);
+        (void)select_next(client);
     }
 }
 
-/* Returns: how long the I/O may take from connecting to the node's greeting. */
-static uint64_t patience_ms(const struct kezek_client *client)
+/* Returns the time that an attempt may take from connecting until WELCOME arrives. */
+static uint64_t connect_timeout_ms(const struct kezek_client *client)
 {
-    uint64_t half = client->options.timeout_ms / 2; /* a silent node leaves time for another one */
-    uint64_t patience = half < PATIENCE_MS ? half : PATIENCE_MS;
+    uint64_t half = client->options.timeout_ms / 2; /* Leaves time to try a second node. */
+    uint64_t timeout = half < CONNECT_TIMEOUT_MS ? half : CONNECT_TIMEOUT_MS;
 
-    /* Perhaps the way is long: then each connection gets twice the time of the one before. */
-    for (unsigned i = 0; i < client->late && patience < client->options.timeout_ms; i++)
-        patience *= 2;
-    return patience < client->options.timeout_ms ? patience : client->options.timeout_ms;
+    /* The network may be slow, so each attempt that times out doubles the timeout of the next
+     * one. */
+    for (unsigned i = 0; i < client->late && timeout < client->options.timeout_ms; i++)
+        timeout *= 2;
+    return timeout < client->options.timeout_ms ? timeout : client->options.timeout_ms;
 }
 
 void kezek_client_race(struct kezek_client *client)
@@ -80,14 +82,14 @@ enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[
         client->phase = PHASE_CLOSED;
         return KEZEK_WANT_CLOSE;
     }
-    bool takes_more = client->phase == PHASE_CONNECTING && client->races && !client->was_redirected;
+    bool wants_more = client->phase == PHASE_CONNECTING && client->races && !client->was_redirected;
     if (client->phase == PHASE_IDLE && client->now_ms >= client->until_ms) {
-        take_first(client);
+        select_first(client);
         client->phase = PHASE_CONNECTING;
         client->dialing = 0;
         client->dialed_ms = client->now_ms;
-        client->until_ms = client->now_ms + patience_ms(client);
-    } else if (!takes_more || !take(client)) {
+        client->until_ms = client->now_ms + connect_timeout_ms(client);
+    } else if (!wants_more || !select_next(client)) {
         return KEZEK_WANT_NOTHING;
     }
     client->dialing++;
@@ -95,8 +97,9 @@ enum kezek_want kezek_client_want(struct kezek_client *client, char out_address[
     return KEZEK_WANT_CONNECT;
 }
 
-/* Returns: which endpoint has the present address; their count if none has. */
-static unsigned find_present(const struct kezek_client *client)
+/* Returns the index of the endpoint with the current address, or `endpoint_count` if there is
+ * none. */
+static unsigned find_current(const struct kezek_client *client)
 {
     unsigned at = 0;
     while (at < client->endpoint_count && strcmp(client->endpoints[at], client->address) != 0)
@@ -106,19 +109,19 @@ static unsigned find_present(const struct kezek_client *client)
 
 void kz_endpoints_failed(struct kezek_client *client)
 {
-    unsigned at = find_present(client);
+    unsigned at = find_current(client);
     if (at < client->endpoint_count) client->useless |= 1U << at;
 }
 
 void kz_endpoints_prefer_present(struct kezek_client *client)
 {
-    unsigned at = find_present(client);
+    unsigned at = find_current(client);
     if (at < client->endpoint_count) client->endpoint = at;
 }
 
 static uint64_t backoff_ms(const struct kezek_client *client)
 {
-    /* The first round over all endpoints is at once: one of them is likely to be alive. */
+    /* The first round over all endpoints has no delay, because one of them is probably up. */
     unsigned rounds = client->failures / client->endpoint_count;
     if (rounds == 0) return 0;
 
@@ -132,7 +135,8 @@ void kz_endpoints_schedule(struct kezek_client *client)
         client->until_ms = client->now_ms + backoff_ms(client);
         return;
     }
-    /* At once, but between elections two nodes may each name the other for a while. */
+    /* A redirect is normally followed at once. Redirects are rate-limited because, around an
+     * election, two nodes may each name the other as the leader for a while. */
     uint64_t earliest = client->redirected_ms + REDIRECT_MS;
     client->until_ms = client->now_ms > earliest ? client->now_ms : earliest;
     client->redirected_ms = client->until_ms;

@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Error reporting, the library's version, and the copying of structs that begin with their size. */
 #include "client/lib/client.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#define RETRY_MS  1000 /* when no node says */
-#define SIZED_MAX 4096 /* more is no size of ours */
+#define RETRY_MS  1000 /* The retry delay if the node does not suggest one. */
+#define SIZED_MAX 4096 /* A larger `size` member cannot be that of a libkezek struct. */
 
-#define TEXT(number)  #number
-#define WORDS(number) TEXT(number)
-#define VERSION \
-    WORDS(KEZEK_VERSION_MAJOR) "." WORDS(KEZEK_VERSION_MINOR) "." WORDS(KEZEK_VERSION_PATCH)
+#define TEXT(number)          #number
+#define EXPANDED_TEXT(number) TEXT(number)
+#define VERSION                        \
+    EXPANDED_TEXT(KEZEK_VERSION_MAJOR) \
+    "." EXPANDED_TEXT(KEZEK_VERSION_MINOR) "." EXPANDED_TEXT(KEZEK_VERSION_PATCH)
 
 const char *kezek_version(void)
 {
@@ -20,8 +22,8 @@ const char *kezek_version(void)
 
 uint32_t kz_retry_ms(enum kezek_code code)
 {
-    bool helps = code == KEZEK_BUSY || code == KEZEK_UNAVAILABLE || code == KEZEK_UNKNOWN;
-    return helps ? RETRY_MS : 0;
+    bool is_retryable = code == KEZEK_BUSY || code == KEZEK_UNAVAILABLE || code == KEZEK_UNKNOWN;
+    return is_retryable ? RETRY_MS : 0;
 }
 
 const char *kz_why(uint8_t reason)
@@ -31,7 +33,7 @@ const char *kz_why(uint8_t reason)
 
 enum kezek_code kz_fail_null(struct kezek_error *error)
 {
-    return kz_fail(error, KEZEK_USAGE, "an argument is NULL that must not be");
+    return kz_fail(error, KEZEK_USAGE, "a required argument is NULL");
 }
 
 enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const char *format, ...)
@@ -53,14 +55,15 @@ enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct 
     memcpy(&given_size, given, sizeof given_size);
     if (given_size < sizeof given_size || given_size > SIZED_MAX) {
         return kz_fail(error, KEZEK_USAGE,
-                       "a struct's size is %zu: begin it with its size, {sizeof options, …}",
+                       "a struct's size is %zu, which is invalid; set its first member, as in "
+                       "{.size = sizeof options, …}",
                        given_size);
     }
     const uint8_t *bytes = given;
     for (size_t i = size; i < given_size; i++) {
         if (bytes[i] == 0) continue;
-        return kz_fail(error, KEZEK_USAGE, "something is set that libkezek %s does not know yet",
-                       kezek_version());
+        return kz_fail(error, KEZEK_USAGE,
+                       "a struct member is set that libkezek %s does not support", kezek_version());
     }
     memset(out, 0, size);
     memcpy(out, given, given_size < size ? given_size : size);

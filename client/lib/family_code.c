@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Request ids and families' codes. Both are 16 random bytes. People see a code as 40 digits:
+/* Generates request ids and family codes, and converts family codes to and from digits. Both are 16
+ * random bytes. A family code is shown to people as 40 decimal digits:
  *
- *   digits 1 to 39   the bytes as one number, the first byte the highest
- *   digit 40         Damm's check digit: every single wrong digit and every swap of two neighbours
- *                    is found */
+ *   digits 1 to 39   The bytes as one big-endian number.
+ *   digit 40         A Damm check digit, which detects every single wrong digit and every swap
+ *                    of two adjacent digits.
+ */
 #include "client/lib/client.h"
 
 #include "log/merkle/sha256.h"
@@ -14,7 +16,8 @@
 
 #define DIGITS 40
 
-/* Returns: the check digit of COUNT digits; 0 when the last of them is their check digit. */
+/* Returns the check digit of COUNT digits. The result is 0 if the last digit is the correct check
+ * digit of the digits before it. */
 static unsigned check_digit(const uint8_t *digits, unsigned count)
 {
     static const uint8_t table[10][10] = {
@@ -30,7 +33,7 @@ static unsigned check_digit(const uint8_t *digits, unsigned count)
     return interim;
 }
 
-/* Divides the number in BYTES by 10. Returns: the remainder. */
+/* Divides the number in BYTES by 10 and returns the remainder. */
 static uint8_t take_digit(uint8_t bytes[static KZ_CODE_SIZE])
 {
     unsigned rest = 0;
@@ -42,7 +45,7 @@ static uint8_t take_digit(uint8_t bytes[static KZ_CODE_SIZE])
     return (uint8_t)rest;
 }
 
-/* Multiplies the number in BYTES by 10 and adds DIGIT. Returns: false when it is too large. */
+/* Multiplies the number in BYTES by 10 and adds DIGIT. Returns false on overflow. */
 static bool add_digit(uint8_t bytes[static KZ_CODE_SIZE], uint8_t digit)
 {
     unsigned carry = digit;
@@ -54,12 +57,12 @@ static bool add_digit(uint8_t bytes[static KZ_CODE_SIZE], uint8_t digit)
     return carry == 0;
 }
 
-/* Each id is drawn anew from the system, so a process that was forked draws others. */
+/* Each id comes directly from the kernel, so a forked process never repeats its parent's ids. */
 enum kezek_code kezek_draw_request(uint8_t out_request[16], struct kezek_error *error)
 {
     if (out_request == NULL) return kz_fail_null(error);
     if (getrandom(out_request, KZ_ID_SIZE, 0) == KZ_ID_SIZE) return KEZEK_OK;
-    return kz_fail(error, KEZEK_UNAVAILABLE, "no random numbers from the system: %s",
+    return kz_fail(error, KEZEK_UNAVAILABLE, "cannot get random numbers from the system: %s",
                    strerror(errno));
 }
 
@@ -69,7 +72,7 @@ enum kezek_code kezek_draw_code(char out_digits[KEZEK_CODE_SIZE], struct kezek_e
     uint8_t digits[DIGITS];
 
     if (out_digits == NULL) return kz_fail_null(error);
-    enum kezek_code code = kezek_draw_request(bytes, error); /* as many random bytes */
+    enum kezek_code code = kezek_draw_request(bytes, error); /* A code has the size of an id. */
     if (code != KEZEK_OK) return code;
     for (unsigned i = DIGITS - 1; i-- > 0;)
         digits[i] = take_digit(bytes);
@@ -94,7 +97,7 @@ enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_
         digits[count++] = (uint8_t)(*text - '0');
     }
     if (count != DIGITS || *text != '\0')
-        return kz_fail(error, KEZEK_USAGE, "code: it has 40 digits");
+        return kz_fail(error, KEZEK_USAGE, "code: a family code must have 40 digits");
     for (unsigned i = 0; i < DIGITS - 1; i++)
         fits = fits && add_digit(bytes, digits[i]);
     if (!fits || check_digit(digits, DIGITS) != 0) {

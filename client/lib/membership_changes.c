@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Changes of the members and the leader that wait. A change names what is wanted, so it may be sent
- * again at any time; one that was sent and not answered in time may hold or not. */
+/* Pending changes to the cluster's membership, leader and clock. A change is idempotent, so it can
+ * be resent at any time. If a change was sent but timed out, it may or may not have taken
+ * effect. */
 #include "client/common/protocol/membership_messages.h"
 #include "client/lib/client.h"
 
@@ -9,28 +10,29 @@
 #include <string.h>
 
 struct change {
-    struct call call;
+    struct pending_request pending;
     kezek_changed_callback callback;
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1]; /* of the node: why it does not hold so far */
+    /* The node's latest message about why the change has not been made. */
+    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1];
     uint8_t frame[KZ_CHANGE_FRAME_SIZE_MAX];
 };
 
-/* Tells what became of CHANGE, which is in no list, and frees it. */
-static void give(struct change *change, struct kezek_changed *changed)
+/* Passes the outcome to the callback and frees CHANGE, which must already be out of the list. */
+static void complete(struct change *change, struct kezek_changed *changed)
 {
     changed->retry_ms = kz_retry_ms(changed->code);
-    if (!change->call.cancelled) change->callback(change->call.data, changed);
+    if (!change->pending.cancelled) change->callback(change->pending.data, changed);
     free(change);
 }
 
-static void fail(struct call *call, enum kezek_code code, const char *text)
+static void fail(struct pending_request *pending, enum kezek_code code, const char *text)
 {
     struct kezek_changed changed = {.code = code};
     (void)snprintf(changed.text, sizeof changed.text, "%s", text);
-    give((struct change *)call, &changed);
+    complete((struct change *)pending, &changed);
 }
 
-/* Returns: whether WHAT goes with addresses. */
+/* Returns true if a change of the kind WHAT includes the node's addresses. */
 static bool has_addresses(enum kezek_change_what what)
 {
     return what == KEZEK_MEMBER_ADD || what == KEZEK_MEMBER_UPDATE || what == KEZEK_MEMBER_FIND;
@@ -39,14 +41,15 @@ static bool has_addresses(enum kezek_change_what what)
 static enum kezek_code check(const struct kezek_change *wanted, struct kezek_error *error)
 {
     if (wanted->what < KEZEK_MEMBER_ADD || wanted->what > KEZEK_MEMBER_FIND) {
-        return kz_fail(error, KEZEK_USAGE, "no change has the number %d", (int)wanted->what);
+        return kz_fail(error, KEZEK_USAGE, "unknown kind of change: %d", (int)wanted->what);
     }
     if (wanted->what == KEZEK_CLOCK_ACCEPT) {
-        if (wanted->node != 0) return kz_fail(error, KEZEK_USAGE, "the clock is no node's");
+        if (wanted->node != 0)
+            return kz_fail(error, KEZEK_USAGE, "the node must be 0 for KEZEK_CLOCK_ACCEPT");
         return KEZEK_OK;
     }
     if (wanted->node == 0 || wanted->node > INT64_MAX) {
-        return kz_fail(error, KEZEK_USAGE, "a node's number is at least 1");
+        return kz_fail(error, KEZEK_USAGE, "a node id must be at least 1");
     }
     if (!has_addresses(wanted->what)) return KEZEK_OK;
 
@@ -85,46 +88,47 @@ enum kezek_code kezek_client_change(struct kezek_client *client, const struct ke
     uint64_t tag = client->next_tag++;
     kz_change_encode(&writer, tag, &message);
     change->callback = callback;
-    change->call = (struct call){.message = KZ_MESSAGE_CHANGE,
-                                 .tag = tag,
-                                 .version = message.what >= KZ_CHANGE_UPDATE ? 2 : 1,
-                                 .timeout_ms = wanted.timeout_ms,
-                                 .bytes = change->frame,
-                                 .size = kz_writer_size(&writer),
-                                 .data = data,
-                                 .fail = fail};
-    kz_pending_add(client, &change->call);
+    change->pending = (struct pending_request){.message = KZ_MESSAGE_CHANGE,
+                                               .tag = tag,
+                                               .version = message.what >= KZ_CHANGE_UPDATE ? 2 : 1,
+                                               .timeout_ms = wanted.timeout_ms,
+                                               .bytes = change->frame,
+                                               .size = kz_writer_size(&writer),
+                                               .data = data,
+                                               .fail = fail};
+    kz_pending_add(client, &change->pending);
     return KEZEK_OK;
 }
 
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct kz_changed told;
-    if (kz_changed_decode(frame, &told) != KZ_OK) {
-        kz_link_close(client, "its answer to a change is malformed");
+    struct kz_changed response;
+    if (kz_changed_decode(frame, &response) != KZ_OK) {
+        kz_link_close(client, "the node's response to a change is malformed");
         return;
     }
-    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_CHANGE, frame->tag);
-    if (at == NULL) return; /* it expired already */
+    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_CHANGE, frame->tag);
+    if (at == NULL) return; /* The request has already timed out. */
 
     struct change *change = (struct change *)*at;
-    const char *why = kz_why(told.reason);
-    if (told.sentence.size > 0) { /* it says more than the reason */
-        (void)snprintf(change->sentence, sizeof change->sentence, "%.*s", (int)told.sentence.size,
-                       told.sentence.bytes);
+    const char *why = kz_why(response.reason);
+    if (response.sentence.size > 0) { /* The message is more specific than the reason code. */
+        (void)snprintf(change->sentence, sizeof change->sentence, "%.*s",
+                       (int)response.sentence.size, response.sentence.bytes);
         why = change->sentence;
     }
-    struct kezek_changed changed = {.code = KEZEK_OK, .index = told.index, .leader = told.leader};
-    if (told.code == KZ_ANSWER_REFUSED) {
-        changed.code = told.reason == KZ_REASON_NO_MEMBER ? KEZEK_NOT_FOUND : KEZEK_REFUSED;
-        if (told.result != KZ_RESULT_OK) {
-            changed.result = kz_enum_name(&kz_result_words, told.result);
-            why = "this actor is no operator";
+    struct kezek_changed changed = {
+        .code = KEZEK_OK, .index = response.index, .leader = response.leader};
+    if (response.code == KZ_ANSWER_REFUSED) {
+        changed.code = response.reason == KZ_REASON_NO_MEMBER ? KEZEK_NOT_FOUND : KEZEK_REFUSED;
+        if (response.result != KZ_RESULT_OK) {
+            changed.result = kz_enum_name(&kz_result_words, response.result);
+            why = "this actor is not an operator";
         }
         if (why != NULL) (void)snprintf(changed.text, sizeof changed.text, "%s", why);
-    } else if (told.code != KZ_ANSWER_APPLIED) {
-        kz_pending_again(client, *at, told.code, why, told.retry_ms);
+    } else if (response.code != KZ_ANSWER_APPLIED) {
+        kz_pending_again(client, *at, response.code, why, response.retry_ms);
         return;
     }
-    give((struct change *)kz_pending_take(client, at), &changed);
+    complete((struct change *)kz_pending_take(client, at), &changed);
 }

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The connection to a node: greeting it, finding out who leads, and giving it up when it is of no
- * use. The same commands may be sent to another node without harm, so the times are short. */
+/* The connection to one node: the handshake, finding the leader, and abandoning a node that is not
+ * usable. The timeouts are short, because it is safe to resend commands to another node. */
 #include "client/lib/client.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define STALL_MS      3000 /* without a byte while an answer is owed */
-#define PING_MS       1500 /* of such a silence, before the node is asked whether it lives … */
-#define WATCH_PING_MS 5000 /* … and while only a watch is on */
-#define LEADERLESS_MS 1000 /* before another node is asked … */
-#define ELECTION      6 /* … and so many round trips to the last leader, which nodes take … */
-#define ELECTION_MS   4000 /* … at most */
+#define STALL_MS       3000 /* The longest silence allowed while a response is due. */
+#define PING_MS        1500 /* The silence before a ping, while a response is due. */
+#define WATCH_PING_MS  5000 /* The silence before a ping, if only a watch is running. */
+#define LEADERLESS_MS  1000 /* The base time to stay with a node that knows no leader. */
+#define ELECTION_TRIPS 6    /* The round trips to the last leader added for an election. */
+#define ELECTION_MS    4000 /* The limit on the time that is added for an election. */
 
-/* A node that is connected to so soon is near. Who has a farther one looks for a nearer one later:
- * it may have been down. */
-#define NEAR_MS       3
-#define LOOK_FIRST_MS (60 * 1000)
-#define LOOK_MAX_MS   (60 * LOOK_FIRST_MS)
+/* A node counts as near if connecting to it takes at most NEAR_MS. A client that is connected to a
+ * more distant node searches again later, because a nearer node may have been down. */
+#define NEAR_MS         3
+#define SEARCH_FIRST_MS (60 * 1000)
+#define SEARCH_MAX_MS   (60 * SEARCH_FIRST_MS)
 
 #define GOODBYE_TEXT_SIZE 256
 
@@ -42,8 +42,8 @@ void kz_link_open(struct kezek_client *client)
     }
 }
 
-/* If another node is up but knows no leader, that says more than
- * this one's being down, so both are told. That node can say whom it misses. */
+/* If another node is up but knows no leader, the message also names that node. That is more
+ * informative than this node being down, and that node can report which peers it cannot reach. */
 void kz_link_note_trouble(struct kezek_client *client, const char *reason)
 {
     bool is_leaderless = client->leaderless[0] != '\0';
@@ -51,9 +51,9 @@ void kz_link_note_trouble(struct kezek_client *client, const char *reason)
     (void)snprintf(client->trouble, sizeof client->trouble, "%s%s%s: %s%s",
                    is_other ? client->leaderless : "", is_other ? " knows no leader, " : "",
                    client->address, reason,
-                   is_leaderless ? "; `kezek endpoint health` says why" : "");
+                   is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    if (client->phase == PHASE_READY) client->look_after_ms = 0; /* it may be back soon */
+    if (client->phase == PHASE_READY) client->look_after_ms = 0; /* The node may return soon. */
     kz_endpoints_failed(client);
 }
 
@@ -84,8 +84,8 @@ bool kz_link_leads(const struct kezek_client *client)
     return client->options.any_node || client->welcome.leader == client->welcome.node;
 }
 
-/* Asks a question of our own, which has no content. Returns: false without memory. */
-static bool ask(struct kezek_client *client, const struct kz_query *query)
+/* Sends an internal QUERY that has no parameters. Returns false if memory runs out. */
+static bool send_query(struct kezek_client *client, const struct kz_query *query)
 {
     uint8_t frame[SMALL_FRAME_SIZE];
     struct kz_writer writer = kz_writer_init(frame, sizeof frame);
@@ -96,7 +96,8 @@ static bool ask(struct kezek_client *client, const struct kz_query *query)
     return true;
 }
 
-/* Checks the key of the node that says WELCOME. Returns: false after giving it up. */
+/* Checks the key of the node that sent WELCOME. If the key is not trusted, abandons the connection
+ * and returns false. */
 static bool is_trusted(struct kezek_client *client, const struct kz_welcome *welcome)
 {
     const struct kz_met_node node = {welcome->cluster, welcome->node, client->address,
@@ -113,49 +114,52 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
     return false;
 }
 
-/* Follows the leader that the node names. Its key comes from a known node, so it is known too. */
-static void follow(struct kezek_client *client, const struct kz_welcome *welcome)
+/* Redirects the client to the leader that WELCOME names. The leader's key is added to the trust
+ * store, because it comes from a trusted node. */
+static void redirect_to_leader(struct kezek_client *client, const struct kz_welcome *welcome)
 {
     const struct kz_text *address = &welcome->leader_client;
     struct kz_trusted_node leader = {.id = welcome->leader};
 
     if (!kz_cluster_file_is_address(address->bytes, address->size)) {
-        kz_link_close(client, "it does not lead, and does not know the leader's address");
+        kz_link_close(client, "the node is not the leader and does not know the leader's address");
         return;
     }
     memcpy(leader.client, address->bytes, address->size);
     memcpy(client->redirect, leader.client, sizeof leader.client);
     memcpy(leader.key, welcome->leader_key, KZ_KEY_SIZE);
     kz_trust_store_add(&client->known, &leader);
-    kz_link_close(client, "it does not lead");
+    kz_link_close(client, "the node is not the leader");
 }
 
-/* The cluster file is kept fresh by a question in front of the others, so the shortest program
- * learns the members too. One that stays connected asks again when they change, or it would know no
- * node after all of them were replaced. The question is not a local one: in the list of a node that
- * is behind, a new member would look like a removed one. */
-static void ask_members(struct kezek_client *client)
+/* Queries the members in order to update the cluster file. The query precedes all other requests,
+ * so that even a short-lived program learns the members. A long-lived client repeats it when the
+ * membership changes, because it would otherwise know no node once all have been replaced. The
+ * query is linearizable, because a lagging node would omit a new member, which would then appear to
+ * have been removed. */
+static void query_members(struct kezek_client *client)
 {
     if (client->known.path[0] == '\0') return;
     client->members_tag = client->next_tag;
-    (void)ask(client, &(struct kz_query){.what = KZ_QUERY_MEMBERS});
+    (void)send_query(client, &(struct kz_query){.what = KZ_QUERY_MEMBERS});
 }
 
-/* Decides when to look for a nearer node. Clients that lost the same node do not come back to it at
- * the same time. */
-static void plan_look(struct kezek_client *client)
+/* Schedules the next search for a nearer node. The delay has a jitter derived from the client's
+ * key, so that clients that lost the same node do not all return to it at once. */
+static void schedule_search(struct kezek_client *client)
 {
     if (!client->options.any_node || !client->races || client->endpoint_count == 1 ||
         client->distance_ms <= NEAR_MS)
         return;
-    uint32_t after = client->look_after_ms == 0 ? LOOK_FIRST_MS : 2 * client->look_after_ms;
-    client->look_after_ms = after < LOOK_MAX_MS ? after : LOOK_MAX_MS;
+    uint32_t after = client->look_after_ms == 0 ? SEARCH_FIRST_MS : 2 * client->look_after_ms;
+    client->look_after_ms = after < SEARCH_MAX_MS ? after : SEARCH_MAX_MS;
     client->look_at_ms =
         client->now_ms + client->look_after_ms + client->look_after_ms / 256 * client->key_hash[0];
 }
 
-/* Ends the connection, so that all nodes are tried again. Of equally near ones this one is kept. */
-static void look(struct kezek_client *client)
+/* Closes the connection so that all nodes are tried again. The current node is tried first, so it
+ * is kept if no other node is nearer. */
+static void search_nearer_node(struct kezek_client *client)
 {
     client->is_looking = true;
     kz_endpoints_prefer_present(client);
@@ -166,27 +170,27 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
 {
     struct kz_welcome welcome;
     if (kz_welcome_decode(frame, &welcome) != KZ_OK) {
-        kz_link_close(client, "its welcome is malformed");
+        kz_link_close(client, "the node's WELCOME message is malformed");
         return;
     }
     if (kz_has_request(client->options.cluster) &&
         memcmp(client->options.cluster, welcome.cluster, KZ_ID_SIZE) != 0) {
-        kz_link_close(client, "it belongs to another cluster");
+        kz_link_close(client, "the node belongs to another cluster");
         return;
     }
     bool is_first = client->phase == PHASE_GREETING;
     if (is_first && !is_trusted(client, &welcome)) return;
     if (welcome.is_behind && client->options.any_node && !client->settles &&
         client->endpoint_count > 1) {
-        kz_link_close(client, "it is behind the others");
+        kz_link_close(client, "the node is lagging behind the others");
         return;
     }
     if (is_first || client->welcome.leader != 0) {
-        client->leaderless_since_ms = client->now_ms; /* if it knows none */
+        client->leaderless_since_ms = client->now_ms; /* Used only if there is no leader. */
     }
     client->phase = PHASE_READY;
     client->welcome = welcome;
-    client->welcome.leader_client = (struct kz_text){NULL, 0}; /* it is in the frame */
+    client->welcome.leader_client = (struct kz_text){NULL, 0}; /* It points into the frame. */
     if (welcome.leader != 0) client->leaderless[0] = '\0';
     if (kz_link_leads(client)) {
         client->failures = 0;
@@ -198,10 +202,10 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
             client->useless = 0;
             client->settles = false;
         }
-        if (is_first) plan_look(client);
-        ask_members(client);
+        if (is_first) schedule_search(client);
+        query_members(client);
     } else if (welcome.leader != 0) {
-        follow(client, &welcome);
+        redirect_to_leader(client, &welcome);
     }
 }
 
@@ -213,7 +217,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
     struct kz_reader reader;
 
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.code != KZ_ANSWER_APPLIED)
-        return; /* the next connection asks again */
+        return; /* The next connection repeats the query. */
     kz_item_read_members(&reader, client->welcome.version, &view);
     if (!kz_reader_done(&reader)) return;
     const uint8_t *key = kz_tls_other_key(client->tls);
@@ -226,17 +230,17 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         memcpy(nodes[i].client, member->client.bytes, member->client.size);
         memcpy(nodes[i].key, member->key, KZ_KEY_SIZE);
     }
-    if (!is_member) return; /* it was removed, or the ledger has no keys yet */
+    if (!is_member) return; /* The node was removed, or the ledger has no node keys yet. */
     kz_trust_store_refresh(&client->known, nodes, view.count, view.last_index);
     if (client->knows_endpoints) kz_endpoints_take_known(client);
 }
 
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct kz_text sentence;
-    char reason[GOODBYE_TEXT_SIZE] = "it closed the connection";
-    if (kz_goodbye_decode(frame, &sentence) == KZ_OK) {
-        (void)snprintf(reason, sizeof reason, "%.*s", (int)sentence.size, sentence.bytes);
+    struct kz_text message;
+    char reason[GOODBYE_TEXT_SIZE] = "the node closed the connection";
+    if (kz_goodbye_decode(frame, &message) == KZ_OK) {
+        (void)snprintf(reason, sizeof reason, "%.*s", (int)message.size, message.bytes);
     }
     client->was_refused = true;
     kz_link_close(client, reason);
@@ -247,9 +251,10 @@ void kz_link_sent(struct kezek_client *client)
     if (client->unanswered++ == 0) client->quiet_since_ms = client->now_ms;
 }
 
-/* Returns: when a node that knows no leader is left. It tells at once who was elected. Who watches
- * hears nothing new from it, even if any node will do. Who reads locally stays with it if the
- * others are no better. */
+/* Returns the time at which to abandon a node that knows no leader, or UINT64_MAX to stay. Waiting
+ * briefly is useful, because the node reports a new leader immediately. A watching client leaves
+ * even if `any_node` is set, because such a node receives no new entries. A client that only reads
+ * locally stays if the other nodes are no better. */
 static uint64_t leaderless_until(const struct kezek_client *client)
 {
     bool stays = client->options.any_node && !client->watch.on && client->settles;
@@ -257,18 +262,19 @@ static uint64_t leaderless_until(const struct kezek_client *client)
         client->endpoint_count == 1)
         return UINT64_MAX;
 
-    uint64_t election_ms = (uint64_t)ELECTION * client->leader_distance_ms;
+    uint64_t election_ms = (uint64_t)ELECTION_TRIPS * client->leader_distance_ms;
     return client->leaderless_since_ms + LEADERLESS_MS +
            (election_ms < ELECTION_MS ? election_ms : ELECTION_MS);
 }
 
-/* A node can be silent because it is busy, say with signatures, or has nothing to tell who watches.
- * So it is asked something small, once in each silence. Returns: when. */
+/* Returns the time of the next ping, or UINT64_MAX if none is due. A healthy node can be silent
+ * because it is busy, for example with verifying signatures, or because it has no entries for a
+ * watch. The client therefore sends one small query during each period of silence. */
 static uint64_t ping_at(const struct kezek_client *client)
 {
-    bool owes = client->unanswered > 0;
-    if (client->is_pinged || !(owes || client->watch.sent)) return UINT64_MAX;
-    return client->quiet_since_ms + (owes ? PING_MS : WATCH_PING_MS);
+    bool is_response_due = client->unanswered > 0;
+    if (client->is_pinged || !(is_response_due || client->watch.sent)) return UINT64_MAX;
+    return client->quiet_since_ms + (is_response_due ? PING_MS : WATCH_PING_MS);
 }
 
 void kz_link_check(struct kezek_client *client)
@@ -277,20 +283,21 @@ void kz_link_check(struct kezek_client *client)
         client->now_ms >= client->until_ms) {
         client->late++;
         if (client->phase == PHASE_CONNECTING) client->useless |= client->named;
-        kz_link_close(client, "no answer in time");
+        kz_link_close(client, "the connection attempt timed out");
     }
     if (client->phase != PHASE_READY) return;
 
     if (client->unanswered > 0 && client->now_ms >= client->quiet_since_ms + STALL_MS) {
-        kz_link_close(client, "it does not answer");
+        kz_link_close(client, "the node does not respond");
     } else if (client->now_ms >= leaderless_until(client)) {
         memcpy(client->leaderless, client->address, KEZEK_ADDRESS_SIZE);
-        kz_link_close(client, "it knows no leader");
+        kz_link_close(client, "the node knows no leader");
     } else if (client->now_ms >= ping_at(client)) {
-        client->is_pinged = ask(client, &(struct kz_query){.what = KZ_QUERY_STATUS, .local = true});
-        if (!client->is_pinged) client->quiet_since_ms = client->now_ms; /* later */
+        client->is_pinged =
+            send_query(client, &(struct kz_query){.what = KZ_QUERY_STATUS, .local = true});
+        if (!client->is_pinged) client->quiet_since_ms = client->now_ms; /* Try again later. */
     } else if (client->unanswered == 0 && client->now_ms >= client->look_at_ms) {
-        look(client);
+        search_nearer_node(client);
     }
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Questions that wait. A question changes nothing, so it may be sent again at any time; its answer
- * is as fresh as the moment of the last sending. */
+/* Pending queries. A query changes nothing, so it can be resent at any time. Its answer is at least
+ * as recent as the moment when it was last sent. */
 #include "client/lib/client.h"
 
 #include <stdio.h>
@@ -8,48 +8,48 @@
 #include <string.h>
 
 struct question {
-    struct call call;
+    struct pending_request pending;
     kezek_answer_callback callback;
     uint8_t what;
-    uint32_t count; /* how many numbers were asked for */
+    uint32_t count; /* The number of items that the query requested. */
     uint8_t frame[];
 };
 
-/* Gives the answer to QUESTION, which is in no list, and frees it. */
-static void give(struct question *question, struct kezek_answer *answer)
+/* Passes the answer to the callback and frees QUESTION, which must already be out of the list. */
+static void complete(struct question *question, struct kezek_answer *answer)
 {
     answer->retry_ms = kz_retry_ms(answer->code);
-    if (!question->call.cancelled) question->callback(question->call.data, answer);
+    if (!question->pending.cancelled) question->callback(question->pending.data, answer);
     free(question);
 }
 
-static void fail(struct call *call, enum kezek_code code, const char *text)
+static void fail(struct pending_request *pending, enum kezek_code code, const char *text)
 {
     struct kezek_answer answer = {.code = code};
     (void)snprintf(answer.text, sizeof answer.text, "%s", text);
-    give((struct question *)call, &answer);
+    complete((struct question *)pending, &answer);
 }
 
-/* ---- Asking ---- */
+/* ---- Starting a query ---- */
 
 static enum kezek_code check(const struct kezek_question *question, struct kezek_error *error)
 {
     if (question->what < KEZEK_ASK_STATUS || question->what > KEZEK_ASK_ACTORS) {
-        return kz_fail(error, KEZEK_USAGE, "no question has the number %d", (int)question->what);
+        return kz_fail(error, KEZEK_USAGE, "unknown kind of query: %d", (int)question->what);
     }
     bool is_list = question->what >= KEZEK_ASK_TERRITORIES;
     bool counted =
         is_list || question->what == KEZEK_ASK_POSITIONS || question->what == KEZEK_ASK_QUEUE;
     uint32_t max = is_list ? KZ_PAGE_MAX : KZ_NUMBERS_MAX;
     if (counted && (question->count == 0 || question->count > max)) {
-        return kz_fail(error, KEZEK_USAGE, "a count of %u: 1 to %u are answered at once",
+        return kz_fail(error, KEZEK_USAGE, "`count` is %u, but must be between 1 and %u",
                        question->count, max);
     }
     if (question->what == KEZEK_ASK_POSITIONS && question->numbers == NULL) {
-        return kz_fail(error, KEZEK_USAGE, "no numbers of applications");
+        return kz_fail(error, KEZEK_USAGE, "`numbers` is NULL, but must list application numbers");
     }
     if ((is_list || question->what == KEZEK_ASK_QUEUE) && question->first == 0) {
-        return kz_fail(error, KEZEK_USAGE, "`first` is 0: it is counted from 1");
+        return kz_fail(error, KEZEK_USAGE, "`first` is 0, but must be at least 1");
     }
     return KEZEK_OK;
 }
@@ -81,7 +81,7 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
         (kind == NULL ||
          !kz_enum_name_find(&kz_kind_words, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
-        return kezek_command_set(&command, "kind", kind, error); /* says what is wrong */
+        return kezek_command_set(&command, "kind", kind, error); /* Fills in the error. */
     }
     return KEZEK_OK;
 }
@@ -90,32 +90,32 @@ enum kezek_code kezek_client_ask(struct kezek_client *client, const struct kezek
                                  kezek_answer_callback callback, void *data,
                                  struct kezek_error *error)
 {
-    struct kz_client_query asked;
+    struct kz_client_query parsed;
 
     if (client == NULL || given == NULL || callback == NULL) return kz_fail_null(error);
     enum kezek_code code = kz_pending_check(client, error);
-    if (code == KEZEK_OK) code = kz_client_query_read(given, &asked, error);
+    if (code == KEZEK_OK) code = kz_client_query_read(given, &parsed, error);
     if (code != KEZEK_OK) return code;
 
-    size_t room = SMALL_FRAME_SIZE;
-    if (asked.query.what == KZ_QUERY_POSITIONS) room += 8 * (size_t)asked.query.count;
-    struct question *question = malloc(sizeof *question + room);
-    if (question == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a question");
+    size_t capacity = SMALL_FRAME_SIZE;
+    if (parsed.query.what == KZ_QUERY_POSITIONS) capacity += 8 * (size_t)parsed.query.count;
+    struct question *question = malloc(sizeof *question + capacity);
+    if (question == NULL) return kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a query");
     *question = (struct question){
-        .call = {.message = KZ_MESSAGE_QUERY,
-                 .tag = client->next_tag++,
-                 .timeout_ms = asked.timeout_ms,
-                 .bytes = question->frame,
-                 .data = data,
-                 .fail = fail},
+        .pending = {.message = KZ_MESSAGE_QUERY,
+                    .tag = client->next_tag++,
+                    .timeout_ms = parsed.timeout_ms,
+                    .bytes = question->frame,
+                    .data = data,
+                    .fail = fail},
         .callback = callback,
-        .what = asked.query.what,
-        .count = asked.query.count,
+        .what = parsed.query.what,
+        .count = parsed.query.count,
     };
-    struct kz_writer writer = kz_writer_init(question->frame, room);
-    kz_query_encode(&writer, question->call.tag, &asked.query);
-    question->call.size = kz_writer_size(&writer);
-    kz_pending_add(client, &question->call);
+    struct kz_writer writer = kz_writer_init(question->frame, capacity);
+    kz_query_encode(&writer, question->pending.tag, &parsed.query);
+    question->pending.size = kz_writer_size(&writer);
+    kz_pending_add(client, &question->pending);
     return KEZEK_OK;
 }
 
@@ -130,45 +130,45 @@ static const char *not_found(uint8_t what)
     }
 }
 
-/* Takes the answer to QUESTION, which is in no list. */
-static void take_answer(struct kezek_client *client, struct question *question,
-                        const struct kz_answer_header *header, struct kz_reader *reader)
+/* Decodes the answer and completes QUESTION, which must already be out of the list. */
+static void handle_answer(struct kezek_client *client, struct question *question,
+                          const struct kz_answer_header *header, struct kz_reader *reader)
 {
     struct kezek_answer answer = {.applied = header->applied, .time = header->time};
 
     if (!header->found) {
         answer.code = KEZEK_NOT_FOUND;
         (void)snprintf(answer.text, sizeof answer.text, "%s", not_found(question->what));
-        give(question, &answer);
+        complete(question, &answer);
         return;
     }
     enum kezek_code code =
         kz_contents_read(question->what, question->count, client->welcome.version, reader,
                          &client->contents, &answer);
     if (code == KEZEK_OK) {
-        give(question, &answer);
+        complete(question, &answer);
     } else if (code == KEZEK_NO_MEMORY) {
-        fail(&question->call, code, "out of memory for the answer");
+        fail(&question->pending, code, "out of memory for the answer");
     } else {
-        fail(&question->call, code, "the node's answer is malformed");
-        kz_link_close(client, "its answer is malformed");
+        fail(&question->pending, code, "the node's answer is malformed");
+        kz_link_close(client, "the node's answer is malformed");
     }
 }
 
 void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_QUERY, frame->tag);
+    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_QUERY, frame->tag);
     struct kz_answer_header header;
     struct kz_reader reader;
-    if (at == NULL) return; /* a ping's, or it expired already */
+    if (at == NULL) return; /* It answers a ping, or a query that has timed out. */
 
     struct question *question = (struct question *)*at;
     if (kz_answer_decode(frame, &header, &reader) != KZ_OK || header.what != question->what) {
-        kz_link_close(client, "its answer is malformed");
+        kz_link_close(client, "the node's answer is malformed");
     } else if (header.code == KZ_ANSWER_APPLIED) {
-        take_answer(client, (struct question *)kz_pending_take(client, at), &header, &reader);
+        handle_answer(client, (struct question *)kz_pending_take(client, at), &header, &reader);
     } else if (header.code == KZ_ANSWER_MALFORMED) {
-        fail(kz_pending_take(client, at), KEZEK_PROTOCOL, "the node does not know this question");
+        fail(kz_pending_take(client, at), KEZEK_PROTOCOL, "the node does not support this query");
     } else if (header.code == KZ_ANSWER_REFUSED) {
         fail(kz_pending_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
     } else {

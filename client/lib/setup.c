@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Making and ending a client: its endpoints, who it is, and whom it knows. That is its key, the
- * cluster file, and the clusters that are remembered in the folder `known` beside the key. */
+/* Creates and destroys a client. Creating one sets up its endpoints, its key and its trust store.
+ * The trust store uses the cluster file and the directory `known` next to the key file. */
 #include "client/lib/client.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define KNOWN_FOLDER       "/known"
+#define TRUST_FOLDER       "/known"
 #define TIMEOUT_DEFAULT_MS 10000
 
-/* Returns: what the environment has under NAME; NULL when that is empty, as when it is not set. */
+/* Returns the value of the environment variable NAME, or NULL if it is unset or empty. */
 static const char *variable(const char *name)
 {
     const char *value = getenv(name);
@@ -19,17 +19,18 @@ static const char *variable(const char *name)
 
 /* ---- Keys ---- */
 
-/* Writes the folder of the user's own key, and makes it. */
-static enum kz_status find_own_folder(char out_folder[static KZ_TRUSTED_PATH_SIZE],
-                                      struct kz_error *error)
+/* Writes the path of the directory for the user's default key to OUT_FOLDER, and creates it. */
+static enum kz_status make_default_folder(char out_folder[static KZ_TRUSTED_PATH_SIZE],
+                                          struct kz_error *error)
 {
     const char *configuration = getenv("XDG_CONFIG_HOME");
     const char *home = getenv("HOME");
     bool has_configuration = configuration != NULL && configuration[0] == '/';
 
     if (!has_configuration && (home == NULL || home[0] != '/')) {
-        return kz_error_set(error, KZ_USAGE,
-                            "there is no place for the key: give a key file, or set KEZEK_KEY");
+        return kz_error_set(
+            error, KZ_USAGE,
+            "there is no home directory for the key; specify a key file, or set KEZEK_KEY");
     }
     int size =
         snprintf(out_folder, KZ_TRUSTED_PATH_SIZE, "%s%s/kezek",
@@ -39,16 +40,18 @@ static enum kz_status find_own_folder(char out_folder[static KZ_TRUSTED_PATH_SIZ
     return kz_trust_store_make_directory(out_folder, error);
 }
 
-/* Opens the key of the file GIVEN (NULL: the environment's, else the user's own). OUT_KNOWN: the
- * folder for what is remembered beside it, empty for a key in memory. */
+/* Opens the key file GIVEN. If GIVEN is NULL, uses $KEZEK_KEY or else the user's default key. If it
+ * is empty, creates a key in memory. OUT_TRUST_PATH receives the trust store's directory next to
+ * the key file, or an empty string for a key in memory. */
 static enum kz_status open_key(const char *given, struct kz_key **out_key,
-                               char out_known[static KZ_TRUSTED_PATH_SIZE], struct kz_error *error)
+                               char out_trust_path[static KZ_TRUSTED_PATH_SIZE],
+                               struct kz_error *error)
 {
     char folder[KZ_TRUSTED_PATH_SIZE] = "";
     char path[KZ_TRUSTED_PATH_SIZE + 8];
     const char *named = given != NULL ? given : variable("KEZEK_KEY");
 
-    out_known[0] = '\0';
+    out_trust_path[0] = '\0';
     if (given != NULL && given[0] == '\0') {
         *out_key = kz_key_create();
         return *out_key != NULL ? KZ_OK : kz_error_set(error, KZ_NO_MEMORY, "out of memory");
@@ -59,29 +62,29 @@ static enum kz_status open_key(const char *given, struct kz_key **out_key,
         (void)snprintf(folder, sizeof folder, "%.*s", slash == NULL ? 1 : (int)(slash - named),
                        slash == NULL ? "." : named);
     } else {
-        enum kz_status status = find_own_folder(folder, error);
+        enum kz_status status = make_default_folder(folder, error);
         if (status != KZ_OK) return status;
         (void)snprintf(path, sizeof path, "%s/key", folder);
     }
-    if (snprintf(out_known, KZ_TRUSTED_PATH_SIZE, "%s" KNOWN_FOLDER, folder) >=
+    if (snprintf(out_trust_path, KZ_TRUSTED_PATH_SIZE, "%s" TRUST_FOLDER, folder) >=
         KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", path);
     return kz_key_open(path, out_key, error);
 }
 
-/* Opens the key and the cluster file, which may be NULL. */
+/* Opens the client's key and its trust store. CLUSTER_FILE may be NULL. */
 static enum kezek_code open_identity(struct kezek_client *client, const char *key_file,
                                      const char *cluster_file, struct kezek_error *error)
 {
-    char known[KZ_TRUSTED_PATH_SIZE];
-    struct kz_error trouble;
+    char trust_path[KZ_TRUSTED_PATH_SIZE];
+    struct kz_error cause;
 
-    enum kz_status status = open_key(key_file, &client->key, known, &trouble);
+    enum kz_status status = open_key(key_file, &client->key, trust_path, &cause);
     if (status == KZ_OK)
-        status = kz_trust_store_init(&client->known, cluster_file, known, &trouble);
+        status = kz_trust_store_init(&client->known, cluster_file, trust_path, &cause);
     if (status != KZ_OK)
         return kz_fail(error, status == KZ_NO_MEMORY ? KEZEK_NO_MEMORY : KEZEK_USAGE, "%s",
-                       trouble.text);
+                       cause.text);
 
     kz_key_hash(kz_key_public(client->key), client->key_hash);
     client->tls_context = kz_tls_context_create(client->key);
@@ -108,7 +111,7 @@ size_t kezek_client_describe(const struct kezek_client *client, char *out, size_
 
 /* ---- The client ---- */
 
-/* Reads "host:port,…" into the client. */
+/* Parses a list of the form "host:port,…" into the client's endpoints. */
 static enum kezek_code parse_endpoints(struct kezek_client *client, const char *text,
                                        struct kezek_error *error)
 {
@@ -127,12 +130,13 @@ static enum kezek_code parse_endpoints(struct kezek_client *client, const char *
         next += size + (next[size] == ',');
     }
     if (client->endpoint_count == 0) {
-        return kz_fail(error, KEZEK_USAGE, "no endpoint: give HOST:PORT, several with commas");
+        return kz_fail(error, KEZEK_USAGE,
+                       "no endpoint: specify HOST:PORT, or several separated by commas");
     }
     return KEZEK_OK;
 }
 
-/* Opens the files that OPTIONS name, and takes the endpoints. */
+/* Opens the files that OPTIONS name, and sets the client's endpoints. */
 static enum kezek_code open_all(struct kezek_client *client, const struct kezek_options *options,
                                 struct kezek_error *error)
 {
@@ -151,7 +155,7 @@ static enum kezek_code open_all(struct kezek_client *client, const struct kezek_
 
     kz_endpoints_take_known(client);
     if (client->endpoint_count > 0) return KEZEK_OK;
-    return kz_fail(error, KEZEK_USAGE, "%s names no node that is still there", cluster_file);
+    return kz_fail(error, KEZEK_USAGE, "%s lists only nodes that have been removed", cluster_file);
 }
 
 struct kezek_client *kezek_client_create(const struct kezek_options *given,
@@ -160,7 +164,8 @@ struct kezek_client *kezek_client_create(const struct kezek_options *given,
     struct kezek_options options;
 
     if (given == NULL) {
-        (void)kz_fail(error, KEZEK_USAGE, "a client needs options: at least endpoints");
+        (void)kz_fail(error, KEZEK_USAGE,
+                      "a client requires options with endpoints or a cluster file");
         return NULL;
     }
     if (kz_copy_sized(&options, sizeof options, given, error) != KEZEK_OK) return NULL;

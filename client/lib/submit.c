@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commands that wait: signed, sent in SUBMIT frames in the order of asking, and sent again until an
- * answer settles them. */
+/* Pending commands. They are signed if necessary, sent in SUBMIT frames in the order of submission,
+ * and resent until a final response arrives. */
 #include "client/lib/client.h"
 #include "statemachine/base/assert.h"
 
@@ -9,49 +9,52 @@
 #include <string.h>
 #include <time.h>
 
-#define OUTPUT_SIZE_MAX (4u * 1024 * 1024) /* above it nothing more is put into the output */
+#define OUTPUT_SIZE_MAX (4u * 1024 * 1024) /* No commands are added to a larger output. */
 
 struct command {
-    struct call call;
+    struct pending_request pending;
     kezek_outcome_callback callback;
     bool independent;
-    bool has_code; /* of the family; it goes beside the record */
+    bool has_code; /* True if `code` holds a family code to send along with the record. */
     uint8_t code[KZ_CODE_SIZE];
-    bool unsigned_once; /* it was refused for that, before we heard of the first actor */
-    uint16_t place;     /* in its SUBMIT, from 0 */
-    uint16_t count;     /* of all commands there */
-    uint16_t sent_size; /* 0: it was never sent */
+    /* True if the command was already rejected once as unsigned. This happens if the ledger got its
+     * first actor before the client learned of it. */
+    bool unsigned_once;
+    uint16_t place;     /* The command's index in its SUBMIT frame, from 0. */
+    uint16_t count;     /* The number of commands in that frame. */
+    uint16_t sent_size; /* The size of the record in `sent`, or 0 if it was never sent. */
     const uint8_t *sent;
-    uint8_t record[]; /* and room for a signed one */
+    uint8_t record[]; /* The record, followed by space for a signed copy. */
 };
 
-/* ---- The end ---- */
+/* ---- Completing a command ---- */
 
-/* Tells what became of COMMAND, which is in no list, and frees it. */
-static void give(struct command *command, struct kezek_outcome *outcome)
+/* Passes the outcome to the callback and frees COMMAND, which must already be out of the list. */
+static void complete(struct command *command, struct kezek_outcome *outcome)
 {
-    const struct call *call = &command->call;
+    const struct pending_request *pending = &command->pending;
 
     memcpy(outcome->request, kz_record_request(command->record), KZ_ID_SIZE);
     outcome->record = command->sent;
     outcome->record_size = command->sent_size;
     if (outcome->retry_ms == 0) outcome->retry_ms = kz_retry_ms(outcome->code);
-    if (!call->cancelled) command->callback(call->data, outcome);
+    if (!pending->cancelled) command->callback(pending->data, outcome);
     free(command);
 }
 
-static void fail(struct call *call, enum kezek_code code, const char *text)
+static void fail(struct pending_request *pending, enum kezek_code code, const char *text)
 {
     struct kezek_outcome outcome = {.code = code};
     (void)snprintf(outcome.text, sizeof outcome.text, "%s", text);
-    give((struct command *)call, &outcome);
+    complete((struct command *)pending, &outcome);
 }
 
-/* ---- Asking ---- */
+/* ---- Submitting ---- */
 
-/* Makes what waits for the answer to a RECORD. Returns: NULL without memory. */
-static struct command *make(const uint8_t *record, size_t size, kezek_outcome_callback callback,
-                            void *data, struct kezek_error *error)
+/* Allocates a pending command with a copy of RECORD. Returns NULL if memory runs out. */
+static struct command *create_command(const uint8_t *record, size_t size,
+                                      kezek_outcome_callback callback, void *data,
+                                      struct kezek_error *error)
 {
     struct command *command = malloc(sizeof *command + 2 * size + KZ_TRAILER_SIZE_MAX);
     if (command == NULL) {
@@ -59,11 +62,11 @@ static struct command *make(const uint8_t *record, size_t size, kezek_outcome_ca
         return NULL;
     }
     *command = (struct command){
-        .call = {.message = KZ_MESSAGE_SUBMIT,
-                 .bytes = command->record,
-                 .size = size,
-                 .data = data,
-                 .fail = fail},
+        .pending = {.message = KZ_MESSAGE_SUBMIT,
+                    .bytes = command->record,
+                    .size = size,
+                    .data = data,
+                    .fail = fail},
         .callback = callback,
     };
     memcpy(command->record, record, size);
@@ -78,16 +81,17 @@ enum kezek_code kezek_client_submit_record(struct kezek_client *client, const ui
     enum kezek_code code = kz_pending_check(client, error);
     if (code != KEZEK_OK) return code;
     if (size < KZ_RECORD_HEADER_SIZE || size > KZ_RECORD_SIZE_MAX) {
-        return kz_fail(error, KEZEK_USAGE, "a record of %zu bytes: it has %d to %d", size,
+        return kz_fail(error, KEZEK_USAGE, "the record has %zu bytes, but must have %d to %d", size,
                        KZ_RECORD_HEADER_SIZE, KZ_RECORD_SIZE_MAX);
     }
     if (!kz_has_request(kz_record_request(record))) {
         return kz_fail(error, KEZEK_USAGE,
-                       "a record without a request id, which could be acted on twice: draw one");
+                       "the record has no request id, so it could be executed twice; generate one "
+                       "with kezek_draw_request()");
     }
-    struct command *command = make(record, size, callback, data, error);
+    struct command *command = create_command(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
-    kz_pending_add(client, &command->call);
+    kz_pending_add(client, &command->pending);
     return KEZEK_OK;
 }
 
@@ -109,14 +113,14 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     if (code != KEZEK_OK) return code;
     size_t size = kz_record_encode(&entry, record, sizeof record);
     KZ_ASSERT(size > 0);
-    struct command *command = make(record, size, callback, data, error);
+    struct command *command = create_command(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
     command->independent = wanted.independent;
     command->has_code = wanted.code != NULL;
-    if (command->has_code) (void)kz_code_read(wanted.code, command->code, error); /* was checked */
-    command->call.uncertain = wanted.submitted;
-    command->call.timeout_ms = wanted.timeout_ms;
-    kz_pending_add(client, &command->call);
+    if (command->has_code) (void)kz_code_read(wanted.code, command->code, error); /* It is valid. */
+    command->pending.uncertain = wanted.submitted;
+    command->pending.timeout_ms = wanted.timeout_ms;
+    kz_pending_add(client, &command->pending);
     memcpy(given->request, entry.request, KZ_ID_SIZE);
     given->submitted = true;
     return KEZEK_OK;
@@ -124,8 +128,9 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
 
 /* ---- Sending ---- */
 
-/* Staff sign. A portal is known by its connection; and before the ledger has actors, nobody needs
- * to be known. */
+/* Returns true if the client must sign RECORD. Commands of staff need a signature. An actor with
+ * the role `portal` is authenticated by its connection alone, and no signature is needed until the
+ * ledger has actors. */
 static bool needs_signature(const struct kezek_client *client, const uint8_t *record, size_t size)
 {
     uint32_t actor = kz_record_actor(record);
@@ -135,9 +140,10 @@ static bool needs_signature(const struct kezek_client *client, const uint8_t *re
            size + KZ_TRAILER_SIZE_MAX <= KZ_RECORD_SIZE_MAX;
 }
 
-/* Signs the record of SENT into ROOM, which has KZ_TRAILER_SIZE_MAX bytes more. A signature is good
- * for minutes, so a command gets a new one each time when it is sent. */
-static void sign(const struct kezek_client *client, struct kz_command *sent, uint8_t *room)
+/* Writes a signed copy of the record in SENT to BUFFER, and points SENT to it. BUFFER must be
+ * KZ_TRAILER_SIZE_MAX bytes larger than the record. A signature is valid for only a few minutes, so
+ * a command is signed again each time it is sent. */
+static void sign(const struct kezek_client *client, struct kz_command *sent, uint8_t *buffer)
 {
     uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
     uint8_t key[KZ_KEY_SPKI_SIZE];
@@ -154,22 +160,22 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
     size_t text_size = kz_record_signed_text(sent->record, sent->size, client->known.cluster.id,
                                              signature.signed_at, text);
     kz_key_spki(kz_key_public(client->key), key);
-    if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* the node refuses it */
-    memcpy(room, sent->record, sent->size);
-    sent->record = room;
-    sent->size = (uint16_t)kz_record_add_signature(room, sent->size, &signature);
+    if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* The node will reject it. */
+    memcpy(buffer, sent->record, sent->size);
+    sent->record = buffer;
+    sent->size = (uint16_t)kz_record_add_signature(buffer, sent->size, &signature);
 }
 
-/* A command without an actor gets the client's own, for good. Returns: false when the frame is
- * full. */
+/* Adds COMMAND to the SUBMIT frame. A command without an actor is permanently assigned the client's
+ * actor. Returns false if the frame is full. */
 static bool add(const struct kezek_client *client, struct kz_message_writer *submit,
                 struct command *command)
 {
     uint8_t *record = command->record;
     struct kz_command sent = {
         .record = record,
-        .size = (uint16_t)command->call.size,
-        .independent = command->independent && !command->call.uncertain,
+        .size = (uint16_t)command->pending.size,
+        .independent = command->independent && !command->pending.uncertain,
         .code = command->has_code ? command->code : NULL,
     };
     if (kz_record_actor(record) == 0) kz_record_set_actor(record, client->welcome.actor);
@@ -181,31 +187,31 @@ static bool add(const struct kezek_client *client, struct kz_message_writer *sub
     return true;
 }
 
-/* Puts the next commands into one SUBMIT. Returns: false when none is to be sent now. */
-static bool send_some(struct kezek_client *client)
+/* Writes one SUBMIT frame with the next commands. Returns false if there is nothing to send now. */
+static bool send_frame(struct kezek_client *client)
 {
-    struct call *first = kz_pending_unsent(client);
+    struct pending_request *first = kz_pending_unsent(client);
     if (first == NULL || kz_buffer_size(&client->output) > OUTPUT_SIZE_MAX) return false;
 
-    uint8_t *room = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
-    if (room == NULL) return false;
-    struct kz_writer writer = kz_writer_init(room, KZ_CLIENT_FRAME_SIZE_MAX);
+    uint8_t *buffer = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
+    if (buffer == NULL) return false;
+    struct kz_writer writer = kz_writer_init(buffer, KZ_CLIENT_FRAME_SIZE_MAX);
     struct kz_message_writer submit;
-    struct call *call = first;
+    struct pending_request *pending = first;
     kz_submit_begin(&submit, &writer);
-    for (; call != NULL; call = call->next) {
-        if (call->message != KZ_MESSAGE_SUBMIT || call->sent) continue;
-        if (call->not_before_ms > client->now_ms) {
-            if (call->busy) continue;
+    for (; pending != NULL; pending = pending->next) {
+        if (pending->message != KZ_MESSAGE_SUBMIT || pending->sent) continue;
+        if (pending->not_before_ms > client->now_ms) {
+            if (pending->busy) continue;
             break;
         }
-        if (!add(client, &submit, (struct command *)call)) break;
-        call->tag = client->next_tag;
-        call->sent = true;
+        if (!add(client, &submit, (struct command *)pending)) break;
+        pending->tag = client->next_tag;
+        pending->sent = true;
     }
     if (submit.count == 0) return false;
 
-    for (struct call *each = first; each != call; each = each->next)
+    for (struct pending_request *each = first; each != pending; each = each->next)
         if (each->tag == client->next_tag) ((struct command *)each)->count = (uint16_t)submit.count;
     kz_message_finish(&submit, client->next_tag++);
     kz_buffer_added(&client->output, kz_writer_size(&writer));
@@ -214,37 +220,39 @@ static bool send_some(struct kezek_client *client)
     return true;
 }
 
-/* A node that was just connected to, or would not take a command, gets one SUBMIT to try: of
- * several it might refuse the first and, leading by then, take the second. */
+/* Until a node has accepted a command, only one SUBMIT frame is in flight. This applies after
+ * connecting and after the node has rejected a command. With several frames, the node could reject
+ * the first, become the leader, and accept the second, which would reorder the commands. */
 void kz_commands_send(struct kezek_client *client)
 {
-    while ((client->flowing || client->unanswered_submits == 0) && send_some(client)) {
+    while ((client->flowing || client->unanswered_submits == 0) && send_frame(client)) {
     }
 }
 
-/* ---- Answers ---- */
+/* ---- Responses ---- */
 
-static void say_reason(const struct kz_answer *answer, struct kezek_outcome *outcome)
+static void copy_reason(const struct kz_answer *answer, struct kezek_outcome *outcome)
 {
     (void)snprintf(outcome->text, sizeof outcome->text, "%s", kz_reason_text(answer->reason));
 }
 
-/* A node that is busy says when to come back. When the command's time is over by then, this is its
- * end. */
-static bool ends_busy(const struct kezek_client *client, const struct call *call,
-                      const struct kz_answer *answer, struct kezek_outcome *outcome)
+/* Handles a BUSY response. If the command would time out before the retry time that the node
+ * suggests, fills OUTCOME and returns true. */
+static bool is_final_busy(const struct kezek_client *client, const struct pending_request *pending,
+                          const struct kz_answer *answer, struct kezek_outcome *outcome)
 {
-    if (client->now_ms + answer->retry_ms < call->deadline_ms) return false;
+    if (client->now_ms + answer->retry_ms < pending->deadline_ms) return false;
 
-    outcome->code = call->uncertain ? KEZEK_UNKNOWN : KEZEK_BUSY;
-    (void)snprintf(outcome->text, sizeof outcome->text, "%s; come back in %u ms",
+    outcome->code = pending->uncertain ? KEZEK_UNKNOWN : KEZEK_BUSY;
+    (void)snprintf(outcome->text, sizeof outcome->text, "%s; retry in %u ms",
                    kz_reason_text(answer->reason), answer->retry_ms);
     return true;
 }
 
-/* The ledger got its first actor while the command was on its way: from now on staff sign. */
-static bool is_to_be_signed(struct kezek_client *client, struct command *command,
-                            const struct kz_answer *answer)
+/* Returns true if the command must be resent with a signature. This happens when the ledger got its
+ * first actor while the command was in flight. */
+static bool must_resend_signed(struct kezek_client *client, struct command *command,
+                               const struct kz_answer *answer)
 {
     if (answer->reason != KZ_REASON_NOT_SIGNED || command->unsigned_once) return false;
 
@@ -253,9 +261,9 @@ static bool is_to_be_signed(struct kezek_client *client, struct command *command
     return true;
 }
 
-/* Returns: whether ANSWER is the command's last one; then OUTCOME is filled. */
-static bool ends(const struct kezek_client *client, const struct call *call,
-                 const struct kz_answer *answer, struct kezek_outcome *outcome)
+/* Returns true if ANSWER is final for the command, and fills OUTCOME in that case. */
+static bool is_final(const struct kezek_client *client, const struct pending_request *pending,
+                     const struct kz_answer *answer, struct kezek_outcome *outcome)
 {
     *outcome = (struct kezek_outcome){.retry_ms = answer->retry_ms};
     switch ((enum kz_answer_code)answer->code) {
@@ -272,71 +280,72 @@ static bool ends(const struct kezek_client *client, const struct call *call,
         }
         outcome->time = answer->time;
         if (answer->reason != KZ_REASON_NONE) {
-            say_reason(answer, outcome);
+            copy_reason(answer, outcome);
         } else if (answer->result == KZ_RESULT_NOT_ALLOWED && client->welcome.role == KZ_PORTAL) {
             (void)snprintf(outcome->text, sizeof outcome->text, "%s",
-                           "a portal enters general applications, and acts for a family with its "
-                           "code; staff sign all else");
+                           "the role portal can only submit general applications and act for a "
+                           "family with its code; staff must sign all other commands");
         }
         return true;
     case KZ_ANSWER_MALFORMED:
         outcome->code = KEZEK_USAGE;
-        say_reason(answer, outcome);
+        copy_reason(answer, outcome);
         return true;
-    case KZ_ANSWER_BUSY: return ends_busy(client, call, answer, outcome);
+    case KZ_ANSWER_BUSY: return is_final_busy(client, pending, answer, outcome);
     case KZ_ANSWER_UNAVAILABLE:
         if (answer->reason != KZ_REASON_MEMORY_FULL) return false;
-        outcome->code = call->uncertain ? KEZEK_UNKNOWN : KEZEK_UNAVAILABLE;
-        say_reason(answer, outcome);
+        outcome->code = pending->uncertain ? KEZEK_UNKNOWN : KEZEK_UNAVAILABLE;
+        copy_reason(answer, outcome);
         return true;
     default: return false;
     }
 }
 
-/* Returns: why the command that ANSWER is about has to wait; NULL: not known. */
-static const char *find_why(struct kezek_client *client, const struct kz_answer *answer)
+/* Returns a message that says why ANSWER requires a retry, or NULL if the node gave no reason. */
+static const char *retry_reason(struct kezek_client *client, const struct kz_answer *answer)
 {
     if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0) return kz_why(answer->reason);
     kz_reason_write(answer->reason, answer->index, client->closed);
     return client->closed;
 }
 
-/* Takes the answer to the command at AT, which stays in the list when it is to be sent again. */
-static void take_answer(struct kezek_client *client, struct call **at,
-                        const struct kz_answer *answer)
+/* Handles the response to the command at AT. The command stays in the list if it must be resent. */
+static void handle_answer(struct kezek_client *client, struct pending_request **at,
+                          const struct kz_answer *answer)
 {
-    struct call *call = *at;
+    struct pending_request *pending = *at;
     struct kezek_outcome outcome;
 
-    client->flowing = answer->reason == KZ_REASON_MEMORY_FULL || /* of applications alone */
+    client->flowing = answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
                       (answer->code != KZ_ANSWER_NOT_LEADER &&
                        answer->code != KZ_ANSWER_UNAVAILABLE && answer->code != KZ_ANSWER_UNKNOWN);
-    call->sent = false;
-    if (!is_to_be_signed(client, (struct command *)call, answer) &&
-        ends(client, call, answer, &outcome)) {
-        give((struct command *)kz_pending_take(client, at), &outcome);
+    pending->sent = false;
+    if (!must_resend_signed(client, (struct command *)pending, answer) &&
+        is_final(client, pending, answer, &outcome)) {
+        complete((struct command *)kz_pending_take(client, at), &outcome);
     } else {
-        kz_pending_again(client, call, answer->code, find_why(client, answer), answer->retry_ms);
+        kz_pending_again(client, pending, answer->code, retry_reason(client, answer),
+                         answer->retry_ms);
     }
 }
 
 void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *frame)
 {
     struct kz_answer answers[KZ_COMMANDS_MAX];
-    struct call **at = kz_pending_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
+    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
     uint16_t count;
 
     if (kz_results_decode(frame, answers, KZ_COMMANDS_MAX, &count) != KZ_OK) {
-        kz_link_close(client, "its results are malformed");
+        kz_link_close(client, "the node's results are malformed");
         return;
     }
     if (at != NULL && ((struct command *)*at)->count != count) {
-        kz_link_close(client, "it answered another number of commands than were asked");
+        kz_link_close(client, "the node returned the wrong number of results");
         return;
     }
-    while (at != NULL) { /* some of its commands may have expired */
+    while (at != NULL) { /* Some commands of the frame may have timed out. */
         uint16_t place = ((struct command *)*at)->place;
-        take_answer(client, at, &answers[place]);
+        handle_answer(client, at, &answers[place]);
         at = place + 1 < count ? kz_pending_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
     }
 }

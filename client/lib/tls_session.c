@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The TLS session of the present connection: between the client's plain buffers and the bytes that
- * travel. The greeting waits in the output until the handshake is done. */
+/* The TLS session of the current connection. It converts between the client's plaintext buffers and
+ * the bytes on the wire. HELLO stays in the output buffer until the handshake is complete. */
 #include "client/lib/client.h"
 
-#define RECORD_SIZE     (16 * 1024)  /* of plaintext in a record of TLS */
-#define ENCRYPT_AT_ONCE (256 * 1024) /* so little is encrypted that may never be sent */
+#define RECORD_SIZE      (16 * 1024)  /* The maximum plaintext size of a TLS record. */
+#define ENCRYPT_SIZE_MAX (256 * 1024) /* Limits the work wasted if the connection fails. */
 
 enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error)
 {
@@ -33,9 +33,9 @@ enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *by
 
     if (!kz_tls_is_ready(tls)) status = kz_tls_handshake(tls, &input, &client->travelling, error);
     while (status == KZ_OK && kz_tls_is_ready(tls) && got == RECORD_SIZE) {
-        uint8_t *room = kz_buffer_room(&client->input, RECORD_SIZE);
-        if (room == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
-        status = kz_tls_read(tls, &input, &client->travelling, room, RECORD_SIZE, &got, error);
+        uint8_t *space = kz_buffer_room(&client->input, RECORD_SIZE);
+        if (space == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
+        status = kz_tls_read(tls, &input, &client->travelling, space, RECORD_SIZE, &got, error);
         if (status == KZ_OK) kz_buffer_added(&client->input, got);
     }
     return status;
@@ -43,18 +43,18 @@ enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *by
 
 size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 {
-    struct kz_tls_output *travelling = &client->travelling;
+    struct kz_tls_output *ciphertext = &client->travelling;
     size_t size = kz_buffer_size(&client->output);
 
-    if (client->travelled == travelling->size) {
-        travelling->size = 0;
+    if (client->travelled == ciphertext->size) {
+        ciphertext->size = 0;
         client->travelled = 0;
-        if (size > ENCRYPT_AT_ONCE) size = ENCRYPT_AT_ONCE;
+        if (size > ENCRYPT_SIZE_MAX) size = ENCRYPT_SIZE_MAX;
         if (size > 0 && client->tls != NULL && kz_tls_is_ready(client->tls) &&
-            kz_tls_write(client->tls, kz_buffer_start(&client->output), size, travelling))
+            kz_tls_write(client->tls, kz_buffer_start(&client->output), size, ciphertext))
             kz_buffer_take(&client->output, size);
     }
-    if (travelling->size == 0) return 0;
-    *out_bytes = travelling->bytes + client->travelled;
-    return travelling->size - client->travelled;
+    if (ciphertext->size == 0) return 0;
+    *out_bytes = ciphertext->bytes + client->travelled;
+    return ciphertext->size - client->travelled;
 }

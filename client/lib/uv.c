@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A connection on a libuv loop. The loop watches the connection's one descriptor, and its time. All
- * that was asked since is sent in on_prepare(), which the loop calls each time before it waits.
+/* The libuv adapter. The loop polls the connection's single descriptor and runs a timer for its
+ * deadline. New requests are sent in on_prepare(), which the loop calls each time before it waits.
  *
- * This file knows the public interface alone, and is a library of its own, so that libkezek itself
- * does not need libuv.
+ * This file uses only the public API and is built as a separate library, so that libkezek itself
+ * does not depend on libuv.
  *
- * Invariant: the connection stays until the handles have closed, so closing is allowed in the
- * client's own callbacks. */
+ * The connection is destroyed only after the libuv handles have closed. It is therefore safe to
+ * close the adapter from the client's own callbacks.
+ */
 #include <kezek/kezek_uv.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,9 +18,9 @@ struct kezek_uv {
     uv_poll_t poll;
     uv_timer_t timer;
     uv_prepare_t prepare;
-    bool is_watched; /* `poll` is */
+    bool is_watched; /* True if `poll` has been initialized. */
     bool ended;
-    unsigned closing; /* handles that still close */
+    unsigned closing; /* The number of libuv handles that are still closing. */
     void (*closed)(void *data);
     void *data;
 };
@@ -34,13 +35,14 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 
 static void watch(struct kezek_uv *handle, int descriptor)
 {
-    if (uv_poll_init(handle->prepare.loop, &handle->poll, descriptor) != 0) return; /* next time */
+    /* Retry later. */
+    if (uv_poll_init(handle->prepare.loop, &handle->poll, descriptor) != 0) return;
     handle->is_watched = true;
     handle->poll.data = handle;
     (void)uv_poll_start(&handle->poll, UV_READABLE, on_readable);
 }
 
-/* It only wakes the loop up. */
+/* The timer only has to wake up the loop, so its callback does nothing. */
 static void on_timer(uv_timer_t *timer)
 {
     (void)timer;
@@ -52,12 +54,12 @@ static void on_prepare(uv_prepare_t *prepare)
     struct pollfd polled;
 
     int wait_ms = kezek_connection_pollfd(handle->connection, &polled);
-    if (handle->ended) return; /* in a callback */
+    if (handle->ended) return; /* A callback has closed the handle. */
     if (!handle->is_watched) watch(handle, polled.fd);
     (void)uv_timer_start(&handle->timer, on_timer, (uint64_t)wait_ms, 0);
 }
 
-/* ---- Public ---- */
+/* ---- Public functions ---- */
 
 static struct kezek_uv *fail(struct kezek_error *error, enum kezek_code code, const char *text)
 {

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The watch: every applied entry from an index on, across reconnections. A node is told which entry
- * is before the next one, so that the entries of two ledgers are never mixed. If that one is not
- * known yet, or the node knows version 1 alone, it is asked for too. It is not given to the
- * program, but remembered or compared here. */
+/* The watch, which delivers every applied entry from a given index onwards, across reconnections.
+ *
+ * The WATCH message includes the hash of the preceding entry, so that entries from two different
+ * ledgers are never mixed. If the client does not have that hash yet, or if the node supports only
+ * message version 1, the client requests the preceding entry as well. It then stores or compares
+ * the hash of that entry, and does not deliver the entry to the program.
+ */
 #include "client/lib/client.h"
 
 #include "log/merkle/hash.h"
@@ -11,14 +14,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ENTRIES_AT_ONCE 256
-#define VERSION_OF_LAST 2 /* the first one in which a WATCH says what the watcher has */
+#define BATCH_SIZE_MAX    256
+#define VERSION_WITH_HASH 2 /* The first message version whose WATCH has the hash. */
 
 static enum kezek_code begin(struct kezek_client *client, const struct watch *watch,
                              struct kezek_error *error)
 {
     if (client == NULL || watch->callback == NULL) return kz_fail_null(error);
-    if (client->watch.on) return kz_fail(error, KEZEK_USAGE, "the client watches already");
+    if (client->watch.on) return kz_fail(error, KEZEK_USAGE, "the client already has a watch");
     if (watch->next_index == 0) return kz_fail(error, KEZEK_USAGE, "entries are numbered from 1");
 
     client->watch = *watch;
@@ -61,14 +64,14 @@ void kz_watch_send(struct kezek_client *client)
 
     uint8_t frame[SMALL_FRAME_SIZE];
     struct kz_writer writer = kz_writer_init(frame, sizeof frame);
-    bool is_told = watch->has_last && client->welcome.version >= VERSION_OF_LAST;
+    bool sends_hash = watch->has_last && client->welcome.version >= VERSION_WITH_HASH;
     watch->tag = client->next_tag++;
-    watch->asked = watch->next_index - (watch->next_index > 1 && !is_told);
-    kz_watch_encode(&writer, watch->tag, watch->asked, is_told ? watch->last : NULL);
+    watch->asked = watch->next_index - (watch->next_index > 1 && !sends_hash);
+    kz_watch_encode(&writer, watch->tag, watch->asked, sends_hash ? watch->last : NULL);
     watch->sent = kz_buffer_add(&client->output, frame, kz_writer_size(&writer));
 }
 
-/* ---- The end of a watch ---- */
+/* ---- Ending a watch ---- */
 
 static void end(struct kezek_client *client, const struct kezek_watch_end *why)
 {
@@ -85,21 +88,22 @@ void kz_watch_refuse(struct kezek_client *client)
     end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED, .text = text});
 }
 
-/* The nodes do not have the last entry: OTHER is in its place, or their ledger ends at LEDGER_END.
- * Another node may have it, so this one is left. */
-static void end_apart(struct kezek_client *client, const struct kezek_entry *other,
-                      uint64_t ledger_end)
+/* Ends the watch because the node does not have the client's last entry. Either the node has the
+ * entry OTHER at that index, or its ledger ends at LEDGER_END. The connection is also abandoned,
+ * because another node may have the entry. */
+static void end_diverged(struct kezek_client *client, const struct kezek_entry *other,
+                         uint64_t ledger_end)
 {
     struct watch *watch = &client->watch;
     uint64_t index = watch->next_index - 1;
     if (other != NULL) {
         (void)snprintf(watch->text, sizeof watch->text,
-                       "the nodes have another entry %" PRIu64 " than the one that came from them",
+                       "the cluster's entry %" PRIu64 " differs from the one received earlier",
                        index);
     } else {
         (void)snprintf(watch->text, sizeof watch->text,
-                       "the nodes' ledger ends at entry %" PRIu64 ", and entry %" PRIu64
-                       " came from them before",
+                       "the cluster's ledger ends at entry %" PRIu64 ", but entry %" PRIu64
+                       " was received earlier",
                        ledger_end, index);
     }
     kz_link_close(client, watch->text);
@@ -113,7 +117,7 @@ static void end_apart(struct kezek_client *client, const struct kezek_entry *oth
 
 /* ---- Entries ---- */
 
-/* Takes the next entry. Returns: false at the end, or when the rest is malformed. */
+/* Decodes the next entry. Returns false at the end of the message, or if the rest is malformed. */
 static bool read_entry(struct kz_entries_reader *reader, uint64_t index,
                        struct kezek_entry *out_entry)
 {
@@ -133,9 +137,9 @@ static bool read_entry(struct kz_entries_reader *reader, uint64_t index,
     return true;
 }
 
-/* Takes the entry before the next one. Returns: false when another one was there before, and the
- * watch has ended. */
-static bool take_last(struct kezek_client *client, struct kz_entries_reader *reader)
+/* Reads the entry that precedes `next_index` and stores its hash. If it differs from the entry that
+ * the client received earlier, ends the watch and returns false. */
+static bool check_previous(struct kezek_client *client, struct kz_entries_reader *reader)
 {
     struct watch *watch = &client->watch;
     uint8_t hash[KZ_LEAF_HASH_SIZE];
@@ -143,7 +147,7 @@ static bool take_last(struct kezek_client *client, struct kz_entries_reader *rea
     if (!read_entry(reader, watch->next_index - 1, &entry)) return true;
     kz_hash_leaf(entry.record, entry.size, hash);
     if (watch->has_last && memcmp(hash, watch->last, sizeof hash) != 0) {
-        end_apart(client, &entry, 0);
+        end_diverged(client, &entry, 0);
         return false;
     }
     memcpy(watch->last, hash, sizeof hash);
@@ -151,14 +155,14 @@ static bool take_last(struct kezek_client *client, struct kz_entries_reader *rea
     return true;
 }
 
-static void give(struct kezek_client *client, struct kz_entries_reader *reader)
+static void deliver(struct kezek_client *client, struct kz_entries_reader *reader)
 {
     struct watch *watch = &client->watch;
-    struct kezek_entry entries[ENTRIES_AT_ONCE];
+    struct kezek_entry entries[BATCH_SIZE_MAX];
     uint32_t count = 0;
     while (read_entry(reader, watch->next_index, &entries[count])) {
         watch->next_index++;
-        if (++count < ENTRIES_AT_ONCE && reader->taken < reader->count) continue;
+        if (++count < BATCH_SIZE_MAX && reader->taken < reader->count) continue;
         watch->has_last = true;
         kz_hash_leaf(entries[count - 1].record, entries[count - 1].size, watch->last);
         watch->callback(watch->data, entries, count);
@@ -172,17 +176,17 @@ void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *fra
     struct watch *watch = &client->watch;
     struct kz_entries_reader reader;
     if (!watch->on || kz_entries_decode(frame, &reader) != KZ_OK) {
-        kz_link_close(client, "its entries are malformed, or nobody asked for them");
+        kz_link_close(client, "the node sent malformed or unrequested entries");
         return;
     }
     bool is_last = reader.first_index == watch->next_index - 1;
     if (reader.count == 0 && watch->has_last && reader.first_index < watch->asked) {
-        end_apart(client, NULL, reader.first_index - 1);
+        end_diverged(client, NULL, reader.first_index - 1);
     } else if (reader.first_index != watch->next_index && !is_last) {
-        kz_link_close(client, "its entries are not the next ones");
+        kz_link_close(client, "the node sent entries out of sequence");
     } else if (reader.count == 0) {
         watch->callback(watch->data, &none, 0);
-    } else if (!is_last || take_last(client, &reader)) {
-        give(client, &reader);
+    } else if (!is_last || check_previous(client, &reader)) {
+        deliver(client, &reader);
     }
 }

@@ -1,48 +1,63 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libkezek: the client library of Kezek, the ledger of the kindergarten queue.
+/* libkezek: the client library for Kezek, a replicated ledger for kindergarten queues.
  *
- * This header has the blocking calls, for scripts, workers and small programs:
+ * This header declares the blocking API, which suits scripts, workers and small programs. The
+ * following example submits a command and runs a query. Error handling is omitted.
  *
+ *     struct kezek_error error;
  *     struct kezek_options options = {.size = sizeof options,
- *                                      .cluster_file = "astana.kezek"};
+ *                                     .cluster_file = "astana.kezek"};
  *     struct kezek_connection *connection = kezek_connect(&options, &error);
+ *
  *     struct kezek_command claim = {.size = sizeof claim, .type = "claim",
  *                                   .application = 17, .kindergarten = 3};
  *     const struct kezek_outcome *outcome = kezek_submit(connection, &claim);
- *     if (outcome->code == KEZEK_OK) printf("referral %llu\n", (unsigned long long)outcome->index);
+ *     if (outcome->code == KEZEK_OK)
+ *         printf("referral %llu\n", (unsigned long long)outcome->index);
  *
  *     struct kezek_question question = {.size = sizeof question,
  *                                       .what = KEZEK_ASK_APPLICATION, .number = 17};
  *     const struct kezek_answer *answer = kezek_ask(connection, &question);
- *     if (answer->code == KEZEK_OK) printf("position %u\n", answer->application->position);
+ *     if (answer->code == KEZEK_OK)
+ *         printf("position %u\n", answer->application->position);
  *
- * <kezek/kezek_client.h> has the same without blocking, for any event loop, and
- * <kezek/kezek_uv.h> binds that to a loop of libuv.
+ *     kezek_disconnect(connection);
  *
- * The library finds the leader from any node's address and follows it when it changes. The order of
- * the addresses does not matter: it connects to all at once, and goes on with the nearest node. It
- * sends a command again until it is answered or its time is over: a command has a request id, and
- * the cluster acts on each id once.
+ * <kezek/kezek_client.h> declares a non-blocking API for any event loop, and <kezek/kezek_uv.h>
+ * binds that API to a libuv loop. Numbers such as R29 refer to the queue rules in
+ * docs/reference/rules.md.
  *
- * Memory. Each struct that you fill begins with its size, and what you leave out is zero. It is
- * copied, with its texts and lists, so it need not outlive the call. `reserved` is for later
- * versions: leave it zero. `never_read` only fills gaps. What the library gives is its own: never
- * free it, and copy what you keep. A blocking call's result lives until the next call
- * with that connection. A callback's lives until the callback returns. The rules' words ("ok",
- * "waiting", "general") live for ever.
+ * Leader discovery and retries. The address of any node is enough for the library to find the
+ * leader, and the library follows changes of leadership. The order of the addresses does not
+ * matter, because the library connects to all of them at once and keeps the nearest node. It
+ * resends a command until it receives a response or the timeout expires. This is safe because every
+ * command has a request id, and the cluster executes each request id only once.
  *
- * Threads. The library has no global state and prints nothing. One thread at a time uses a
- * connection; different threads may use different ones. The library starts a thread only to look a
- * host name up, as a name server may be silent for long. That thread takes no signals.
+ * Input structs. Every struct that you fill in begins with a `size` member, which you set to the
+ * size of the struct. Initialize all members that you do not use to zero. The library copies the
+ * struct, including its strings and arrays, so the struct need not outlive the call. Members named
+ * `reserved` are for later versions and must be zero. Members named `never_read` are only padding.
  *
- * Keys. The ledger knows who asks by the client's key. The library signs what staff ask for, and
- * reads the files of keys when a connection is made. It writes them when it learns about nodes.
+ * Returned values. Everything that the library returns belongs to the library. Do not free it, and
+ * copy whatever you want to keep. The result of a blocking call is valid until the next call on the
+ * same connection. A result that is passed to a callback is valid until the callback returns. Enum
+ * names such as "ok", "waiting" and "general" are static strings and are always valid.
  *
- * fork(). Only one of the two processes may go on with a connection. The other one must not touch
- * it, not even to disconnect, and opens its own.
+ * Threads. The library has no global state and prints nothing. A connection must be used by only
+ * one thread at a time, but different threads may use different connections. The library starts a
+ * thread of its own only to resolve a host name, because a name server can take long to respond.
+ * That thread blocks all signals.
  *
- * An argument that is NULL and may not be is answered with KEZEK_USAGE, or ignored by functions
- * that return no code. `error` may always be NULL. */
+ * Keys. The cluster authenticates a client by the client's key. The library also uses this key to
+ * sign the commands of staff. It reads the key file and the cluster file when a connection is
+ * created, and it updates the stored node keys when it learns about other nodes.
+ *
+ * fork(). After a fork, only one of the two processes may continue to use a connection. The other
+ * process must not use it at all, not even to disconnect, and must create its own connection.
+ *
+ * NULL arguments. If a required argument is NULL, the function returns KEZEK_USAGE. A function that
+ * returns no code ignores such a call. The `error` argument may always be NULL.
+ */
 #ifndef KEZEK_H
 #define KEZEK_H
 
@@ -56,327 +71,390 @@ extern "C" {
 
 #define KEZEK_API __attribute__((visibility("default")))
 
-/* ---- The version ---- */
+/* ---- Version ---- */
 
-/* Of this header. A later minor version adds, and breaks nothing. */
+/* The version of this header. Later minor versions are backward compatible. */
 #define KEZEK_VERSION_MAJOR 1
 #define KEZEK_VERSION_MINOR 1
 #define KEZEK_VERSION_PATCH 0
 
-/* Returns: the version of the library that runs, "1.1.0". */
+/* Returns the version of the library that is loaded at run time, for example "1.1.0". */
 KEZEK_API const char *kezek_version(void);
 
-/* ---- What can happen ---- */
+/* ---- Result codes and errors ---- */
 
-/* What became of a command, a question or a call. Numbers never change. */
+/* The result of a command, a query or another call. The numeric values never change. */
 enum kezek_code {
-    KEZEK_OK = 0, /* answered; for a command: the ledger has it and the rules' result is `ok` */
-    KEZEK_REFUSED = 1,     /* answered; the rules refused it: see `result` */
-    KEZEK_NOT_FOUND = 2,   /* a question about something that there is not */
-    KEZEK_USAGE = 3,       /* the caller's mistake: nothing was sent */
-    KEZEK_BUSY = 4,        /* over a bound of the node: nothing was appended; try again later */
-    KEZEK_UNAVAILABLE = 5, /* no leader could be reached in time: nothing was appended */
-    KEZEK_UNKNOWN = 6,     /* sent, and no answer in time: perhaps appended. Submit the same command
-                              again, or ask with KEZEK_ASK_REQUEST */
-    KEZEK_PROTOCOL = 7,    /* the other side does not speak this protocol or this version */
-    KEZEK_NO_MEMORY = 8,
-    KEZEK_CLOSED = 9,     /* the connection was ended while this was waiting */
-    KEZEK_UNTRUSTED = 10, /* every node showed a key that is not known: perhaps somebody stands in
-                             between. The text has both keys, and what to do */
-    KEZEK_OTHER_LEDGER = 11, /* the nodes do not have an entry that they gave before: they were put
-                                back from a backup, say */
+    KEZEK_OK = 0, /* Success. For a command, the entry is in the ledger and its result is "ok". */
+    /* The rules refused the request, or the client is not authorized. See `result` and `text`. */
+    KEZEK_REFUSED = 1,
+    KEZEK_NOT_FOUND = 2, /* The object that the request refers to does not exist. */
+    KEZEK_USAGE = 3,     /* The caller passed an invalid argument. Nothing was appended. */
+    /* A limit of the node was exceeded. Nothing was appended, so try again later. */
+    KEZEK_BUSY = 4,
+    KEZEK_UNAVAILABLE = 5, /* No leader was available before the timeout. Nothing was appended. */
+    /* The command was sent, but no response arrived before the timeout, so it may or may not have
+     * been appended. Submit the same command again, or query it with KEZEK_ASK_REQUEST. */
+    KEZEK_UNKNOWN = 6,
+    KEZEK_PROTOCOL = 7,  /* The server does not support this protocol, or this version of it. */
+    KEZEK_NO_MEMORY = 8, /* The library could not allocate memory. */
+    KEZEK_CLOSED = 9,    /* The connection was closed while the request was pending. */
+    /* Every node presented an untrusted key, which may indicate a man-in-the-middle attack. The
+     * message shows the expected and the presented key, and says what to do. */
+    KEZEK_UNTRUSTED = 10,
+    /* The cluster no longer has an entry that it sent earlier, for example because the nodes were
+     * restored from a backup. */
+    KEZEK_OTHER_LEDGER = 11,
 };
 
-/* Why a call failed at once. */
+/* The error of a call that failed immediately. */
 struct kezek_error {
     enum kezek_code code;
-    uint32_t retry_ms; /* come back after so many milliseconds; 0: trying again does not help */
-    char text[512];    /* what happened, where, what to do */
+    uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
+    char text[512];    /* A message that says what failed and what to do. */
 };
 
 /* ---- Connections ---- */
 
-#define KEZEK_ADDRESS_SIZE 68 /* of "host:port" with its closing zero */
+#define KEZEK_ADDRESS_SIZE 68 /* The buffer size for "host:port", including the NUL. */
 
-/* Where a connection stands. */
+/* The state of a connection, as passed to the `on_state` callback. */
 struct kezek_state {
-    bool ready;          /* a node takes what is asked */
-    uint64_t node;       /* that node; 0: none */
-    uint64_t leader;     /* as it knows; 0: none known */
-    uint32_t actor;      /* who asks by the client's key; 0: the ledger knows nobody with it */
-    const char *role;    /* of that actor; NULL: none */
-    const char *address; /* of the node that was spoken with last */
-    const char *text;    /* what happened, as a line for a log */
+    bool ready;          /* True if the client is connected to a node that accepts its requests. */
+    uint64_t node;       /* The id of the connected node, or 0 if there is none. */
+    uint64_t leader;     /* The id of the leader according to that node, or 0 if unknown. */
+    uint32_t actor;      /* The actor that has the client's key, or 0 if there is none. */
+    const char *role;    /* The role of that actor, or NULL if there is no actor. */
+    const char *address; /* The address of the node that was contacted most recently. */
+    const char *text;    /* A one-line description of the change, suitable for a log. */
 };
 
-/* Whom to connect to, and who asks. Every connection is encrypted (TLS 1.3), and each side knows
- * the other's public key. Nodes are known by a cluster file (`kezek cluster describe` prints it).
- * With endpoints alone, the keys of the first connection are remembered in the folder `known`
- * beside the key file, and a node that shows another key later is refused.
+/* The options of a connection, which specify the cluster and the client's identity.
  *
- * With neither of the two, the environment's count: KEZEK_CLUSTER_FILE, KEZEK_ENDPOINTS. */
+ * Every connection is encrypted with TLS 1.3, and each side identifies the other by its public key.
+ * The keys of the nodes come from a cluster file, which `kezek cluster describe` prints. If you
+ * give only endpoints, the library trusts the keys that it sees on the first connection and saves
+ * them in the directory `known` next to the key file. It then rejects a node that presents a
+ * different key.
+ *
+ * If both `endpoints` and `cluster_file` are NULL, the library reads them from the environment
+ * variables KEZEK_ENDPOINTS and KEZEK_CLUSTER_FILE.
+ */
 struct kezek_options {
     size_t size;
-    const char *endpoints; /* "host:port,host:port,…"; NULL: those of the cluster file */
-    const char *cluster_file;
-    /* The client's own key, made when there is none. NULL: KEZEK_KEY of the environment, else
-     * ~/.config/kezek/key (XDG_CONFIG_HOME). "": a key for this connection alone, and nothing is
-     * remembered. */
+    /* The nodes' addresses as "host:port,host:port,…", or NULL to use those in the cluster file. */
+    const char *endpoints;
+    const char *cluster_file; /* The path of a cluster file, or NULL. */
+    /* The path of the client's key file, which is created if it does not exist. If this is NULL,
+     * the path is $KEZEK_KEY, or else ~/.config/kezek/key ($XDG_CONFIG_HOME replaces ~/.config). If
+     * it is "", the connection uses a temporary key, and the directory `known` is not used. */
     const char *key_file;
-    uint8_t cluster[16]; /* its id; zero: any */
-    uint32_t timeout_ms; /* for each call, from the asking to the answer; 0: 10,000 */
-    bool any_node;       /* stay with the nearest node, leader or not: to watch, and for questions
-                            with KEZEK_LOCAL */
+    uint8_t cluster[16]; /* The required cluster id, or all zeros to accept any cluster. */
+    /* The timeout of each request, including retries. The default (0) is 10,000. */
+    uint32_t timeout_ms;
+    /* If true, the client stays with the nearest node even if that node is not the leader. Use this
+     * for watches and for queries with KEZEK_LOCAL. */
+    bool any_node;
     uint8_t never_read[3];
-    /* Called with DATA when a node is reached or lost, and when none can be reached: once for each
-     * endpoint, and once when one refuses or is not trusted; not for each attempt. NULL: nobody
-     * wants to know. */
+    /* An optional callback, which is called with `data` when the client connects to a node or loses
+     * the connection. While no node is reachable, it is not called for every attempt. It is called
+     * once for each endpoint, and once when a node rejects the client or is not trusted. */
     void (*on_state)(void *data, const struct kezek_state *state);
-    void *data;
+    void *data; /* The first argument of `on_state`. */
 };
 
 struct kezek_connection;
 
-/* Makes a connection. It only checks OPTIONS and reads the files that they name: connecting happens
- * at the first call, and again whenever it is needed. Returns: NULL with ERROR filled. */
+/* Creates a connection. This function only validates OPTIONS and reads the files that they name.
+ * The library connects to a node at the first request, and reconnects whenever necessary. Returns
+ * the connection, or NULL with ERROR filled in. */
 KEZEK_API struct kezek_connection *kezek_connect(const struct kezek_options *options,
                                                  struct kezek_error *error);
+
+/* Closes and frees CONNECTION. Pending requests complete with KEZEK_CLOSED. */
 KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
 
-/* ---- Commands: one entry to append ---- */
+/* ---- Commands ---- */
 
-/* One entry of the ledger, with the fields of docs/reference/rules.md by their names. Words are the
- * rules' words
- * ("ordinary"), dates are days since 1970, hours are minutes since midnight.
+/* A command, which asks the cluster to append one entry to the ledger.
  *
- * A member that is zero counts as not given. Each type needs its fields; only an application's
- * `applied_at`, `evidence` and `secret_hash`, an actor's `territory` and `kindergarten`, the
- * `key_hash` of one with the role `none`, wishes, and a policy's `by_wishes` and `halted` may be
- * left out. Where zero is meant (`open` is false, `unused_limit` is 0, `twin` is none any more),
- * say so with kezek_command_set(). */
+ * The members have the names of the entry fields in docs/reference/rules.md, which lists the fields
+ * of each type. Enum values are strings such as "ordinary". Dates are days since 1970-01-01, and
+ * times of day are minutes since midnight.
+ *
+ * A member that is zero counts as omitted. To give a field the value zero, set it with
+ * kezek_command_set(). For example, this is how you set `open` to false, set `unused_limit` to 0,
+ * or remove a `twin`.
+ *
+ * All fields of a type are required, except for the following:
+ *   - `applied_at`, `evidence` and `secret_hash` of an application;
+ *   - `territory` and `kindergarten` of an actor, and `key_hash` if its role is "none";
+ *   - the wishes `first` to `fifth`;
+ *   - `by_wishes` and `halted` of a policy.
+ */
 struct kezek_command {
     size_t size;
-    const char *type;    /* "application", "claim", … */
-    uint32_t actor;      /* who asks (R30); 0: the first actor with the client's key */
-    uint32_t timeout_ms; /* for this command; 0: the connection's */
-    /* It needs neither its place behind earlier commands nor an entry when the rules refuse it: a
-     * family's first attempt at a place, say. Such a refusal has no `index`, only `as_of`; it is
-     * not remembered, so the same command may succeed later. */
+    const char *type; /* The entry type, for example "application" or "claim". */
+    /* The actor that submits the command (R30), or 0 for the first actor with the client's key. */
+    uint32_t actor;
+    uint32_t timeout_ms; /* The timeout, or 0 for the connection's timeout. */
+    /* If true, the command need not be ordered after earlier commands, and no entry is appended if
+     * the rules refuse it. This suits a family's first attempt to claim a place, for example. Such
+     * a refusal has `as_of` instead of `index` in its outcome. The cluster does not remember the
+     * refusal, so the same command may succeed later. */
     bool independent;
-    /* An earlier submit may have appended it, so its code is never KEZEK_UNAVAILABLE. The library
-     * sets this; kezek_submit() makes it false again when the outcome is known. */
+    /* True if an earlier submission may have appended this command. A timeout is then reported as
+     * KEZEK_UNKNOWN, and never as KEZEK_UNAVAILABLE. The library sets this member, and
+     * kezek_submit() clears it when the outcome is known. */
     bool submitted;
     uint8_t never_read[2];
-    uint32_t given;      /* kezek_command_set() keeps here what it has set */
-    uint8_t request[16]; /* its request id (R29); zero: one is drawn when it is submitted */
-    /* The family's code, 40 digits. For `application` and `secret` its hash becomes `secret_hash`.
-     * With `withdraw`, `claim`, `decline`, `ready`, `rest` and `wish` a portal sends it: it may act
-     * on an application only with the family's code. Read when the command is submitted; NULL:
-     * none. */
+    uint32_t given; /* A bit mask of the fields that kezek_command_set() has set. */
+    /* The request id (R29). If it is all zeros, the library generates one on submission. */
+    uint8_t request[16];
+    /* The family code (40 digits), or NULL. It is read when the command is submitted. For the types
+     * "application" and "secret", its hash becomes `secret_hash`. An actor with the role "portal"
+     * needs the code to act on an application, and so must give it for the types "withdraw",
+     * "claim", "decline", "ready", "rest" and "wish". */
     const char *code;
 
     uint64_t application, bulletin;
     uint32_t territory, kindergarten;
-    uint32_t number; /* of an actor */
+    uint32_t number; /* The number of the actor that an "actor" entry defines. */
     uint16_t birth_year;
     uint8_t never_read_2[2];
-    const char *kind;     /* ordinary, correctional */
-    const char *category; /* out_of_turn, first_priority, general */
-    const char *role;
-    const char *access_unit; /* working, calendar */
-    char name[124];
-    /* `child` is the child's pseudonym. All portals have the same one for a child, or it would get
-     * a second place in the queue. The portal's HTTP interface tells it: POST /api/v1/pseudonyms.
-     */
+    const char *kind;        /* "ordinary" or "correctional". */
+    const char *category;    /* "out_of_turn", "first_priority" or "general". */
+    const char *role;        /* The role that an "actor" entry assigns, such as "clerk". */
+    const char *access_unit; /* "working" or "calendar". */
+    char name[124];          /* The NUL-terminated UTF-8 name of a territory or kindergarten. */
+    /* `child` is the child's pseudonym. All programs must use the same pseudonym for a child,
+     * because the child could otherwise enter the queue twice. Get it from the HTTP API with
+     * POST /api/v1/pseudonyms. */
     uint8_t child[16], evidence[16], secret_hash[32], key_hash[32];
     uint8_t never_read_3[4];
-    int64_t applied_at; /* milliseconds since 1970 UTC */
+    int64_t applied_at; /* The application date, in milliseconds since 1970 UTC. */
     int32_t places, date;
     int32_t utc_offset_minutes, evening, morning, first_priority, general, access_days,
         referral_days, stop_list_days, unused_limit;
     bool open, working, register_closed;
     uint8_t never_read_4;
 
-    /* Since 1.1. */
-    uint64_t twin;                                /* an application */
-    uint32_t first, second, third, fourth, fifth; /* kindergartens that a family wants; 0: none */
-    int32_t last_day;
-    bool by_wishes, halted; /* of a policy; left out, they stay as they are */
+    /* The following members were added in version 1.1. */
+    uint64_t twin; /* The twin's application number (R35). */
+    /* The kindergartens that the family wants, in order of preference (R31). 0 means no wish. */
+    uint32_t first, second, third, fourth, fifth;
+    int32_t last_day;       /* The new last day of a referral, for "extend" (R36). */
+    bool by_wishes, halted; /* Policy settings, which keep their values if omitted. */
     uint8_t reserved[6];
 };
 
-/* Sets the field NAME of COMMAND, whose type is set, from text: numbers in decimal, dates
- * "2026-11-23", hours "18:00", true or false, words as in the rules, hashes and ids in hex.
- * Returns: KEZEK_OK; KEZEK_USAGE with a sentence that names the field and its range. */
+/* Sets the field NAME of COMMAND from the string VALUE. The `type` of COMMAND must already be set.
+ * Numbers are decimal, dates look like "2026-11-23", times of day look like "18:00", booleans are
+ * "true" or "false", enum values are spelled as in the rules, and hashes and ids are hexadecimal.
+ * Returns KEZEK_OK, or KEZEK_USAGE with a message that names the field and its valid range. */
 KEZEK_API enum kezek_code kezek_command_set(struct kezek_command *command, const char *name,
                                             const char *value, struct kezek_error *error);
 
-/* What became of a command. */
+/* The outcome of a command. */
 struct kezek_outcome {
     enum kezek_code code;
-    uint32_t retry_ms;  /* come back after so many milliseconds; 0: trying again does not help */
-    const char *result; /* the rules' word ("ok", "no_place", …); NULL when there is none */
-    bool repeated;  /* an earlier entry with this request id was found: index and result are its */
-    uint64_t index; /* of the entry; 0 when there is none */
-    uint64_t as_of; /* refused without an entry: the last entry that the rules looked at; else 0 */
-    int64_t time;   /* of the entry, milliseconds since 1970 UTC; 0 when not known */
-    uint8_t request[16];
-    char text[512]; /* for people; empty when `result` says it all */
-    /* The entry as it was sent (docs/reference/ledger-format.md), with its actor and its signature;
-     * NULL: it was not.
-     */
+    uint32_t retry_ms;  /* The suggested delay before a retry, or 0 if a retry cannot help. */
+    const char *result; /* The result of the rules, such as "ok" or "no_place", or NULL. */
+    /* True if an earlier entry has the same request id. `index` and `result` then describe that
+     * entry. */
+    bool repeated;
+    uint64_t index; /* The index of the entry, or 0 if there is no entry. */
+    /* If the command was refused without an entry, the index of the last entry that was applied
+     * when the rules evaluated it. Otherwise 0. */
+    uint64_t as_of;
+    int64_t time;        /* The entry's time in milliseconds since 1970 UTC, or 0 if unknown. */
+    uint8_t request[16]; /* The command's request id. */
+    char text[512];      /* A message for people. It is empty if `result` needs no explanation. */
+    /* The encoded entry as it was sent (docs/reference/ledger-format.md), including its actor and
+     * its signature, or NULL if the command was never sent. */
     const uint8_t *record;
     size_t record_size;
 };
 
-/* Appends one command and waits for what became of it. A command that is wrong or not complete is
- * not sent: the text names every field that is missing or out of its range.
+/* Submits COMMAND and waits for its outcome. An invalid or incomplete command is not sent, and the
+ * outcome's message names every field that is missing or out of range. Never returns NULL.
  *
- * The first submit draws the request id and writes it into COMMAND. So after KEZEK_UNKNOWN the same
- * command is submitted again, and can not be appended twice. For another entry begin another
- * command. Returns: never NULL. */
+ * The first submission generates a request id and stores it in COMMAND. After KEZEK_UNKNOWN, you
+ * can therefore submit the same struct again, and it will not be appended twice. To append another
+ * entry, start with a newly initialized struct.
+ */
 KEZEK_API const struct kezek_outcome *kezek_submit(struct kezek_connection *connection,
                                                    struct kezek_command *command);
 
-/* Draws a request id, for a program that keeps it, so that it can ask for the same again after a
- * crash. Returns: KEZEK_OK, or KEZEK_UNAVAILABLE when the system gives no random numbers. */
+/* Generates a random request id. A program that saves the id before it submits a command can safely
+ * retry the command after a crash. Returns KEZEK_OK, or KEZEK_UNAVAILABLE if the system cannot
+ * provide random numbers. */
 KEZEK_API enum kezek_code kezek_draw_request(uint8_t out_request[16], struct kezek_error *error);
 
-#define KEZEK_CODE_SIZE 41 /* 40 digits and a zero */
+#define KEZEK_CODE_SIZE 41 /* The buffer size for a family code: 40 digits and a NUL. */
 
-/* Draws a family's code: 128 random bits, and a digit that finds a mistake in typing. Keep it for
- * the family: the ledger gets only its hash. Returns: as kezek_draw_request(). */
+/* Generates a family code, which consists of 128 random bits and a check digit that detects typing
+ * errors. Give the code to the family, because the ledger stores only its hash. Returns the same
+ * codes as kezek_draw_request(). */
 KEZEK_API enum kezek_code kezek_draw_code(char out_digits[KEZEK_CODE_SIZE],
                                           struct kezek_error *error);
 
-/* Writes the `secret_hash` of a code. Spaces between digits do not matter. Returns: KEZEK_OK, or
- * KEZEK_USAGE when DIGITS are no code. */
+/* Computes the `secret_hash` of the family code DIGITS. Spaces and hyphens in DIGITS are ignored.
+ * Returns KEZEK_OK, or KEZEK_USAGE if DIGITS is not a valid code. */
 KEZEK_API enum kezek_code kezek_hash_code(const char *digits, uint8_t out_hash[32],
                                           struct kezek_error *error);
 
-/* ---- Questions: views of the state ---- */
+/* ---- Queries ---- */
 
+/* The consistency level of a query. */
 enum kezek_freshness {
-    KEZEK_LINEARIZABLE = 0, /* as of some moment after the question was asked */
-    KEZEK_LOCAL = 1,        /* as of the node's applied index */
+    /* The answer reflects the state at some moment after the query was started. */
+    KEZEK_LINEARIZABLE = 0,
+    /* The answer reflects the entries that the connected node has applied, and may be stale. */
+    KEZEK_LOCAL = 1,
 };
 
-/* What is asked: the members of struct kezek_question that it needs, and the member of struct
- * kezek_answer that has the answer. */
+/* The kinds of query. In each comment, the members of struct kezek_question that the query needs
+ * are before the arrow, and the member of struct kezek_answer that holds the result is after it. */
 enum kezek_question_what {
-    KEZEK_ASK_STATUS = 1,      /* → status */
-    KEZEK_ASK_APPLICATION = 2, /* number → application */
-    KEZEK_ASK_POSITIONS = 3,   /* numbers, count (at most 4,096) → positions, one for each */
-    KEZEK_ASK_QUEUE = 4, /* territory, birth_year, kind, first, count (at most 4,096) → queue */
-    KEZEK_ASK_BULLETINS = 5, /* territory → bulletins */
-    KEZEK_ASK_REQUEST = 6,   /* request → outcome */
-    KEZEK_ASK_TERRITORY = 7, /* territory → territory */
-    KEZEK_ASK_PLACES = 8,    /* territory → places */
-    KEZEK_ASK_MEMBERS = 9,   /* → members */
-    /* first, count (at most 1,024) → a page of a list, in the order in which things entered the
-     * ledger. Ask again with the answer's `next` as `first` until it is 0; a page before that may
-     * be empty. */
-    KEZEK_ASK_TERRITORIES = 10,   /* → territories */
-    KEZEK_ASK_KINDERGARTENS = 11, /* and territory → kindergartens */
-    KEZEK_ASK_ACTORS = 12,        /* → actors */
+    KEZEK_ASK_STATUS = 1,      /* No parameters → `status`. */
+    KEZEK_ASK_APPLICATION = 2, /* `number` → `application`. */
+    /* `numbers`, `count` (at most 4,096) → `positions`, with one item for each number. */
+    KEZEK_ASK_POSITIONS = 3,
+    /* `territory`, `birth_year`, `kind`, `first`, `count` (at most 4,096) → `queue`. */
+    KEZEK_ASK_QUEUE = 4,
+    KEZEK_ASK_BULLETINS = 5, /* `territory` → `bulletins`. */
+    KEZEK_ASK_REQUEST = 6,   /* `request` → `outcome`. */
+    KEZEK_ASK_TERRITORY = 7, /* `territory` → `territory`. */
+    KEZEK_ASK_PLACES = 8,    /* `territory` → `places`. */
+    KEZEK_ASK_MEMBERS = 9,   /* No parameters → `members`. */
+    /* The following queries return one page of a list, in the order in which the items entered the
+     * ledger. `count` may be at most 1,024. To get the next page, repeat the query with the
+     * answer's `next` as `first`, until `next` is 0. A page may be empty before the list ends. */
+    KEZEK_ASK_TERRITORIES = 10,   /* `first`, `count` → `territories`. */
+    KEZEK_ASK_KINDERGARTENS = 11, /* `territory`, `first`, `count` → `kindergartens`. */
+    KEZEK_ASK_ACTORS = 12,        /* `first`, `count` → `actors`. */
 };
 
+/* A query. Set `what`, and the parameters that enum kezek_question_what lists for it. */
 struct kezek_question {
     size_t size;
     enum kezek_question_what what;
     enum kezek_freshness freshness;
-    uint32_t timeout_ms; /* for this question; 0: the connection's */
+    uint32_t timeout_ms; /* The timeout, or 0 for the connection's timeout. */
     uint8_t never_read[4];
-    uint64_t number;
-    const uint64_t *numbers;
-    uint32_t count;
+    uint64_t number;         /* An application number. */
+    const uint64_t *numbers; /* An array of `count` application numbers. */
+    uint32_t count;          /* The number of positions or list slots to query. */
     uint32_t territory;
     uint16_t birth_year;
     uint8_t never_read_2[6];
-    const char *kind;
-    uint32_t first; /* of a queue or a list, from 1 */
-    uint8_t request[16];
+    const char *kind;    /* "ordinary" or "correctional". */
+    uint32_t first;      /* The first position of a queue or slot of a list to return, from 1. */
+    uint8_t request[16]; /* The request id of a command. */
     uint8_t never_read_3[4];
 };
 
-/* What an answer tells. Later versions put more behind the members of a struct, and in the place of
- * `reserved`, which items of lists have. Those without it stay as they are. Of what an older node
- * does not tell, all is zero. */
+/* The following structs hold the results of queries. Later versions may add members at the
+ * end of a struct that is returned alone. A list item grows only into its `reserved` member, and a
+ * list item without that member never changes. A member that an older node does not send is
+ * zero. */
 
+/* The status of the responding node. */
 struct kezek_status {
+    /* The node's id, the leader's id (0 if unknown), the Raft term, the indexes of the last stored,
+     * committed and applied entries, the used size of the ledger's file, and the number of waiting
+     * applications. */
     uint64_t node, leader, term, last_index, commit_index, applied_index, used_bytes, waiting;
-    const char *role;
-    uint8_t digest[16];
-    uint8_t cluster[16];
-    bool ready;         /* the node follows, and the cluster takes writes */
-    const char *health; /* how it is, and if not ready, why; NULL: the node is too old to say */
+    const char *role;    /* "follower", "candidate", "leader", "starting" or "halted". */
+    uint8_t digest[16];  /* A hash of the state as of `applied_index`. */
+    uint8_t cluster[16]; /* The cluster id. */
+    bool ready;          /* True if the node is up to date and the cluster accepts writes. */
+    /* A description of the node's health, with the reason if it is not ready. It is NULL if the
+     * node's version is too old to report this. */
+    const char *health;
 };
 
+/* An application, which is one child in one queue. */
 struct kezek_application {
-    uint64_t number;
+    uint64_t number; /* The index of the entry that created the application. */
     uint32_t territory;
     uint16_t birth_year;
     const char *kind, *category, *state;
-    uint32_t position; /* from 1; 0 when not waiting */
+    uint32_t position; /* The position in the queue, from 1, or 0 if it is not waiting. */
+    /* `owed` is true if the application is owed a call (R6). `by_grant` is true if its referral was
+     * obtained by a grant (R17). */
     bool owed, by_grant;
-    uint8_t unused;
-    int64_t applied_at;
+    uint8_t unused;     /* The number of unused grants, up to 255 (R27). */
+    int64_t applied_at; /* The application date, in milliseconds since 1970 UTC. */
+    /* The bulletin of a called application, and the referral number of a referred one, or 0. */
     uint64_t bulletin, referral;
-    uint32_t kindergarten;
-    int32_t last_day; /* days since 1970; 0: none */
-    uint8_t child[16];
+    uint32_t kindergarten; /* The kindergarten of the referral, or 0. */
+    /* The last day of the grant, referral or pause, in days since 1970-01-01, or 0. */
+    int32_t last_day;
+    uint8_t child[16]; /* The child's pseudonym. */
 
-    /* Since 1.1. */
-    uint64_t twin;      /* the application that it names; 0: none */
-    uint32_t wishes[5]; /* kindergartens, the best first; 0: none */
-    bool extended;      /* its last day was extended */
+    /* The following members were added in version 1.1. */
+    uint64_t twin;      /* The application that is named as its twin (R35), or 0. */
+    uint32_t wishes[5]; /* The wanted kindergartens, best first. Unused wishes are 0. */
+    bool extended;      /* True if the referral's last day was extended (R36). */
     uint8_t reserved[3];
 };
 
+/* The position of one application (R8). */
 struct kezek_position {
-    uint32_t position;
-    const char *state; /* NULL: no such application */
+    uint32_t position; /* The position, from 1, or 0 if the application is not waiting. */
+    const char *state; /* The application's state, or NULL if it does not exist. */
 };
 
+/* The totals of a queue, and a range of its waiting applications. */
 struct kezek_queue {
+    /* The first four members count the waiting applications: those that are owed a call, and the
+     * others by category. `cycle` is the position in the ratio cycle (R7). `calls_due` and
+     * `open_places` are totals for the queue. */
     uint32_t owed, out_of_turn, first_priority, general, cycle, calls_due, open_places;
     uint32_t count;
-    const uint64_t *numbers; /* applications in the order of calling, from the asked position on */
+    /* `count` application numbers in calling order, starting at the requested position. */
+    const uint64_t *numbers;
 };
 
+/* A bulletin, which holds the free places of one queue that were published on one evening. */
 struct kezek_bulletin {
-    uint64_t index;
+    uint64_t index; /* The index of its "publish" entry. */
     uint16_t birth_year;
     const char *kind;
-    bool in_priority;
-    int32_t last_day;
+    bool in_priority; /* True if it is in priority (R23), and false if it is only published. */
+    int32_t last_day; /* Its last day in priority, in days since 1970-01-01, or 0. */
     uint32_t free_places, calls_due, grants;
     uint64_t reserved[4];
 };
 
+/* The free places of one kindergarten for one birth year and kind. */
 struct kezek_places {
     uint32_t kindergarten;
     uint16_t birth_year;
     const char *kind;
-    const char *state; /* "reported", "bulletin", "open": where the places are */
-    uint64_t bulletin;
+    const char *state; /* The stage of these places: "reported", "bulletin" or "open". */
+    uint64_t bulletin; /* The bulletin's index if `state` is "bulletin", or else 0. */
     uint32_t free_places;
     uint64_t reserved[4];
 };
 
+/* A territory and its policy. R11 describes the settings. */
 struct kezek_territory {
     uint32_t territory;
     char name[124];
     int32_t utc_offset_minutes;
-    int32_t evening, morning; /* minutes since midnight */
+    int32_t evening, morning; /* Local times of day, in minutes since midnight. */
     int32_t first_priority, general, access_days;
     const char *access_unit;
     int32_t referral_days, stop_list_days, unused_limit;
     bool register_closed;
-    bool by_wishes, halted; /* since 1.1 */
+    bool by_wishes, halted; /* These two members were added in version 1.1. */
     uint64_t reserved[4];
 };
 
+/* A kindergarten (R13). */
 struct kezek_kindergarten {
     uint32_t kindergarten, territory;
     char name[124];
@@ -384,54 +462,62 @@ struct kezek_kindergarten {
     uint64_t reserved[4];
 };
 
+/* An actor, which is an identity with a role, a scope and a key (R30). */
 struct kezek_actor {
     uint32_t number;
-    const char *role;      /* "administrator", "clerk" … "none" */
-    uint32_t territory;    /* 0: all */
-    uint32_t kindergarten; /* 0: none */
-    uint8_t key_hash[32];
+    const char *role;      /* The role, for example "administrator", "clerk" or "none". */
+    uint32_t territory;    /* The territory of the actor, or 0 for all territories. */
+    uint32_t kindergarten; /* The kindergarten of the actor, or 0 if it has none. */
+    uint8_t key_hash[32];  /* The hash of the actor's public key. */
     uint64_t reserved[4];
 };
 
+/* A member of the cluster, as the responding node sees it. */
 struct kezek_member {
     uint64_t id;
-    const char *role; /* "voter", "standby" */
-    char peer[KEZEK_ADDRESS_SIZE];
-    char client[KEZEK_ADDRESS_SIZE]; /* where it was last heard from, else as it was added */
-    uint8_t key[32];                 /* its public key, Ed25519; zero: not known */
-    bool connected;                  /* to the node that answers, both ways */
-    uint64_t match;    /* entries up to it are known to be there; 0 unless the leader answers */
-    int64_t clock_ms;  /* what its clock shows, milliseconds since 1970 UTC; 0: not known */
-    bool synchronized; /* its clock, by the word of its kernel */
-    uint64_t round_trip_ms; /* from the node that answers; 0: not known, or that node itself */
+    const char *role;              /* The member's role, such as "voter" or "standby". */
+    char peer[KEZEK_ADDRESS_SIZE]; /* The address for other nodes. */
+    /* The address for clients that the member last reported, or else the one it was added with. */
+    char client[KEZEK_ADDRESS_SIZE];
+    uint8_t key[32]; /* The member's Ed25519 public key, or all zeros if unknown. */
+    /* True if the member and the responding node are connected in both directions. */
+    bool connected;
+    /* The highest index that the member is known to have. It is 0 unless the leader responds. */
+    uint64_t match;
+    /* The time on the member's clock in milliseconds since 1970 UTC, or 0 if unknown. */
+    int64_t clock_ms;
+    bool synchronized; /* True if the member's kernel reports that its clock is synchronized. */
+    /* The round-trip time from the responding node, or 0 if unknown or for that node itself. */
+    uint64_t round_trip_ms;
     uint64_t reserved[3];
 };
 
+/* The membership of the cluster, as the responding node sees it. */
 struct kezek_members {
-    uint64_t node; /* who answers */
+    uint64_t node; /* The id of the responding node. */
     uint64_t leader, term, last_index;
-    const char *clock_trouble; /* why the clocks let nothing be written, and what to do; NULL: they
-                                  let it */
+    /* If a clock problem prevents writes, a message with the cause and a remedy, or else NULL. */
+    const char *clock_trouble;
     uint32_t count;
-    const struct kezek_member *members; /* in the order of joining */
+    const struct kezek_member *members; /* `count` members, in the order in which they joined. */
 };
 
-/* The answer to a question. Of the pointers, the one that belongs to the question is set when code
- * is KEZEK_OK; the others are NULL. */
+/* The answer to a query. If `code` is KEZEK_OK, the pointer that corresponds to the query is set.
+ * All other pointers are NULL. */
 struct kezek_answer {
     enum kezek_code code;
-    uint32_t retry_ms; /* come back after so many milliseconds; 0: trying again does not help */
-    uint64_t applied;  /* the ledger index that the answer reflects */
-    int64_t time;      /* that entry's time */
-    char text[512];    /* for people, when code is not KEZEK_OK */
+    uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
+    uint64_t applied;  /* The index of the last entry that the answer reflects. */
+    int64_t time;      /* The time of that entry, in milliseconds since 1970 UTC. */
+    char text[512];    /* An error message, if `code` is not KEZEK_OK. */
     const struct kezek_status *status;
     const struct kezek_application *application;
     const struct kezek_queue *queue;
     const struct kezek_outcome *outcome;
     const struct kezek_territory *territory;
     const struct kezek_members *members;
-    uint32_t count; /* of the items of these lists */
-    uint32_t next;  /* `first` of a list's next page; 0: there is no more */
+    uint32_t count; /* The number of items, if the result is one of the arrays below. */
+    uint32_t next;  /* The value of `first` for the next page, or 0 after the last page. */
     const struct kezek_position *positions;
     const struct kezek_bulletin *bulletins;
     const struct kezek_places *places;
@@ -440,44 +526,57 @@ struct kezek_answer {
     const struct kezek_actor *actors;
 };
 
-/* Asks and waits for the answer. Returns: never NULL. */
+/* Runs the query QUESTION and waits for its answer. Never returns NULL. */
 KEZEK_API const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
                                                const struct kezek_question *question);
 
-/* ---- Changes of the cluster ---- */
+/* ---- Cluster changes ---- */
 
+/* The kinds of cluster change. */
 enum kezek_change_what {
-    KEZEK_MEMBER_ADD = 1,     /* it is a member: a standby, which gets the ledger and has no vote */
-    KEZEK_MEMBER_PROMOTE = 2, /* it votes; waits until it has the ledger */
-    KEZEK_MEMBER_REMOVE = 3,  /* it is no member; a leader hands over first */
-    KEZEK_LEADER_MOVE = 4,    /* it leads */
-    KEZEK_CLOCK_ACCEPT = 5,   /* the ledger takes the time that the nodes' clocks show */
-    /* An older leader does not know these: then the code is KEZEK_PROTOCOL. */
-    KEZEK_MEMBER_UPDATE = 6, /* it, a member, is at these addresses */
-    KEZEK_MEMBER_FIND = 7,   /* somebody answers at its peer address, so that it can be added */
+    /* Adds the node as a standby, which receives the ledger but does not vote. */
+    KEZEK_MEMBER_ADD = 1,
+    /* Makes the node a voter, after waiting until it has received the ledger. */
+    KEZEK_MEMBER_PROMOTE = 2,
+    /* Removes the node. If it is the leader, it transfers its leadership first. */
+    KEZEK_MEMBER_REMOVE = 3,
+    KEZEK_LEADER_MOVE = 4, /* Makes the node the leader. */
+    /* Accepts the time on the nodes' clocks, although it is long after the last entry. */
+    KEZEK_CLOCK_ACCEPT = 5,
+    /* An older leader does not support the following changes, and the code is then
+     * KEZEK_PROTOCOL. */
+    KEZEK_MEMBER_UPDATE = 6, /* Changes the addresses of a member. */
+    /* Checks that a node responds at the peer address, so that it can be added. */
+    KEZEK_MEMBER_FIND = 7,
 };
 
-/* What is wanted of one node, or of the cluster's clock. Asking for what holds already does no
- * harm, so the library asks again after a lost connection or a new leader. */
+/* A change to one node or to the cluster's clock. Changes are idempotent: requesting a state that
+ * already holds succeeds and does nothing. The library therefore resends a change after a lost
+ * connection or a change of leader. */
 struct kezek_change {
     size_t size;
     enum kezek_change_what what;
-    uint32_t timeout_ms;       /* for this change; 0: the connection's */
-    uint64_t node;             /* 0 for CLOCK_ACCEPT */
-    const char *peer, *client; /* ADD, UPDATE, FIND: its addresses, "host:port" */
-    uint8_t key[32]; /* ADD, FIND: its public key; zero: that of the node that was heard from */
+    uint32_t timeout_ms; /* The timeout, or 0 for the connection's timeout. */
+    uint64_t node;       /* The id of the node, or 0 for KEZEK_CLOCK_ACCEPT. */
+    /* The node's addresses as "host:port", for KEZEK_MEMBER_ADD, _UPDATE and _FIND. */
+    const char *peer, *client;
+    /* The node's public key, for KEZEK_MEMBER_ADD and _FIND. If it is all zeros, the cluster uses
+     * the key that the node has presented to it. */
+    uint8_t key[32];
 };
 
+/* The outcome of a cluster change. */
 struct kezek_changed {
-    enum kezek_code code; /* KEZEK_OK: it holds; KEZEK_NOT_FOUND: there is no such member */
-    uint32_t retry_ms;    /* come back after so many milliseconds; 0: trying again does not help */
-    const char *result;   /* "not_allowed" when refused because of the actor, else NULL */
-    uint64_t index;       /* of the entry that it holds since; 0: none was needed */
-    uint64_t leader;      /* who leads now, 0: not known */
-    char text[512];       /* for people, when code is not KEZEK_OK */
+    /* KEZEK_OK if the requested state holds, or KEZEK_NOT_FOUND if there is no such member. */
+    enum kezek_code code;
+    uint32_t retry_ms;  /* The suggested delay before a retry, or 0 if a retry cannot help. */
+    const char *result; /* "not_allowed" if the actor is not authorized, or else NULL. */
+    uint64_t index;     /* The entry that made the change, or 0 if no entry was needed. */
+    uint64_t leader;    /* The id of the current leader, or 0 if unknown. */
+    char text[512];     /* An error message, if `code` is not KEZEK_OK. */
 };
 
-/* Asks for a change and waits for what became of it. Returns: never NULL. */
+/* Requests CHANGE and waits for its outcome. Never returns NULL. */
 KEZEK_API const struct kezek_changed *kezek_change_cluster(struct kezek_connection *connection,
                                                            const struct kezek_change *change);
 

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libkezek without blocking: ask, and get the answer in a callback.
+/* libkezek: the non-blocking API, which delivers results to callbacks.
  *
- * What is asked goes to a struct kezek_client, and something does its I/O:
- *   - a struct kezek_connection, for programs that ask much at once and then wait, or have a loop
- *     around poll();
- *   - <kezek/kezek_uv.h> on a loop of libuv;
- *   - your own glue to another event loop: the client itself does no I/O, so it fits into any.
+ * You make requests on a struct kezek_client. The client performs no network I/O itself, so one of
+ * the following must do that for it:
+ *   - A struct kezek_connection. This suits a program that starts many requests and then waits
+ *     for them, or that has its own poll() loop.
+ *   - The adapter in <kezek/kezek_uv.h>, which runs on a libuv loop.
+ *   - Your own adapter for any other event loop.
  *
- * What <kezek/kezek.h> says about memory, threads and fork() holds here too. A callback may ask
- * again. It must not destroy the client or make a blocking call with it. */
+ * The rules in <kezek/kezek.h> about memory, threads and fork() also apply here. A callback may
+ * start new requests. It must not destroy the client or make a blocking call on it.
+ */
 #ifndef KEZEK_CLIENT_H
 #define KEZEK_CLIENT_H
 
@@ -21,24 +23,28 @@ extern "C" {
 
 struct kezek_client;
 
-/* ---- Asking ---- */
+/* ---- Requests ---- */
 
 typedef void (*kezek_outcome_callback)(void *data, const struct kezek_outcome *outcome);
 typedef void (*kezek_answer_callback)(void *data, const struct kezek_answer *answer);
 typedef void (*kezek_changed_callback)(void *data, const struct kezek_changed *changed);
 
-/* Each asks, and returns at once. The callback is called exactly once, later, from the client's I/O
- * or from kezek_client_destroy().
+/* These functions start a command, a query or a cluster change, and return immediately. CALLBACK is
+ * called later with DATA, exactly once, either during the client's I/O or from
+ * kezek_client_destroy().
  *
- * Commands travel together when they were asked before the output is taken. They reach the ledger
- * in the order of asking, also across lost connections and new leaders, with two exceptions: a
- * command that a node was too busy for is overtaken while it waits; and a node that did not take a
- * command because it did not lead may take the next one, if it became the leader in between.
+ * Commands that are submitted before the output is next sent are batched. Commands reach the ledger
+ * in the order of submission, even across lost connections and changes of leader, with two
+ * exceptions. First, later commands can overtake a command that waits for a retry because the node
+ * was busy. Second, a node that rejected a command because it was not the leader can accept the
+ * next command if it has become the leader in between.
  *
- * Before the same command is submitted again, its `submitted` is made false, unless its outcome was
- * KEZEK_UNKNOWN or KEZEK_CLOSED.
+ * Before you submit the same command again, set its `submitted` member to false, unless its outcome
+ * was KEZEK_UNKNOWN or KEZEK_CLOSED.
  *
- * Returns: KEZEK_OK, else nothing was begun and ERROR says why. */
+ * Each function returns KEZEK_OK if the request was started. Otherwise ERROR has the reason, and
+ * CALLBACK is not called.
+ */
 KEZEK_API enum kezek_code kezek_client_submit(struct kezek_client *client,
                                               struct kezek_command *command,
                                               kezek_outcome_callback callback, void *data,
@@ -52,147 +58,167 @@ KEZEK_API enum kezek_code kezek_client_change(struct kezek_client *client,
                                               kezek_changed_callback callback, void *data,
                                               struct kezek_error *error);
 
-/* Submits a record made elsewhere (docs/reference/ledger-format.md). Its time is zero; it has a
- * request id. */
+/* Submits a RECORD of SIZE bytes that is already encoded (docs/reference/ledger-format.md). The
+ * record must have a request id, and its time must be zero. */
 KEZEK_API enum kezek_code kezek_client_submit_record(struct kezek_client *client,
                                                      const uint8_t *record, size_t size,
                                                      kezek_outcome_callback callback, void *data,
                                                      struct kezek_error *error);
 
-/* Forgets all that was asked with DATA: its callbacks are not called any more, so DATA may be
- * freed. A command that was sent already may still be appended. */
+/* Cancels all pending requests that were started with DATA. Their callbacks are not called, so DATA
+ * may be freed. A command that was already sent may still be appended. */
 KEZEK_API void kezek_client_cancel(struct kezek_client *client, const void *data);
 
-/* Commands, questions and changes that wait for an answer. */
+/* Returns the number of commands, queries and cluster changes that are pending. */
 KEZEK_API uint32_t kezek_client_waiting(const struct kezek_client *client);
 
 /* ---- Keys ---- */
 
-/* Returns: the 32 bytes by which the ledger knows the client: an administrator names them in an
- * `actor` entry, as `key_hash`. They stay as long as the client. */
+/* Returns the 32-byte hash of the client's public key. An administrator registers the client by
+ * writing this value as the `key_hash` of an "actor" entry. The pointer is valid until the client
+ * is destroyed. */
 KEZEK_API const uint8_t *kezek_client_key_hash(const struct kezek_client *client);
 
-/* Writes the cluster file of the cluster that the client knows, with a closing zero. Returns: its
- * size; 0 when it knows none yet, or more than CAPACITY bytes are needed. 65,536 always suffice. */
+/* Writes a cluster file for the client's cluster to OUT, as a NUL-terminated string. Returns the
+ * length of the string. Returns 0 if the client does not know a cluster yet, or if the string needs
+ * more than CAPACITY bytes. A capacity of 65,536 bytes is always sufficient. */
 KEZEK_API size_t kezek_client_describe(const struct kezek_client *client, char *out,
                                        size_t capacity);
 
-/* ---- Watching ---- */
+/* ---- Watching the ledger ---- */
 
-/* One applied entry. */
+/* A ledger entry that has been applied. */
 struct kezek_entry {
     uint64_t index, term;
-    int64_t time; /* milliseconds since 1970 UTC */
-    const char *result;
-    const uint8_t *record; /* its bytes, as docs/reference/ledger-format.md has them */
+    int64_t time;          /* The entry's time, in milliseconds since 1970 UTC. */
+    const char *result;    /* The result of the rules, such as "ok". */
+    const uint8_t *record; /* The encoded entry (docs/reference/ledger-format.md). */
     size_t size;
 };
 
-/* Reads ENTRY into OUT_COMMAND, whose `size` is set: its type, its actor, its request id and its
- * fields. Entries that the clock writes are told in the same way (`publish`, `morning`, `grant`).
- * Those about the cluster itself have only their type. Returns: KEZEK_OK; KEZEK_PROTOCOL when the
- * entry is of a later version than this library. */
+/* Decodes the type, the actor, the request id and the fields of ENTRY into OUT_COMMAND, whose
+ * `size` must be set. Clock entries ("publish", "morning" and "grant") are decoded in the same way
+ * as commands. The fields of cluster entries, such as "membership", are not decoded. Returns
+ * KEZEK_OK, or KEZEK_PROTOCOL if the entry has a newer format than this library supports. */
 KEZEK_API enum kezek_code kezek_entry_read(const struct kezek_entry *entry,
                                            struct kezek_command *out_command,
                                            struct kezek_error *error);
 
-/* COUNT 0: all applied so far was given (it goes on as entries come). ENTRIES NULL: the watch has
- * ended, and kezek_client_watch_end() says why. */
+/* The callback of a watch, which receives COUNT consecutive entries. If ENTRIES is NULL, the watch
+ * has ended, and kezek_client_watch_end() returns the reason. Otherwise, a COUNT of 0 means that
+ * all entries applied so far have been delivered, and the watch continues with new entries. */
 typedef void (*kezek_entries_callback)(void *data, const struct kezek_entry *entries,
                                        uint32_t count);
 
-/* Gives every applied entry from FROM on (1 or more), in order, without a gap, across
- * reconnections, until the client is destroyed. One watch a client. */
+/* Starts a watch, which passes every applied entry from index FROM (at least 1) onwards to
+ * CALLBACK. Entries arrive in order and without gaps, even across reconnections, until the client
+ * is destroyed. A client can have only one watch at a time. */
 KEZEK_API enum kezek_code kezek_client_watch(struct kezek_client *client, uint64_t from,
                                              kezek_entries_callback callback, void *data,
                                              struct kezek_error *error);
 
-/* The same for a program that has kept the entries up to LAST, of which `index`, `record` and
- * `size` count: gives those behind it, if the nodes have the same LAST. */
+/* Resumes a watch for a program that has stored the entries up to LAST. The watch delivers the
+ * entries after LAST, provided that the cluster has the same entry at that index. Otherwise it ends
+ * with KEZEK_OTHER_LEDGER. Only the members `index`, `record` and `size` of LAST are used. */
 KEZEK_API enum kezek_code kezek_client_watch_after(struct kezek_client *client,
                                                    const struct kezek_entry *last,
                                                    kezek_entries_callback callback, void *data,
                                                    struct kezek_error *error);
 
-/* Why a watch has ended. */
+/* The reason why a watch has ended. */
 struct kezek_watch_end {
-    enum kezek_code code; /* KEZEK_REFUSED: the client's actor may not watch; KEZEK_OTHER_LEDGER */
+    /* KEZEK_REFUSED if the client's actor may not watch, or KEZEK_OTHER_LEDGER. */
+    enum kezek_code code;
     const char *text;
-    /* After KEZEK_OTHER_LEDGER: the last entry that the program has, … */
+    /* After KEZEK_OTHER_LEDGER, the index of the last entry that the program has. */
     uint64_t index;
-    const struct kezek_entry *other; /* … the nodes' entry there, during the callback alone; … */
-    uint64_t ledger_end; /* … or, when `other` is NULL, the last entry of their ledger */
+    /* The cluster's different entry at that index, or NULL. It is valid only during the
+     * callback. */
+    const struct kezek_entry *other;
+    uint64_t ledger_end; /* If `other` is NULL, the last index of the cluster's ledger. */
 };
 
-/* Returns: why the last watch has ended; NULL while it goes on, or when there was none. The program
- * may begin another one. */
+/* Returns the reason why the last watch ended, or NULL if a watch is running or none was started.
+ * After a watch has ended, the program may start another one. */
 KEZEK_API const struct kezek_watch_end *kezek_client_watch_end(const struct kezek_client *client);
 
-/* ---- The client of a connection ---- */
+/* ---- Using a connection for I/O ---- */
 
-/* Returns: the client below CONNECTION, to ask many things at once. */
+/* Returns the client that underlies CONNECTION, on which you can start many requests at once. */
 KEZEK_API struct kezek_client *kezek_connection_client(struct kezek_connection *connection);
 
-/* Does I/O once: waits up to TIMEOUT_MS (and a second at most) for something to do, and does it.
- * What a program that watches does over and over. */
+/* Performs one round of I/O. It waits for an event for up to TIMEOUT_MS, but at most one second,
+ * and then handles the event. A program that watches the ledger calls this function in a loop. */
 KEZEK_API void kezek_connection_turn(struct kezek_connection *connection, uint32_t timeout_ms);
 
-/* For a loop of your own around poll(): says in OUT_POLLED what to wait for, beside your own
- * descriptors. Ask before each wait; afterwards call kezek_connection_turn(connection, 0). The
- * descriptor is the same each time.
- * Returns: how long to wait at most, in milliseconds. */
+/* Supports a poll() loop of your own. Fills OUT_POLLED with the descriptor and the events to wait
+ * for, and returns the maximum time to wait, in milliseconds. Call this function before each
+ * poll(), and call kezek_connection_turn(connection, 0) afterwards. The descriptor never
+ * changes. */
 KEZEK_API int kezek_connection_pollfd(struct kezek_connection *connection,
                                       struct pollfd *out_polled);
 
-/* Does I/O until at most WAITING_MAX commands and questions wait, or TIMEOUT_MS has passed (0: no
- * bound). Returns: how many wait. */
+/* Performs I/O until at most WAITING_MAX requests are pending, or until TIMEOUT_MS has passed. A
+ * TIMEOUT_MS of 0 means no limit. Returns the number of requests that are still pending. */
 KEZEK_API uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t waiting_max,
                                         uint32_t timeout_ms);
 
-/* ---- Glue to another event loop ---- */
+/* ---- Writing an adapter for another event loop ---- */
 
+/* Creates a client without a connection. Returns the client, or NULL with ERROR filled in. */
 KEZEK_API struct kezek_client *kezek_client_create(const struct kezek_options *options,
                                                    struct kezek_error *error);
-/* Everything that still waits is answered with KEZEK_CLOSED first. */
+/* Completes all pending requests with KEZEK_CLOSED, and then frees the client. */
 KEZEK_API void kezek_client_destroy(struct kezek_client *client);
 
+/* The actions that a client can request from its adapter. */
 enum kezek_want {
     KEZEK_WANT_NOTHING,
-    KEZEK_WANT_CONNECT, /* connect to the address, then call kezek_client_on_connected() */
-    KEZEK_WANT_CLOSE,   /* close the connection, then call kezek_client_on_closed() */
+    KEZEK_WANT_CONNECT, /* Connect to the address, then call kezek_client_on_connected(). */
+    KEZEK_WANT_CLOSE,   /* Close the connection, then call kezek_client_on_closed(). */
 };
 
-/* What the I/O should do now; ask after every other call. OUT_ADDRESS: "host:port". */
+/* Returns the action that the adapter must perform next. Call this function after every other call
+ * on the client. For KEZEK_WANT_CONNECT, it writes "host:port" to OUT_ADDRESS. */
 KEZEK_API enum kezek_want kezek_client_want(struct kezek_client *client,
                                             char out_address[KEZEK_ADDRESS_SIZE]);
 
-/* For I/O that can connect to many addresses at once, and so finds the nearest node. After this
- * call kezek_client_want() names them one after the other, until it wants nothing more. The I/O
- * keeps the connection that is there first, and closes the others without a word. It tells the two
- * calls with an address what became of them. KEZEK_WANT_CLOSE is about all that are left. */
+/* These functions are for an adapter that can connect to several addresses at once, and so finds
+ * the nearest node.
+ *
+ * After kezek_client_race(), kezek_client_want() returns the addresses one after another, and then
+ * KEZEK_WANT_NOTHING. The adapter keeps the first connection that is established, reports it with
+ * kezek_client_on_connected_to(), and closes the others without reporting them. Until then, it
+ * reports each failed attempt with kezek_client_on_refused(). KEZEK_WANT_CLOSE applies to all
+ * remaining attempts.
+ */
 KEZEK_API void kezek_client_race(struct kezek_client *client);
 KEZEK_API void kezek_client_on_connected_to(struct kezek_client *client, uint64_t now_ms,
                                             const char *address);
 KEZEK_API void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms,
                                        const char *address, const char *reason);
 
-/* What the I/O did, at NOW_MS of a monotonic clock. */
+/* The adapter calls these functions when the connection is established, when it is closed, and when
+ * bytes arrive. NOW_MS is the current time of a monotonic clock. */
 KEZEK_API void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms);
 KEZEK_API void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms,
                                       const char *reason);
 KEZEK_API void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms,
                                      const uint8_t *bytes, size_t size);
 
-/* Returns: how many bytes wait to be sent, at OUT_BYTES, valid until the next call. */
+/* kezek_client_output() returns the number of bytes that are waiting to be sent, and points
+ * OUT_BYTES to them. The bytes are valid until the next call on the client. Report how many of them
+ * were sent with kezek_client_on_sent(). */
 KEZEK_API size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_bytes);
 KEZEK_API void kezek_client_on_sent(struct kezek_client *client, size_t size);
 
-/* Call kezek_client_on_tick() before each wait, and wait no longer than until the deadline
- * (UINT64_MAX: none; 0: something was asked since the last tick). */
+/* Call kezek_client_on_tick() before each wait, and do not wait past the time that
+ * kezek_client_deadline() returns. The deadline is UINT64_MAX if there is none, and 0 if a request
+ * was started since the last tick. */
 KEZEK_API void kezek_client_on_tick(struct kezek_client *client, uint64_t now_ms);
 KEZEK_API uint64_t kezek_client_deadline(const struct kezek_client *client);
 
-/* Returns: milliseconds of the system's monotonic clock. */
+/* Returns the time of the system's monotonic clock, in milliseconds. */
 KEZEK_API uint64_t kezek_now_ms(void);
 
 #ifdef __cplusplus

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libkezek on a loop of libuv: it does the I/O of a client.
+/* libkezek: the adapter that performs a client's I/O on a libuv loop.
  *
- * Ask with the calls of <kezek/kezek_client.h> at any time in the loop's thread. What was asked is
- * sent before the loop waits again, and its time is watched. */
+ * You can start requests with the functions of <kezek/kezek_client.h> at any time on the loop's
+ * thread. The adapter sends them before the loop next waits, and enforces their timeouts.
+ */
 #ifndef KEZEK_UV_H
 #define KEZEK_UV_H
 
@@ -15,18 +16,18 @@ extern "C" {
 struct uv_loop_s;
 struct kezek_uv;
 
-/* Makes a client whose I/O LOOP does. It keeps the loop running until it is closed. Returns: NULL
- * with ERROR filled. */
+/* Creates a client whose I/O runs on LOOP. The handle keeps the loop alive until it is closed.
+ * Returns the handle, or NULL with ERROR filled in. */
 KEZEK_API struct kezek_uv *kezek_uv_open(struct uv_loop_s *loop,
                                          const struct kezek_options *options,
                                          struct kezek_error *error);
 
-/* Returns: the client, to ask with. */
+/* Returns the client of HANDLE, on which you start requests. */
 KEZEK_API struct kezek_client *kezek_uv_client(struct kezek_uv *handle);
 
-/* Ends the handle; allowed in the client's callbacks too. Once the loop has closed its handles,
- * what still waits is answered with KEZEK_CLOSED, CLOSED (may be NULL) is called and HANDLE is
- * freed. */
+/* Closes HANDLE. This function may also be called from the client's callbacks. Once the loop has
+ * closed the underlying libuv handles, all pending requests complete with KEZEK_CLOSED, CLOSED is
+ * called with DATA unless it is NULL, and HANDLE is freed. */
 KEZEK_API void kezek_uv_close(struct kezek_uv *handle, void (*closed)(void *data), void *data);
 
 #ifdef __cplusplus

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses, validates and formats cluster files with jansson. */
 #include "client/lib/trust/cluster_file.h"
 
 #include "client/common/json/value_parse.h"
@@ -14,11 +15,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILE_MODE 0644 /* nothing in it is secret */
+#define FILE_MODE 0644 /* The file contains no secrets. */
 
 static_assert(KZ_TRUSTED_NODES_MAX * (2 * KZ_KEY_SIZE + KZ_ADDRESS_SIZE_MAX + 88) + 64 <
                   KZ_CLUSTER_FILE_SIZE_MAX,
-              "a file has room for all nodes");
+              "the maximum file size must fit all nodes");
 
 bool kz_cluster_file_is_address(const char *text, size_t size)
 {
@@ -41,8 +42,8 @@ bool kz_cluster_file_is_address(const char *text, size_t size)
 
 /* ---- From JSON ---- */
 
-/* Names the first key of JSON that is none of the space-separated NAMES. Returns: KZ_OK without
- * one. */
+/* Checks that the object JSON has only keys from the space-separated list NAMES. Errors:
+ * KZ_MALFORMED, with a message that names the first unknown key. */
 static enum kz_status check_names(json_t *json, const char *names, struct kz_error *error)
 {
     const char *key;
@@ -52,11 +53,11 @@ static enum kz_status check_names(json_t *json, const char *names, struct kz_err
     {
         const char *found = strstr(names, key);
         size_t size = strlen(key);
-        bool whole = found != NULL && size > 0 && (found == names || found[-1] == ' ') &&
-                     (found[size] == ' ' || found[size] == '\0');
-        if (!whole)
-            return kz_error_set(error, KZ_MALFORMED, "\"%.48s\" is none of its fields: %s", key,
-                                names);
+        bool is_listed = found != NULL && size > 0 && (found == names || found[-1] == ' ') &&
+                         (found[size] == ' ' || found[size] == '\0');
+        if (!is_listed)
+            return kz_error_set(error, KZ_MALFORMED,
+                                "unknown field \"%.48s\"; the valid fields are: %s", key, names);
     }
     return KZ_OK;
 }
@@ -115,7 +116,7 @@ static enum kz_status read_cluster(json_t *json, struct kz_trusted_cluster *out,
 
     size_t count = json_array_size(nodes);
     if (count < 1 || count > KZ_TRUSTED_NODES_MAX)
-        return kz_error_set(error, KZ_MALFORMED, "\"nodes\" is no list of 1 to %d nodes",
+        return kz_error_set(error, KZ_MALFORMED, "\"nodes\" must be a list of 1 to %d nodes",
                             KZ_TRUSTED_NODES_MAX);
     for (; out->count < count; out->count++) {
         struct kz_error inner;
@@ -137,8 +138,7 @@ enum kz_status kz_cluster_file_parse(const char *text, size_t size, const char *
     json_t *json = kz_value_load(text, size, &reason);
     if (json == NULL)
         return kz_error_set(error, KZ_MALFORMED,
-                            "%s, line %d: %s. A cluster file is what `kezek cluster describe` "
-                            "writes",
+                            "%s, line %d: %s. Create a cluster file with `kezek cluster describe`",
                             name, reason.line, reason.text);
     enum kz_status status = read_cluster(json, &cluster, &inner);
     json_decref(json);
@@ -211,13 +211,15 @@ enum kz_status kz_cluster_file_read(const char *path, struct kz_trusted_cluster 
     (void)fclose(file);
     if (has_failed) return fail_to_read(path, code, error);
     if (size == 0)
-        return kz_error_set(error, KZ_MALFORMED,
-                            "the cluster file %s is empty. Make it anew; type: kezek --endpoints "
-                            "HOST:PORT cluster describe > new.cluster && mv new.cluster %s",
-                            path, path);
+        return kz_error_set(
+            error, KZ_MALFORMED,
+            "the cluster file %s is empty. To create it again, run: kezek --endpoints "
+            "HOST:PORT cluster describe > new.cluster && mv new.cluster %s",
+            path, path);
     if (size == sizeof text)
-        return kz_error_set(error, KZ_MALFORMED, "%s is no cluster file: it has over %d bytes",
-                            path, KZ_CLUSTER_FILE_SIZE_MAX);
+        return kz_error_set(error, KZ_MALFORMED,
+                            "%s is not a cluster file: it is larger than %d bytes", path,
+                            KZ_CLUSTER_FILE_SIZE_MAX);
     return kz_cluster_file_parse(text, size, path, out_cluster, error);
 }
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The trust store. It decides whether a node's key is trusted, and merges new keys into the saved
+ * cluster files, which several programs may share. */
 #include "client/lib/trust/trust_store.h"
 
 #include "log/files/directory.h"
@@ -13,12 +15,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define NAME_SIZE       80 /* of a file in the directory, with a closing zero */
+#define NAME_SIZE       80 /* The buffer size for a file name in the directory. */
 #define CLUSTER_ID_TEXT (2 * KZ_ID_SIZE + 1)
 #define KEY_TEXT        (2 * KZ_KEY_SIZE + 1)
 #define ADVICE_SIZE     (KZ_TRUSTED_PATH_SIZE + 96)
 
-static_assert(KZ_ADDRESS_SIZE_MAX < NAME_SIZE, "an address is a file's name");
+static_assert(KZ_ADDRESS_SIZE_MAX < NAME_SIZE, "an address must fit into a file name");
 
 static const uint8_t no_key[KZ_KEY_SIZE];
 
@@ -45,42 +47,44 @@ static void name_cluster(const uint8_t cluster[static KZ_ID_SIZE], char out_name
     (void)snprintf(out_name, NAME_SIZE, "%s.kezek", kz_hex_write(cluster, KZ_ID_SIZE, id));
 }
 
-static void path_of(const struct kz_trust_store *known, const char *name,
+static void path_of(const struct kz_trust_store *store, const char *name,
                     char out_path[static KZ_TRUSTED_PATH_SIZE])
 {
-    int size = snprintf(out_path, KZ_TRUSTED_PATH_SIZE, "%s/%s", known->directory, name);
+    int size = snprintf(out_path, KZ_TRUSTED_PATH_SIZE, "%s/%s", store->directory, name);
     KZ_ASSERT(size < KZ_TRUSTED_PATH_SIZE);
 }
 
-/* Takes the cluster that NAME, a file or a link of the directory, is about. Without it nothing
- * changes. */
-static enum kz_status recall(struct kz_trust_store *known, const char *name, struct kz_error *error)
+/* Loads the cluster from NAME, which is a file or a link in the store's directory. Does nothing if
+ * NAME does not exist. */
+static enum kz_status load_cluster(struct kz_trust_store *store, const char *name,
+                                   struct kz_error *error)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
     char file[NAME_SIZE];
 
-    path_of(known, name, path);
-    enum kz_status status = kz_cluster_file_read(path, &known->cluster, error);
+    path_of(store, name, path);
+    enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
     if (status == KZ_NOT_FOUND) return KZ_OK;
     if (status != KZ_OK) return status;
-    name_cluster(known->cluster.id, file);
-    path_of(known, file, known->path);
+    name_cluster(store->cluster.id, file);
+    path_of(store, file, store->path);
     return KZ_OK;
 }
 
-/* Notes that ADDRESS is of the known cluster. If that fails, its next use is a first one again. */
-static void link_address(const struct kz_trust_store *known, const char *address)
+/* Creates the link that assigns ADDRESS to the trusted cluster. If this fails, the next connection
+ * to the address counts as a first use again. */
+static void link_address(const struct kz_trust_store *store, const char *address)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
     char file[NAME_SIZE];
     char present[NAME_SIZE] = "";
 
-    if (known->directory[0] == '\0') return;
-    name_cluster(known->cluster.id, file);
-    path_of(known, address, path);
+    if (store->directory[0] == '\0') return;
+    name_cluster(store->cluster.id, file);
+    path_of(store, address, path);
     if (readlink(path, present, sizeof present - 1) > 0 && strcmp(present, file) == 0) return;
     (void)unlink(path);
-    if (symlink(file, path) == 0) (void)kz_directory_sync(known->directory, NULL);
+    if (symlink(file, path) == 0) (void)kz_directory_sync(store->directory, NULL);
 }
 
 /* ---- The nodes of the cluster ---- */
@@ -94,9 +98,9 @@ static struct kz_trusted_node *find_key(struct kz_trusted_cluster *cluster,
     return NULL;
 }
 
-/* Returns: room for one more node: the place of the one that was retired first when all are taken;
- * NULL when all are present. */
-static struct kz_trusted_node *find_room(struct kz_trusted_cluster *cluster)
+/* Returns a slot for another node. If the array is full, reuses the slot of the key that was
+ * retired first. Returns NULL if the array is full and no key is retired. */
+static struct kz_trusted_node *find_slot(struct kz_trusted_cluster *cluster)
 {
     struct kz_trusted_node *first = NULL;
 
@@ -114,25 +118,27 @@ static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_no
            memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
 }
 
-/* Returns: whether NODE was news. A retired key only comes back with a new node, whose id is
- * greater (ids are never given twice): who says otherwise has old news. */
-static bool take_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
+/* Merges NODE into CLUSTER, and returns true if that changed anything. A retired key becomes valid
+ * again only for a new node, which has a greater id because ids are never reused. Any other report
+ * of a retired key is stale. */
+static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
 {
     if (memcmp(node->key, no_key, KZ_KEY_SIZE) == 0) return false;
 
-    struct kz_trusted_node *place = find_key(cluster, node->key);
-    if (place != NULL && (is_equal(place, node) || (place->until > 0 && node->id <= place->id)))
+    struct kz_trusted_node *slot = find_key(cluster, node->key);
+    if (slot != NULL && (is_equal(slot, node) || (slot->until > 0 && node->id <= slot->id)))
         return false;
-    if (place == NULL) place = find_room(cluster);
-    if (place == NULL) return false;
-    *place = *node;
+    if (slot == NULL) slot = find_slot(cluster);
+    if (slot == NULL) return false;
+    *slot = *node;
     return true;
 }
 
-/* Takes in what the file at PATH has beyond CLUSTER. A missing or malformed file has nothing to
- * add. Errors: KZ_MISMATCH (the file is about another cluster), KZ_IO. */
-static enum kz_status take_file(struct kz_trusted_cluster *cluster, const char *path,
-                                struct kz_error *error)
+/* Merges the nodes and retirements in the file at PATH into CLUSTER. A missing or malformed file is
+ * ignored. Errors: KZ_MISMATCH if the file describes another cluster; KZ_IO if it cannot be
+ * read. */
+static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char *path,
+                                 struct kz_error *error)
 {
     struct kz_trusted_cluster present = {.count = 0};
 
@@ -142,47 +148,49 @@ static enum kz_status take_file(struct kz_trusted_cluster *cluster, const char *
         const struct kz_trusted_node *node = &present.nodes[i];
         struct kz_trusted_node *ours = find_key(cluster, node->key);
         if (ours != NULL && (node->until == 0 || node->id < ours->id)) continue;
-        if (ours == NULL) ours = find_room(cluster);
+        if (ours == NULL) ours = find_slot(cluster);
         if (ours != NULL) *ours = *node;
     }
     return KZ_OK;
 }
 
-/* Writes the file at PATH, with what other programs have written meanwhile. One that is about
- * another cluster by now stays as it is. */
-static enum kz_status save(struct kz_trust_store *known, const char *path, struct kz_error *error)
+/* Writes the cluster file at PATH, after merging the changes that other programs have made to it. A
+ * file that now describes another cluster is left unchanged. */
+static enum kz_status save(struct kz_trust_store *store, const char *path, struct kz_error *error)
 {
-    enum kz_status status = take_file(&known->cluster, path, error);
+    enum kz_status status = merge_file(&store->cluster, path, error);
     if (status == KZ_MISMATCH) return KZ_OK;
-    return status == KZ_OK ? kz_cluster_file_write(path, &known->cluster, error) : status;
+    return status == KZ_OK ? kz_cluster_file_write(path, &store->cluster, error) : status;
 }
 
-/* Writes the news, where the given file can not be written. */
-static void save_news(struct kz_trust_store *known)
+/* Writes the updates file, which is used when the given cluster file cannot be written. */
+static void save_updates(struct kz_trust_store *store)
 {
     char folder[KZ_TRUSTED_PATH_SIZE];
 
-    if (known->news[0] == '\0') return;
-    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(known->news, '/') - known->news),
-                   known->news);
-    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(known, known->news, NULL);
+    if (store->news[0] == '\0') return;
+    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(store->news, '/') - store->news),
+                   store->news);
+    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(store, store->news, NULL);
 }
 
-/* Keeps news of COUNT NODES, if there is a file. */
-static void keep(struct kz_trust_store *known, const struct kz_trusted_node *nodes, unsigned count)
+/* Saves the store, if it has a file, and creates the address links for the COUNT NODES. */
+static void persist(struct kz_trust_store *store, const struct kz_trusted_node *nodes,
+                    unsigned count)
 {
-    if (known->path[0] == '\0') return;
-    if (save(known, known->path, NULL) != KZ_OK) save_news(known);
+    if (store->path[0] == '\0') return;
+    if (save(store, store->path, NULL) != KZ_OK) save_updates(store);
     for (unsigned i = 0; i < count; i++)
-        link_address(known, nodes[i].client);
+        link_address(store, nodes[i].client);
 }
 
-void kz_trust_store_add(struct kz_trust_store *known, const struct kz_trusted_node *node)
+void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node)
 {
-    if (take_node(&known->cluster, node)) keep(known, node, 1);
+    if (merge_node(&store->cluster, node)) persist(store, node, 1);
 }
 
-/* Returns: whether NODE is none of the COUNT PRESENT ones. One of those without a key may be it. */
+/* Returns true if NODE is not among the COUNT nodes in PRESENT. Nodes are compared by key, or by id
+ * if the key in PRESENT is unknown. */
 static bool is_gone(const struct kz_trusted_node *node, const struct kz_trusted_node *present,
                     unsigned count)
 {
@@ -195,10 +203,10 @@ static bool is_gone(const struct kz_trusted_node *node, const struct kz_trusted_
     return true;
 }
 
-void kz_trust_store_refresh(struct kz_trust_store *known, const struct kz_trusted_node *nodes,
+void kz_trust_store_refresh(struct kz_trust_store *store, const struct kz_trusted_node *nodes,
                             unsigned count, uint64_t last_index)
 {
-    struct kz_trusted_cluster *cluster = &known->cluster;
+    struct kz_trusted_cluster *cluster = &store->cluster;
     bool is_changed = false;
 
     for (unsigned i = 0; i < cluster->count; i++) {
@@ -208,66 +216,67 @@ void kz_trust_store_refresh(struct kz_trust_store *known, const struct kz_truste
         is_changed = true;
     }
     for (unsigned i = 0; i < count; i++)
-        is_changed |= take_node(cluster, &nodes[i]);
-    if (is_changed) keep(known, nodes, count);
+        is_changed |= merge_node(cluster, &nodes[i]);
+    if (is_changed) persist(store, nodes, count);
 }
 
-/* ---- Beginning ---- */
+/* ---- Initialization ---- */
 
-enum kz_status kz_trust_store_init(struct kz_trust_store *known, const char *path,
+enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *path,
                                    const char *directory, struct kz_error *error)
 {
     const char *text = path != NULL ? path : directory != NULL ? directory : "";
     char id[CLUSTER_ID_TEXT];
 
-    memset(known, 0, sizeof *known);
+    memset(store, 0, sizeof *store);
     if (strlen(text) + NAME_SIZE >= KZ_TRUSTED_PATH_SIZE)
         return kz_error_set(error, KZ_USAGE, "the path %.64s… is too long", text);
-    memcpy(path != NULL ? known->path : known->directory, text, strlen(text) + 1);
-    known->is_given = path != NULL;
+    memcpy(path != NULL ? store->path : store->directory, text, strlen(text) + 1);
+    store->is_given = path != NULL;
     if (path == NULL) return KZ_OK;
 
-    enum kz_status status = kz_cluster_file_read(path, &known->cluster, error);
-    bool has_place = directory != NULL && directory[0] != '\0' &&
-                     strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
-    if (status != KZ_OK || !has_place) return status;
-    /* This user cannot have saved a news file in a directory that it has no access to. */
+    enum kz_status status = kz_cluster_file_read(path, &store->cluster, error);
+    bool has_directory = directory != NULL && directory[0] != '\0' &&
+                         strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
+    if (status != KZ_OK || !has_directory) return status;
+    /* This user cannot have saved an updates file in a directory that it cannot access. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
-    (void)snprintf(known->news, sizeof known->news, "%s/%s.news", directory,
-                   kz_hex_write(known->cluster.id, KZ_ID_SIZE, id));
-    /* The news may retire a key that the given file still lists, so a failed read is an error. */
-    return take_file(&known->cluster, known->news, error) == KZ_IO ? KZ_IO : KZ_OK;
+    (void)snprintf(store->news, sizeof store->news, "%s/%s.news", directory,
+                   kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
+    /* The updates may retire a key that the given file still lists, so a failed read is an
+     * error. */
+    return merge_file(&store->cluster, store->news, error) == KZ_IO ? KZ_IO : KZ_OK;
 }
 
-/* ---- Deciding ---- */
+/* ---- Checking a node ---- */
 
-/* Writes what to do when FILE is out of date. */
-static void advise(const struct kz_trust_store *known, char out[static ADVICE_SIZE])
+/* Formats advice on what to do if the stored keys are out of date. */
+static void advise(const struct kz_trust_store *store, char out[static ADVICE_SIZE])
 {
-    const char *advice = "type: rm ";
+    const char *advice = "run: rm ";
 
-    if (known->is_given)
-        advice = "ask its operator for a new cluster file, which `kezek cluster describe` prints";
-    if (known->path[0] == '\0') advice = "begin anew";
-    (void)snprintf(out, ADVICE_SIZE, "%s%s", advice, known->is_given ? "" : known->path);
+    if (store->is_given)
+        advice = "ask the operator for a new cluster file, which `kezek cluster describe` prints";
+    if (store->path[0] == '\0') advice = "restart the client";
+    (void)snprintf(out, ADVICE_SIZE, "%s%s", advice, store->is_given ? "" : store->path);
 }
 
-static enum kz_status refuse_cluster(const struct kz_trust_store *known,
+static enum kz_status refuse_cluster(const struct kz_trust_store *store,
                                      const struct kz_met_node *node, struct kz_error *error)
 {
     char theirs[CLUSTER_ID_TEXT];
     char ours[CLUSTER_ID_TEXT];
     char advice[ADVICE_SIZE];
 
-    advise(known, advice);
+    advise(store, advice);
     return kz_error_set(error, KZ_MISMATCH,
-                        "it says that it is of cluster %s, and %s is known here. Check the "
-                        "address; if the cluster was set up anew, %s",
+                        "the node belongs to cluster %s, but cluster %s is expected. Check the "
+                        "address; if the cluster was recreated, %s",
                         kz_hex_write(node->cluster, KZ_ID_SIZE, theirs),
-                        kz_hex_write(known->cluster.id, KZ_ID_SIZE, ours), advice);
+                        kz_hex_write(store->cluster.id, KZ_ID_SIZE, ours), advice);
 }
 
-/* Returns: the key that NODE should have, by its id; NULL when it is new. */
+/* Returns the current key that is stored for the id of NODE, or NULL if there is none. */
 static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
                                     const struct kz_met_node *node)
 {
@@ -278,78 +287,79 @@ static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
     return NULL;
 }
 
-static enum kz_status refuse_key(const struct kz_trust_store *known, const struct kz_met_node *node,
+static enum kz_status refuse_key(const struct kz_trust_store *store, const struct kz_met_node *node,
                                  struct kz_error *error)
 {
     char theirs[KEY_TEXT];
-    char ours[KEY_TEXT] = "not known here";
+    char ours[KEY_TEXT] = "unknown";
     char advice[ADVICE_SIZE];
-    const uint8_t *expected = find_expected(&known->cluster, node);
+    const uint8_t *expected = find_expected(&store->cluster, node);
 
     if (expected != NULL) (void)kz_hex_write(expected, KZ_KEY_SIZE, ours);
-    advise(known, advice);
+    advise(store, advice);
     return kz_error_set(error, KZ_MISMATCH,
-                        "perhaps it is somebody else: it shows the key %s, and the key of node "
+                        "the node may be an impostor: it presents the key %s, but the key of node "
                         "%" PRIu64 " is %s. If the node has a new key, %s",
                         kz_hex_write(node->key, KZ_KEY_SIZE, theirs), node->id, ours, advice);
 }
 
-/* Accepts NODE, whose key is not known, if neither its id nor its address is known either. */
-static enum kz_status check_stranger(const struct kz_trust_store *known,
-                                     const struct kz_met_node *node, struct kz_error *error)
+/* Accepts NODE, whose key is unknown, only if its id and its address are also unknown. */
+static enum kz_status check_unknown_node(const struct kz_trust_store *store,
+                                         const struct kz_met_node *node, struct kz_error *error)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
     struct stat link;
 
-    if (find_expected(&known->cluster, node) != NULL) return refuse_key(known, node, error);
-    if (known->directory[0] == '\0') return KZ_OK;
-    path_of(known, node->address, path);
-    if (lstat(path, &link) == 0) return refuse_key(known, node, error);
+    if (find_expected(&store->cluster, node) != NULL) return refuse_key(store, node, error);
+    if (store->directory[0] == '\0') return KZ_OK;
+    path_of(store, node->address, path);
+    if (lstat(path, &link) == 0) return refuse_key(store, node, error);
     return errno == ENOENT ? KZ_OK : kz_file_fail("read", path, error);
 }
 
-/* The first connection with a cluster. */
-static enum kz_status remember(struct kz_trust_store *known, const struct kz_met_node *node,
-                               struct kz_error *error)
+/* Trusts NODE on the first connection to a cluster, and saves its key. */
+static enum kz_status trust_on_first_use(struct kz_trust_store *store,
+                                         const struct kz_met_node *node, struct kz_error *error)
 {
     struct kz_trusted_node first = {.id = node->id};
     char file[NAME_SIZE];
 
     memcpy(first.key, node->key, KZ_KEY_SIZE);
     (void)snprintf(first.client, sizeof first.client, "%s", node->address);
-    memcpy(known->cluster.id, node->cluster, KZ_ID_SIZE);
-    (void)take_node(&known->cluster, &first);
-    if (known->directory[0] == '\0') return KZ_OK;
+    memcpy(store->cluster.id, node->cluster, KZ_ID_SIZE);
+    (void)merge_node(&store->cluster, &first);
+    if (store->directory[0] == '\0') return KZ_OK;
 
     name_cluster(node->cluster, file);
-    path_of(known, file, known->path);
-    enum kz_status status = kz_trust_store_make_directory(known->directory, error);
-    if (status == KZ_OK) status = save(known, known->path, error);
-    if (status != KZ_OK) known->cluster.count = 0;
+    path_of(store, file, store->path);
+    enum kz_status status = kz_trust_store_make_directory(store->directory, error);
+    if (status == KZ_OK) status = save(store, store->path, error);
+    if (status != KZ_OK) store->cluster.count = 0;
     return status;
 }
 
-enum kz_status kz_trust_store_check(struct kz_trust_store *known, const struct kz_met_node *node,
+enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_met_node *node,
                                     struct kz_error *error)
 {
     char file[NAME_SIZE];
     enum kz_status status = KZ_OK;
 
     name_cluster(node->cluster, file);
-    if (known->directory[0] != '\0' && known->cluster.count == 0)
-        status = recall(known, node->address, error);
-    if (known->directory[0] != '\0' && known->cluster.count == 0 && status == KZ_OK)
-        status = recall(known, file, error);
-    if (known->cluster.count == 0 && status == KZ_OK) status = remember(known, node, error);
+    if (store->directory[0] != '\0' && store->cluster.count == 0)
+        status = load_cluster(store, node->address, error);
+    if (store->directory[0] != '\0' && store->cluster.count == 0 && status == KZ_OK)
+        status = load_cluster(store, file, error);
+    if (store->cluster.count == 0 && status == KZ_OK)
+        status = trust_on_first_use(store, node, error);
     if (status != KZ_OK) return status;
 
-    if (memcmp(known->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
-        return refuse_cluster(known, node, error);
-    const struct kz_trusted_node *found = find_key(&known->cluster, node->key);
-    /* A node that is to join is remembered when the others name it. Until then it would look like
-     * one that was removed. */
-    if (found == NULL && !known->is_given) return check_stranger(known, node, error);
-    if (found == NULL || found->until > 0) return refuse_key(known, node, error);
-    link_address(known, node->address);
+    if (memcmp(store->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
+        return refuse_cluster(store, node, error);
+    const struct kz_trusted_node *found = find_key(&store->cluster, node->key);
+    /* A node that has not joined yet is saved only when a member reports it. If it were saved now,
+     * the next member list would make it appear to have been removed. */
+    if (found == NULL && !store->is_given) return check_unknown_node(store, node, error);
+    if (found == NULL || found->until > 0) return refuse_key(store, node, error);
+    link_address(store, node->address);
     return KZ_OK;
 }

@@ -1,62 +1,77 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whom a client knows. There is no authority that vouches for nodes: as with SSH, one knows their
- * public keys. They come from a cluster file, or from the first connection with a cluster, which is
- * remembered then:
+/* The trust store, which holds the node keys that a client trusts. There is no certificate
+ * authority, so, as with SSH, the client must know the nodes' public keys. They come from a cluster
+ * file, or from the first connection to a cluster (trust on first use). The store's directory
+ * contains:
  *
- *   DIRECTORY/<cluster id>.kezek   a cluster file
- *   DIRECTORY/<host:port>          a link to it, for each known address of the cluster
- *   DIRECTORY/<cluster id>.news    what is new since a given cluster file that can not be written:
- *                                  a portal's belongs to root
+ *   DIRECTORY/<cluster id>.kezek   The cluster file of a cluster that was trusted on first use.
+ *   DIRECTORY/<host:port>          A symbolic link to that file, for each known address.
+ *   DIRECTORY/<cluster id>.news    The updates to a given cluster file that the client cannot
+ *                                  write. For example, the gateway's file belongs to root.
  *
  * Invariants:
- * 1. A key is taken on trust only at an address and from a node that nothing is known of, and never
- *    when a cluster file was given.
- * 2. What a trusted node says of the others is known from then on. */
+ * 1. A key is trusted on first use only if neither the address nor the node is known, and never if
+ *    a cluster file was given.
+ * 2. The keys that a trusted node reports for other nodes are also trusted.
+ */
 #ifndef KZ_TRUST_TRUST_STORE_H
 #define KZ_TRUST_TRUST_STORE_H
 
 #include "client/lib/trust/cluster_file.h"
 
 struct kz_trust_store {
-    char directory[KZ_TRUSTED_PATH_SIZE]; /* where clusters are remembered; empty: nowhere */
-    char path[KZ_TRUSTED_PATH_SIZE];      /* of the cluster's file; empty: it has none */
-    bool is_given;                        /* that file */
-    char news[KZ_TRUSTED_PATH_SIZE];      /* beside a given one; empty: there is no place */
-    struct kz_trusted_cluster cluster;    /* `count` 0: none is known yet */
+    /* The directory of the store, or an empty string if nothing is saved there. */
+    char directory[KZ_TRUSTED_PATH_SIZE];
+    /* The path of the cluster file, or an empty string if there is none. */
+    char path[KZ_TRUSTED_PATH_SIZE];
+    bool is_given; /* True if the user specified the cluster file. */
+    /* The path of the updates to a given cluster file, or an empty string if they cannot be
+     * saved. */
+    char news[KZ_TRUSTED_PATH_SIZE];
+    /* The trusted cluster. Its `count` is 0 until one is known. */
+    struct kz_trusted_cluster cluster;
 };
 
-/* A node as it showed itself: its own words, and the key that it has proved to have. */
+/* The identity of a connected node. The cluster id and the node id are the node's own claims, and
+ * the key is the one that it proved to hold in the TLS handshake. */
 struct kz_met_node {
     const uint8_t *cluster;
     uint64_t id;
-    const char *address; /* that was connected to */
+    const char *address; /* The address that the client connected to. */
     const uint8_t *key;
 };
 
-/* Makes the directory PATH and those above it, for their owner alone. Errors: those of
+/* Creates the directory PATH and its parents, accessible only to their owner. Errors: those of
  * kz_directory_make(). */
 enum kz_status kz_trust_store_make_directory(const char *path, struct kz_error *error);
 
-/* Begins with the cluster file at PATH, and its news in DIRECTORY; without a file (NULL) clusters
- * are remembered there, and with neither as long as KNOWN lives. Errors: KZ_USAGE, and those of
+/* Initializes STORE from the cluster file at PATH and its updates in DIRECTORY. If PATH is NULL,
+ * clusters are trusted on first use and saved in DIRECTORY. If there is no directory either, they
+ * are kept only in memory. Errors: KZ_USAGE if a path is too long, and those of
  * kz_cluster_file_read(). */
-enum kz_status kz_trust_store_init(struct kz_trust_store *known, const char *path,
+enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *path,
                                    const char *directory, struct kz_error *error);
 
-/* Decides whether NODE can be trusted, and remembers the first one of its cluster. Errors:
- * KZ_MISMATCH with both keys and what to do; KZ_IO, KZ_NO_SPACE: the directory cannot be read or
- * written; KZ_MALFORMED: what was remembered can not be read. */
-enum kz_status kz_trust_store_check(struct kz_trust_store *known, const struct kz_met_node *node,
+/* Checks whether NODE is trusted. On the first connection to a cluster, saves the node's key.
+ * Errors:
+ *   KZ_MISMATCH         The node is not trusted. The message shows the expected and the presented
+ *                       key or cluster id, and says what to do.
+ *   KZ_IO, KZ_NO_SPACE  The directory cannot be read or written.
+ *   KZ_MALFORMED        A saved cluster file is invalid.
+ */
+enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_met_node *node,
                                     struct kz_error *error);
 
-/* Takes in one node as a trusted one named it. If it is news, the file is written. */
-void kz_trust_store_add(struct kz_trust_store *known, const struct kz_trusted_node *node);
+/* Adds NODE, which a trusted node has reported. Writes the cluster file if the node is new or has
+ * changed. */
+void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node);
 
-/* Takes in all COUNT NODES of the cluster as a trusted one named them; a key of zeros is not known.
- * Keys that are not among them are retired as of the entry LAST_INDEX, for ever. So this must be
- * the present list, and not an older one of a node that is behind. If something changed the file is
- * written, or its news. If neither can be, the next client will try again. */
-void kz_trust_store_refresh(struct kz_trust_store *known, const struct kz_trusted_node *nodes,
+/* Updates STORE from the complete list of COUNT NODES that a trusted node has reported. A key of
+ * all zeros means that the key is unknown. Stored keys that are not in the list are retired
+ * permanently as of the entry LAST_INDEX, so the list must be current and must not come from a
+ * lagging node. Changes are written to the cluster file, or else to its updates file. If neither
+ * can be written, the next client will try again. */
+void kz_trust_store_refresh(struct kz_trust_store *store, const struct kz_trusted_node *nodes,
                             unsigned count, uint64_t last_index);
 
 #endif

@@ -53,11 +53,11 @@ class CommandLine(Case):
             (("queue", "1", "1999", "ordinary"), '--birth-year: "1999" is no number from 2000 to 2199'),
             (("vacancy", "7", "1999", "ordinary", "1"), "--birth-year: a whole number from 2000 to 2199"),
             (("territory", "set", "1", "--name", "x", "--utc-offset-minutes", "900"), "--utc-offset-minutes: a whole number from -840 to 840"),
-            (("claim", "5", "7", "--code", "1234"), "--code: it has 40 digits"),
+            (("claim", "5", "7", "--code", "1234"), "--code: a family code must have 40 digits"),
             (("secret", "5", "--code", CODE, "--secret-hash", "ee" * 32), "give one of the two"),
             (("claim", "5", "7", "--code", CODE[:-1] + "9"), "--code: a digit is wrong, or two are swapped"),
             (("queue", "1", "2021", "special"), 'kind: one of ordinary, correctional, not "special"\n'),
-            (("queue", "1", "2021", "оrdinary"), 'not "оrdinary"; its "о" is a letter of another alphabet\n'),
+            (("queue", "1", "2021", "оrdinary"), 'not "оrdinary"; "о" is a letter of another alphabet\n'),
             (("request", "12"), "is not 32 hex digits"),
             (("show", "5", "-o", "yaml"), "none of table, simple, json, jsonl"),
             (("show", "5", "--timeout", "0"), "no number from 1 to 3600"),
@@ -320,7 +320,7 @@ class Entries(Case):
         self.node.contents[fake.TERRITORY] = fake.territory()
         for option, morning, evening in ("--evening", "07:00", "06:00"), ("--morning", "19:00", "18:00"):
             told = self.kezek("policy", "set", "1", option, evening if option == "--evening" else morning, code=2).stderr
-            self.assertEqual(told, f"kezek: the morning, {morning}, is to be earlier in the day than the evening, {evening}\n")
+            self.assertEqual(told, f"kezek: the morning, {morning}, must be earlier in the day than the evening, {evening}\n")
         self.assertEqual(self.node.records, [])
 
     def test_a_role_without_a_key_is_not_sent(self):
@@ -328,7 +328,7 @@ class Entries(Case):
         for role in "administrator", "clerk":
             for key in (), ("--key-hash", "00" * 32):
                 done = self.kezek("actor", "set", "1", "--role", role, "--territory", "0", *key, code=2)
-                self.assertIn("--key-hash: every role but none needs a key. `kezek key show` prints the 64 digits", done.stderr)
+                self.assertIn("--key-hash: every role except none requires a key. The key's owner can print its 64-digit hash with `kezek key show`", done.stderr)
         self.assertEqual(self.node.records, [])
 
     def test_one_persons_number_is_not_given_to_another(self):
@@ -525,7 +525,7 @@ class Nodes(Case):
                 down = nobody()
                 done = run(*words, "--timeout", "3", endpoints=f"{self.node.address},{down}")
                 self.assertEqual(done.returncode, 3)
-                self.assertIn(f"{self.node.address} knows no leader, {down}: Connection refused; `kezek endpoint health` says why", done.stderr)
+                self.assertIn(f"{self.node.address} knows no leader, {down}: Connection refused; run `kezek endpoint health` for details", done.stderr)
         self.node.leader = 1
         self.kezek("withdraw", "5")
 
@@ -540,7 +540,7 @@ class Nodes(Case):
 
     def test_a_spent_budget_is_unavailable_and_said(self):
         self.node.answers = [result(fake.BUSY, reason=6, retry_ms=60000)]
-        self.assertIn("come back in 60000 ms", self.kezek("withdraw", "5", code=3).stderr)
+        self.assertIn("retry in 60000 ms", self.kezek("withdraw", "5", code=3).stderr)
 
     def test_a_lost_connection_sends_the_same_record_again(self):
         self.node.drops = 2

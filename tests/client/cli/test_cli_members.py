@@ -158,7 +158,7 @@ class Members(Case):
         for told, code, text in [
             (fake.changed(fake.REFUSED, reason=11, sentence="node 1 is the only voter"), 1, "node 1 is the only voter"),
             (fake.changed(fake.REFUSED, reason=12), 4, "the cluster has no member 4"),
-            (fake.changed(fake.REFUSED, word="not_allowed"), 6, "not_allowed: this actor is no operator"),
+            (fake.changed(fake.REFUSED, word="not_allowed"), 6, "not_allowed: this actor is not an operator"),
             (fake.changed(fake.UNAVAILABLE, reason=14, sentence="node 4 has 3 of 9 entries"), 3, "node 4 has 3 of 9 entries"),
             (fake.changed(fake.UNAVAILABLE, reason=13), 3, "another change of the members is in progress"),
         ]:
@@ -215,7 +215,7 @@ class Members(Case):
     def test_a_member_moves(self):
         move = ("member", "update", "2=node2:7002", "--client", "node2:7001")
         self.has(fake.member(1), fake.member(2, connected=False))
-        self.assertIn("has an older program, which does not know this", self.kezek(*move, code=3).stderr)
+        self.assertIn("runs an older version that does not support this request", self.kezek(*move, code=3).stderr)
         self.assertEqual(self.node.changes, [])
         self.node.version = 2
         done = self.kezek(*move)

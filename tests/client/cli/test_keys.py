@@ -79,7 +79,7 @@ class Keys(unittest.TestCase):
         said = self.kezek("family", *asked, code=7).stderr
         self.assertIn(WRONG, said)
         self.assertTrue(any(node["key"] in said for node in json.loads(right)["nodes"]), said)
-        subprocess.run(re.search("type: (rm .*)", said)[1], shell=True, check=True)
+        subprocess.run(re.search("run: (rm .*)", said)[1], shell=True, check=True)
         self.kezek("family", *asked, code=4)
 
     def test_nobody_acts_for_somebody_else(self):

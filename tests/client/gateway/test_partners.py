@@ -46,7 +46,7 @@ class Partners(unittest.TestCase):
         headers = partner.introduce("POST", "/api/v1/applications") | {"Idempotency-Key": str(uuid.uuid4())}
         self.assertEqual(self.ask("/api/v1/applications", body, headers)[1]["type"], "duplicate")
         self.check_refusals(partner)
-        with self.assertRaisesRegex(RuntimeError, "not_allowed: a portal enters general applications, and acts for a family"):
+        with self.assertRaisesRegex(RuntimeError, "not_allowed: the role portal can only submit general applications and act for a family"):
             town.kezek("vacancy", 1, 2022, "ordinary", 1, who="partner20")
 
     def check_refusals(self, partner: device.Partner) -> None:

@@ -74,7 +74,7 @@ class PutBack(unittest.TestCase):
         if portal.PAGES:
             self.assertEqual(town.ask("GET", f"/kk/n/{number}")[0], 503)
         self.assertEqual(watch.wait(portal.cluster.PATIENCE_S), 7)
-        self.assertRegex(self.said("watch"), r"the nodes' ledger ends at entry \d+, and entry \d+ came from them before")
+        self.assertRegex(self.said("watch"), r"the cluster's ledger ends at entry \d+, but entry \d+ was received earlier")
         town.wait_for(lambda: "ledger ends" in self.said("follower"))
         self.assertRegex(self.said("follower").encode(), says)
 

@@ -40,7 +40,7 @@ static void a_program_of_an_older_or_newer_version_is_understood(void **state)
     newer.later = 1;
     assert_null(kezek_client_create(&newer.options, &error));
     assert_int_equal(error.code, KEZEK_USAGE);
-    assert_non_null(strstr(error.text, "does not know yet"));
+    assert_non_null(strstr(error.text, "does not support"));
 
     newer.options.size = offsetof(struct kezek_options, timeout_ms); /* what follows is not read */
     newer.options.any_node = true;
@@ -50,7 +50,7 @@ static void a_program_of_an_older_or_newer_version_is_understood(void **state)
 
     newer.options.size = 0;
     assert_null(kezek_client_create(&newer.options, &error));
-    assert_non_null(strstr(error.text, "begin it with its size"));
+    assert_non_null(strstr(error.text, "set its first member"));
 }
 
 /* ---- Times ---- */

@@ -161,7 +161,7 @@ static void a_refusal_has_its_sentence(void **state)
         {{.code = KZ_ANSWER_REFUSED, .result = KZ_RESULT_NOT_ALLOWED},
          KEZEK_REFUSED,
          "not_allowed",
-         "this actor is no operator"},
+         "this actor is not an operator"},
     };
     for (unsigned i = 0; i < COUNT_OF(cases); i++) {
         struct kz_change change;
@@ -252,9 +252,9 @@ static void a_change_that_makes_no_sense_is_not_sent(void **state)
         struct kezek_change change;
         const char *text;
     } cases[] = {
-        {{.what = 0, .node = 1}, "no change has the number 0"},
-        {{.what = KEZEK_MEMBER_FIND + 1, .node = 1}, "no change has the number 8"},
-        {{.what = KEZEK_MEMBER_REMOVE, .node = 0}, "a node's number is at least 1"},
+        {{.what = 0, .node = 1}, "unknown kind of change: 0"},
+        {{.what = KEZEK_MEMBER_FIND + 1, .node = 1}, "unknown kind of change: 8"},
+        {{.what = KEZEK_MEMBER_REMOVE, .node = 0}, "a node id must be at least 1"},
         {{.what = KEZEK_MEMBER_ADD, .node = 4, .client = "a:1"},
          "peer address \"\" is not HOST:PORT"},
         {{.what = KEZEK_MEMBER_ADD, .node = 4, .peer = "a:1", .client = "a"},

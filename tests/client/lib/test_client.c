@@ -325,10 +325,10 @@ static void leaves_a_node_that_sends_no_frames(void **state)
         size_t size;
         const char *sentence;
     } cases[] = {
-        {"HTTP/1.1 400 Bad Request", 24, "over the bound"},
-        {"\x05\x00\x00\x00", 4, "no frame of this protocol"},
-        {"\x18\x00\x00\x00\x02", 5, "another version"},
-        {"\x18\x00\x00\x00\x01\x02\x00\x00 tag    checksum", 24, "no frame of this protocol"},
+        {"HTTP/1.1 400 Bad Request", 24, "too large"},
+        {"\x05\x00\x00\x00", 4, "invalid frame"},
+        {"\x18\x00\x00\x00\x02", 5, "different protocol version"},
+        {"\x18\x00\x00\x00\x01\x02\x00\x00 tag    checksum", 24, "invalid frame"},
     };
 
     (void)state;

@@ -128,7 +128,7 @@ static void a_command_with_a_wrong_code_is_not_sent(void **state)
     struct kezek_command command = {sizeof command, .type = "ready", .application = 5,
                                     .code = "12"};
     assert_int_equal(kz_command_entry(&command, &entry, &error), KEZEK_USAGE);
-    assert_non_null(strstr(error.text, "code: it has 40 digits"));
+    assert_non_null(strstr(error.text, "code: a family code must have 40 digits"));
     command.type = "enrol";
     command.code = DIGITS;
     assert_int_equal(kz_command_entry(&command, &entry, &error), KEZEK_USAGE);

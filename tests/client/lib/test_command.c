@@ -62,7 +62,7 @@ static void a_value_outside_its_range_is_told_with_its_field(void **state)
          "birth_year: a whole number from 2000 to 2199, not \"67536\""},
         {"application", "kind", "special", "kind: one of ordinary, correctional, not \"special\""},
         {"application", "kind", "\xd0\xberdinary",
-         "kind: one of ordinary, correctional, not \"\xd0\xberdinary\"; its \"\xd0\xbe\" is a "
+         "kind: one of ordinary, correctional, not \"\xd0\xberdinary\"; \"\xd0\xbe\" is a "
          "letter "
          "of another alphabet"},
         {"application", "kind", "\xff", "kind: one of ordinary, correctional, not \"\xff\""},
@@ -128,9 +128,9 @@ static void all_that_is_missing_or_wrong_is_named_at_once(void **state)
          "an entry of type \"ready\" has no kindergarten, kind"},
         {{SIZE, .type = "ready", .application = UINT64_MAX}, "application: a whole number"},
         {{SIZE, .type = "actor", .number = 1, .role = "clerk", .kindergarten = 2},
-         "kindergarten: it goes with the role kindergarten, and with no other"},
+         "kindergarten: this field is allowed only with the role kindergarten"},
         {{SIZE, .type = "actor", .number = 1, .role = "kindergarten"},
-         "kindergarten: the role kindergarten needs the number of one"},
+         "kindergarten: the role kindergarten requires a kindergarten number"},
         {{SIZE, .type = "actor", .number = 1, .role = "none"}, ""},
         {{SIZE, .type = "vacancy", .kindergarten = 1, .birth_year = 2020, .kind = "ordinary",
           .places = 2},
@@ -220,7 +220,7 @@ static void an_entry_is_read_into_the_command_that_it_came_from(void **state)
 
     record[0] = 99; /* a later version */
     assert_int_equal(kezek_entry_read(&entry, &read, &error), KEZEK_PROTOCOL);
-    assert_non_null(strstr(error.text, "entry 8 is of a later version"));
+    assert_non_null(strstr(error.text, "entry 8 has a newer format"));
 }
 
 /* ---- Request ids ---- */

@@ -195,7 +195,7 @@ static void a_node_that_falls_behind_is_left(void **state)
     scripted_expect_nothing(&script);
     say_behind(2, true);
     scripted_expect_close(&script);
-    assert_string_equal(told_text, B ": it is behind the others");
+    assert_string_equal(told_text, B ": the node is lagging behind the others");
     expect_race("ac");
     win(C, 9);
 }

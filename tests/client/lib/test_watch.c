@@ -170,7 +170,7 @@ static void a_ledger_that_ends_before_the_last_entry_ends_the_watch(void **state
     scripted_begin(&script, B);
     expect_watch_after(8);
     say_entries(4, 0);
-    expect_apart(3, "the nodes' ledger ends at entry 3, and entry 7 came from them before");
+    expect_apart(3, "the cluster's ledger ends at entry 3, but entry 7 was received earlier");
     assert_null(seen.end.other);
 
     scripted_begin(&script, A); /* a new watch may begin */
@@ -205,7 +205,7 @@ static void another_last_entry_ends_the_watch(void **state)
     application = 2;
     say_entries(7, 3);
     application = 1;
-    expect_apart(0, "the nodes have another entry 7 than the one that came from them");
+    expect_apart(0, "the cluster's entry 7 differs from the one received earlier");
     assert_non_null(seen.end.other);
     assert_int_equal(seen.next_index, 8);
     scripted_finish(&script);
@@ -365,7 +365,7 @@ static void one_watch_a_client_from_entry_1_or_later(void **state)
     assert_int_equal(kezek_client_watch(script.client, 0, on_entries, NULL, &error), KEZEK_USAGE);
     assert_int_equal(kezek_client_watch(script.client, 1, on_entries, NULL, &error), KEZEK_OK);
     assert_int_equal(kezek_client_watch(script.client, 1, on_entries, NULL, &error), KEZEK_USAGE);
-    assert_non_null(strstr(error.text, "watches already"));
+    assert_non_null(strstr(error.text, "already has a watch"));
     scripted_finish(&script);
 }
 

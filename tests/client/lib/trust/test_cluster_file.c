@@ -76,11 +76,11 @@ static void a_mistake_is_named_with_its_place(void **state)
         {"{\"cluster\": \"" ID "\"}", "a.kezek: \"nodes\" is missing"},
         {"{\"cluster\": \"6b\", \"nodes\": [" NODE "]}",
          "\"cluster\": \"6b\" is not 32 hex digits"},
-        {"{\"cluster\": \"" ID "\", \"nodes\": []}", "\"nodes\" is no list of 1 to 64 nodes"},
+        {"{\"cluster\": \"" ID "\", \"nodes\": []}", "\"nodes\" must be a list of 1 to 64 nodes"},
         {"{\"cluster\": \"" ID "\", \"nodes\": [" NODE "], \"node\": 1}",
-         "\"node\" is none of its fields: cluster nodes"},
+         "unknown field \"node\"; the valid fields are: cluster nodes"},
         {"{\"cluster\": \"" ID "\", \"nodes\": [" NODE ", {\"id\": 2, \"cleint\": \"a:1\"}]}",
-         "node 2 of the list: \"cleint\" is none of its fields: id client key until"},
+         "node 2 of the list: unknown field \"cleint\"; the valid fields are: id client key until"},
         {"{\"cluster\": \"" ID "\", \"nodes\": [{\"id\": 2, \"client\": \"a:1\"}]}",
          "node 1 of the list: \"key\" is missing"},
         {"{\"cluster\": \"" ID "\", \"nodes\": [{\"id\": 0, \"client\": \"a:1\", \"key\": \"" KEY
@@ -128,7 +128,7 @@ static void for_an_empty_file_it_is_said_what_to_type(void **state)
 
     assert_int_equal(kz_cluster_file_read("/dev/null", &cluster, &error), KZ_MALFORMED);
     assert_string_equal(error.text,
-                        "the cluster file /dev/null is empty. Make it anew; type: kezek "
+                        "the cluster file /dev/null is empty. To create it again, run: kezek "
                         "--endpoints HOST:PORT cluster describe > new.cluster && mv new.cluster "
                         "/dev/null");
 }
