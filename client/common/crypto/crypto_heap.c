@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* OpenSSL's allocation hooks, implemented with realloc() and free(). */
 #include "client/common/crypto/crypto_heap.h"
 
 #include "statemachine/base/assert.h"

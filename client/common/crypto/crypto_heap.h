@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OpenSSL's memory. */
+/* A memory allocator for OpenSSL that aborts instead of failing. */
 #ifndef KZ_CRYPTO_CRYPTO_HEAP_H
 #define KZ_CRYPTO_CRYPTO_HEAP_H
 
-/* Gives OpenSSL an allocator that ends the process with a sentence when no memory is left. OpenSSL
- * 3.0 loads its algorithms at their first use. If an allocation fails meanwhile, it goes on without
- * one of them for as long as the process lives: a node would refuse every connection.
+/* Installs an OpenSSL allocator that aborts the process with a message when memory runs out.
+ * OpenSSL 3.0 loads each algorithm on first use. If an allocation fails at that moment, the
+ * algorithm stays unavailable for the life of the process, and a node would refuse every
+ * connection.
  *
- * For programs, not for libraries: the process must not have used OpenSSL before. */
+ * Only programs may call this function, not libraries, because it must run before any other use of
+ * OpenSSL.
+ */
 void kz_crypto_heap_install(void);
 
 #endif

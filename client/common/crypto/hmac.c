@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* HMAC-SHA-256, implemented with OpenSSL. */
 #include "client/common/crypto/hmac.h"
 
 #include <openssl/evp.h>

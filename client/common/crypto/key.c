@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Ed25519 key pairs, implemented with OpenSSL. */
 #include "client/common/crypto/key.h"
 
 #include "client/common/crypto/key_pair.h"
@@ -9,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Takes PAIR over. Returns: NULL if it is NULL or there is no memory. */
+/* Creates a key that takes ownership of PAIR. Returns NULL if PAIR is NULL or memory runs out. */
 static struct kz_key *create(EVP_PKEY *pair)
 {
     struct kz_key *key = calloc(1, sizeof *key);
@@ -38,22 +39,22 @@ void kz_key_destroy(struct kz_key *key)
     free(key);
 }
 
-/* ---- The file ---- */
+/* ---- Key files ---- */
 
-static EVP_PKEY *draw(void)
+static EVP_PKEY *generate(void)
 {
     return EVP_PKEY_Q_keygen(NULL, NULL, "ED25519");
 }
 
-static const struct kz_pair_kind KIND = {"Ed25519", EVP_PKEY_ED25519, draw};
+static const struct kz_pair_kind KIND = {"Ed25519", EVP_PKEY_ED25519, generate};
 
-/* Takes PAIR over if STATUS is KZ_OK. */
+/* Wraps PAIR in a key, which takes ownership of it. If STATUS is an error, only returns STATUS. */
 static enum kz_status finish(enum kz_status status, EVP_PKEY *pair, const char *path,
                              struct kz_key **out_key, struct kz_error *error)
 {
     if (status != KZ_OK) return status;
     struct kz_key *key = create(pair);
-    if (key == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the key %s", path);
+    if (key == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
     *out_key = key;
     return KZ_OK;
 }
@@ -72,7 +73,7 @@ enum kz_status kz_key_open(const char *path, struct kz_key **out_key, struct kz_
     return finish(status, pair, path, out_key, error);
 }
 
-/* ---- What others see of it ---- */
+/* ---- Public keys and signing ---- */
 
 const uint8_t *kz_key_public(const struct kz_key *key)
 {
@@ -98,7 +99,8 @@ void kz_key_spki(const uint8_t public_key[static KZ_KEY_SIZE],
 {
     static const uint8_t ED25519[] = {0x30, 0x2a, 0x30, 0x05, 0x06, 0x03,
                                       0x2b, 0x65, 0x70, 0x03, 0x21, 0x00};
-    static_assert(sizeof ED25519 + KZ_KEY_SIZE == KZ_KEY_SPKI_SIZE, "the key stands at the end");
+    static_assert(sizeof ED25519 + KZ_KEY_SIZE == KZ_KEY_SPKI_SIZE,
+                  "the key must follow the prefix");
 
     memcpy(out_spki, ED25519, sizeof ED25519);
     memcpy(out_spki + sizeof ED25519, public_key, KZ_KEY_SIZE);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Private keys in PEM files. */
+/* Reads and creates PEM files that contain private keys. */
 #include "client/common/crypto/key_pair.h"
 
 #include "log/files/atomic_file.h"
@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FILE_SIZE_MAX 4096 /* a key takes 119 bytes, or 241; people write notes above it */
+#define FILE_SIZE_MAX 4096 /* Keys take 119 or 241 bytes; the rest allows for comments. */
 
 bool kz_crypto_is_there(void)
 {
@@ -24,19 +24,19 @@ bool kz_crypto_is_there(void)
 static enum kz_status check_file(int file, const char *path, mode_t *out_mode,
                                  struct kz_error *error)
 {
-    struct stat facts;
+    struct stat info;
 
-    if (fstat(file, &facts) != 0) {
+    if (fstat(file, &info) != 0) {
         return kz_error_set(error, KZ_IO, "cannot read the key %s: %s", path, strerror(errno));
     }
-    if (!S_ISREG(facts.st_mode)) {
-        return kz_error_set(error, KZ_MALFORMED, "%s is not a file with a key", path);
+    if (!S_ISREG(info.st_mode)) {
+        return kz_error_set(error, KZ_MALFORMED, "the key %s is not a regular file", path);
     }
-    *out_mode = facts.st_mode & 07777;
+    *out_mode = info.st_mode & 07777;
     return KZ_OK;
 }
 
-/* Reads the whole file to TEXT. */
+/* Reads the whole file into TEXT, and its permission bits into OUT_MODE. */
 static enum kz_status read_file(const char *path, char text[static FILE_SIZE_MAX], size_t *out_size,
                                 mode_t *out_mode, struct kz_error *error)
 {
@@ -56,7 +56,7 @@ static enum kz_status read_file(const char *path, char text[static FILE_SIZE_MAX
     return status;
 }
 
-/* OpenSSL would ask for the passphrase on the terminal. */
+/* Declines to supply a passphrase. Without this callback, OpenSSL would prompt on the terminal. */
 static int give_no_passphrase(char *buffer, int size, int is_writing, void *context)
 {
     (void)buffer, (void)size, (void)is_writing, (void)context;
@@ -76,7 +76,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
     BIO *memory = kz_crypto_is_there() ? BIO_new_mem_buf(text, (int)size) : NULL;
     if (memory == NULL) {
         OPENSSL_cleanse(text, sizeof text);
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the key %s", path);
+        return kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
     }
     EVP_PKEY *pair = PEM_read_bio_PrivateKey(memory, NULL, give_no_passphrase, NULL);
     BIO_free(memory);
@@ -84,28 +84,29 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
     bool has_memory = ERR_GET_REASON(ERR_peek_error()) != ERR_R_MALLOC_FAILURE;
     ERR_clear_error();
     if (pair == NULL && !has_memory)
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the key %s", path);
+        return kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
     if (pair == NULL || EVP_PKEY_get_id(pair) != kind->type) {
         EVP_PKEY_free(pair);
         return kz_error_set(error, KZ_MALFORMED,
-                            "%s has no %s key (PEM, without a passphrase). Name the right file. "
-                            "If this one was your key, move it away to get a new one",
+                            "%s has no %s key (PEM, without a passphrase). Specify the correct "
+                            "file. If this file was your key, move it away to get a new one",
                             path, kind->name);
     }
-    if ((mode & 077) != 0) { /* said of a key alone: other files are to be read by others */
+    if ((mode & 077) != 0) { /* Checked last, because only a real key must be private. */
         EVP_PKEY_free(pair);
-        return kz_error_set(error, KZ_USAGE,
-                            "others may read the key %s (mode %04o). If nobody did, type: chmod "
-                            "600 %s",
-                            path, mode, path);
+        return kz_error_set(
+            error, KZ_USAGE,
+            "other users can read the key %s (mode %04o). If nobody has read it, run: chmod "
+            "600 %s",
+            path, mode, path);
     }
     *out_pair = pair;
     return KZ_OK;
 }
 
 /* Writes a new key to PATH, unless another process has already created it. */
-static enum kz_status make(const char *path, const struct kz_pair_kind *kind,
-                           struct kz_error *error)
+static enum kz_status create_file(const char *path, const struct kz_pair_kind *kind,
+                                  struct kz_error *error)
 {
     EVP_PKEY *pair = kz_crypto_is_there() ? kind->draw() : NULL;
     BIO *memory = pair == NULL ? NULL : BIO_new(BIO_s_secmem());
@@ -118,7 +119,7 @@ static enum kz_status make(const char *path, const struct kz_pair_kind *kind,
             .bytes = text, .size = (size_t)size, .mode = 0600, .create_only = true};
         status = kz_atomic_file_write(path, &file, error);
     } else {
-        status = kz_error_set(error, KZ_NO_MEMORY, "no memory for the key %s", path);
+        status = kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
     }
     BIO_free(memory);
     EVP_PKEY_free(pair);
@@ -131,6 +132,6 @@ enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, E
     enum kz_status status = kz_pair_read(path, kind, out_pair, error);
 
     if (status != KZ_NOT_FOUND) return status;
-    status = make(path, kind, error);
+    status = create_file(path, kind, error);
     return status == KZ_OK ? kz_pair_read(path, kind, out_pair, error) : status;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The inside of a key, for the files of this folder. */
+/* The internal representation of keys, and the PEM file functions that this directory shares. */
 #ifndef KZ_CRYPTO_KEY_PAIR_H
 #define KZ_CRYPTO_KEY_PAIR_H
 
@@ -12,22 +12,22 @@ struct kz_key {
     uint8_t public_key[KZ_KEY_SIZE];
 };
 
-/* A kind of private key. */
+/* A private key algorithm. */
 struct kz_pair_kind {
-    const char *name;        /* for people */
-    int type;                /* EVP_PKEY_… */
-    EVP_PKEY *(*draw)(void); /* makes a new one; NULL without memory */
+    const char *name;        /* The algorithm's name in error messages. */
+    int type;                /* The OpenSSL key type, such as EVP_PKEY_ED25519. */
+    EVP_PKEY *(*draw)(void); /* Generates a key, or returns NULL if memory runs out. */
 };
 
-/* Read the key of the PEM file PATH; the second makes it first when it is missing, as kz_key_open()
- * does. Errors: those of kz_key_read(). */
+/* These functions read a private key from the PEM file PATH. kz_pair_open() first creates the file
+ * if it does not exist, as kz_key_open() does. Errors: those of kz_key_read(). */
 enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, EVP_PKEY **out_pair,
                             struct kz_error *error);
 enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, EVP_PKEY **out_pair,
                             struct kz_error *error);
 
-/* Returns: whether libcrypto can be used. Without memory it may have no default context, and then
- * many of its functions would crash. */
+/* Returns true if libcrypto is usable. If memory ran out during its initialization, it may have no
+ * default context, and many of its functions would then crash. */
 bool kz_crypto_is_there(void);
 
 #endif

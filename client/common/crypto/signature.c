@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Verifies Ed25519 and P-256 signatures with OpenSSL. */
 #include "client/common/crypto/signature.h"
 
 #include "client/common/crypto/key_pair.h"
@@ -8,8 +9,8 @@
 #include <openssl/x509.h>
 #include <string.h>
 
-/* SubjectPublicKeyInfo of a P-256 key up to its point's 64 bytes (RFC 5480): id-ecPublicKey,
- * prime256v1, and 4, which says that the point is not compressed. */
+/* The bytes that precede the 64-byte point in the SubjectPublicKeyInfo of a P-256 key (RFC 5480).
+ * They contain id-ecPublicKey, prime256v1, and the byte 4, which marks an uncompressed point. */
 static const uint8_t P256[] = {0x30, 0x59, 0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0x48,
                                0xce, 0x3d, 0x02, 0x01, 0x06, 0x08, 0x2a, 0x86, 0x48,
                                0xce, 0x3d, 0x03, 0x01, 0x07, 0x03, 0x42, 0x00, 0x04};
@@ -18,25 +19,26 @@ static const uint8_t P256[] = {0x30, 0x59, 0x30, 0x13, 0x06, 0x07, 0x2a, 0x86, 0
 static EVP_PKEY *read_ed25519(const uint8_t *spki)
 {
     const uint8_t *public_key = spki + KZ_KEY_SPKI_SIZE - KZ_KEY_SIZE;
-    uint8_t usual[KZ_KEY_SPKI_SIZE];
+    uint8_t canonical[KZ_KEY_SPKI_SIZE];
 
-    kz_key_spki(public_key, usual);
-    if (memcmp(spki, usual, sizeof usual) != 0) return NULL;
+    kz_key_spki(public_key, canonical);
+    if (memcmp(spki, canonical, sizeof canonical) != 0) return NULL;
     return EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, NULL, public_key, KZ_KEY_SIZE);
 }
 
-static bool is_right_ed25519(EVP_PKEY *key, const void *text, size_t text_size,
-                             const uint8_t *signature)
+static bool verify_ed25519(EVP_PKEY *key, const void *text, size_t text_size,
+                           const uint8_t *signature)
 {
     EVP_MD_CTX *context = EVP_MD_CTX_new();
-    bool is_right = context != NULL && EVP_DigestVerifyInit(context, NULL, NULL, NULL, key) == 1 &&
+    bool is_valid = context != NULL && EVP_DigestVerifyInit(context, NULL, NULL, NULL, key) == 1 &&
                     EVP_DigestVerify(context, signature, KZ_SIGNATURE_SIZE, text, text_size) == 1;
 
     EVP_MD_CTX_free(context);
-    return is_right;
+    return is_valid;
 }
 
-/* Returns: the size of r‖s as a SEQUENCE in DER, which OpenSSL wants; 0 without memory. */
+/* Converts the signature r‖s to the DER SEQUENCE that OpenSSL requires. Returns its size, or 0 if
+ * memory runs out. */
 static size_t to_der(const uint8_t *signature, uint8_t out_der[static 80])
 {
     ECDSA_SIG *numbers = ECDSA_SIG_new();
@@ -55,35 +57,34 @@ static size_t to_der(const uint8_t *signature, uint8_t out_der[static 80])
     return size > 0 ? (size_t)size : 0;
 }
 
-static bool is_right_p256(EVP_PKEY *key, const void *text, size_t text_size,
-                          const uint8_t *signature)
+static bool verify_p256(EVP_PKEY *key, const void *text, size_t text_size, const uint8_t *signature)
 {
     uint8_t der[80];
     size_t size = to_der(signature, der);
     EVP_MD_CTX *context = EVP_MD_CTX_new();
-    bool is_right = size > 0 && context != NULL &&
+    bool is_valid = size > 0 && context != NULL &&
                     EVP_DigestVerifyInit(context, NULL, EVP_sha256(), NULL, key) == 1 &&
                     EVP_DigestVerify(context, der, size, text, text_size) == 1;
 
     EVP_MD_CTX_free(context);
-    return is_right;
+    return is_valid;
 }
 
 bool kz_signature_is_right(const uint8_t *spki, size_t spki_size, const void *text,
                            size_t text_size, const uint8_t signature[static KZ_SIGNATURE_SIZE])
 {
     EVP_PKEY *key = NULL;
-    bool is_right = false;
+    bool is_valid = false;
 
     if (!kz_crypto_is_there()) return false;
     if (spki_size == KZ_KEY_SPKI_SIZE) {
         key = read_ed25519(spki);
-        is_right = key != NULL && is_right_ed25519(key, text, text_size, signature);
+        is_valid = key != NULL && verify_ed25519(key, text, text_size, signature);
     } else if (spki_size == P256_SPKI_SIZE && memcmp(spki, P256, sizeof P256) == 0) {
         key = d2i_PUBKEY(NULL, &spki, (long)spki_size);
-        is_right = key != NULL && is_right_p256(key, text, text_size, signature);
+        is_valid = key != NULL && verify_p256(key, text, text_size, signature);
     }
     EVP_PKEY_free(key);
     ERR_clear_error();
-    return is_right;
+    return is_valid;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks signatures, by the keys of kezek (Ed25519) and those of browsers (P-256). */
+/* Verifies signatures made with the keys of Kezek's programs (Ed25519) and of browsers (P-256). */
 #ifndef KZ_CRYPTO_SIGNATURE_H
 #define KZ_CRYPTO_SIGNATURE_H
 
@@ -9,10 +9,11 @@
 
 #define KZ_SIGNATURE_SIZE 64
 
-/* Returns: whether SIGNATURE is that of TEXT by the key SPKI, a SubjectPublicKeyInfo in DER. By an
- * Ed25519 key: RFC 8032. By a P-256 key: ECDSA with SHA-256, as r‖s. The key's bytes must be the
- * usual ones (a P-256 point is not compressed), so that each key has one hash. Another kind of key
- * has signed nothing. Any thread may ask. Cost: some 0.1 ms. */
+/* Returns true if SIGNATURE is a valid signature of TEXT by the key SPKI, which is a DER
+ * SubjectPublicKeyInfo. Ed25519 signatures follow RFC 8032. P-256 signatures are ECDSA with
+ * SHA-256, encoded as r‖s. The key must have its canonical encoding, with an uncompressed point for
+ * P-256, so that each key has only one hash. Returns false for any other kind of key. This function
+ * is thread-safe and takes about 0.1 ms. */
 bool kz_signature_is_right(const uint8_t *spki, size_t spki_size, const void *text,
                            size_t text_size, const uint8_t signature[static KZ_SIGNATURE_SIZE]);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OpenSSL reads from the call's input and writes to its output by way of a BIO of our own. So
- * nothing is kept between two calls but the bytes of an unfinished record, and an idle session
- * takes 15 KiB. */
+/* In-memory TLS sessions, implemented with OpenSSL. A custom BIO lets OpenSSL read directly from
+ * the caller's input and write directly to the caller's output. Only an incomplete record is
+ * buffered between calls, so an idle session takes 15 KiB. */
 #include "client/common/crypto/tls.h"
 
 #include "client/common/crypto/key_pair.h"
@@ -12,23 +12,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CERTIFICATE_SIZE_MAX 4096 /* ours takes 200 bytes */
+#define CERTIFICATE_SIZE_MAX 4096 /* Kezek's own certificates take 200 bytes. */
 #define RECORD_SIZE_MAX      16384
-#define RECORD_OVERHEAD      22 /* header, inner type, authentication tag */
+#define RECORD_OVERHEAD      22 /* The header, the inner type and the authentication tag. */
 #define RECORD_HEADER_SIZE   5
 
-/* AES-GCM keys are good for 2^24 records (RFC 8446, section 5.5), so each side changes its own long
- * before. */
+/* An AES-GCM key is safe for 2^24 records (RFC 8446, section 5.5). Each side updates its own key
+ * long before that. */
 #define KEY_UPDATE_RECORDS 65536
 
-/* A record costs much the same whether it carries 1 byte or 1,000, and a change of keys as much as
- * 64 records. So the other side may make so much work at once, and go on if its records carry 16
- * bytes each. Our own carry a frame, of at least 24. */
-#define WORK_AT_ONCE  1024
-#define WORK_OF_KEYS  64
-#define BYTES_OF_WORK 16
+/* These constants limit the processing that a peer can cause, measured in records. A record costs
+ * about the same whether it carries 1 byte or 1,000, and a key update costs as much as 64 records.
+ * The peer has an initial budget of WORK_BURST records, and earns one more for every 16 bytes of
+ * plaintext. Kezek's own records always stay within this limit, because a frame has at least 24
+ * bytes. */
+#define WORK_BURST          1024
+#define WORK_PER_KEY_UPDATE 64
+#define BYTES_PER_WORK      16
 
-#define HANDSHAKE_SIZE_MAX 16384 /* it takes less than 2 KiB */
+#define HANDSHAKE_SIZE_MAX 16384 /* A normal handshake takes less than 2 KiB. */
 
 struct kz_tls_context {
     SSL_CTX *ssl;
@@ -37,24 +39,26 @@ struct kz_tls_context {
 
 struct kz_tls {
     SSL *ssl;
-    struct kz_tls_input *input; /* of the call that runs */
+    struct kz_tls_input *input; /* The input and the output of the current call. */
     struct kz_tls_output *output;
     bool is_ready;
-    bool is_noisy;                      /* the other side sent too much that is no plaintext */
-    uint8_t header[RECORD_HEADER_SIZE]; /* of the record that comes */
+    /* True if the peer has exceeded the handshake size limit or its work budget. */
+    bool is_noisy;
+    uint8_t header[RECORD_HEADER_SIZE]; /* The header of the record that is being received. */
     uint8_t header_size;
     uint16_t record_left;
-    uint64_t received_size;   /* as ciphertext, and … */
-    uint64_t plain_size;      /* … decrypted */
-    uint64_t work;            /* in records, after the handshake */
-    uint32_t written_records; /* since our key changed */
+    uint64_t received_size; /* The total ciphertext bytes received. */
+    uint64_t plain_size;    /* The total plaintext bytes decrypted. */
+    /* The work that the peer has caused since the handshake, in records. */
+    uint64_t work;
+    uint32_t written_records; /* The number of records written since the last key update. */
     uint8_t other_key[KZ_KEY_SIZE];
 };
 
 /* ---- The BIO ---- */
 
-/* Follows where records begin and end. */
-static void follow(struct kz_tls *tls, const uint8_t *bytes, size_t size)
+/* Tracks the record boundaries in received ciphertext, and counts the records as work. */
+static void track_records(struct kz_tls *tls, const uint8_t *bytes, size_t size)
 {
     tls->received_size += size;
     while (size > 0) {
@@ -75,28 +79,28 @@ static void follow(struct kz_tls *tls, const uint8_t *bytes, size_t size)
     }
 }
 
-static int on_bio_read(BIO *bio, char *out, int room)
+static int on_bio_read(BIO *bio, char *out, int capacity)
 {
     struct kz_tls *tls = BIO_get_data(bio);
     struct kz_tls_input *input = tls->input;
-    size_t size = input->size < (size_t)room ? input->size : (size_t)room;
+    size_t size = input->size < (size_t)capacity ? input->size : (size_t)capacity;
 
     BIO_clear_retry_flags(bio);
     if (!tls->is_ready && tls->received_size > HANDSHAKE_SIZE_MAX) tls->is_noisy = true;
-    if (tls->work > WORK_AT_ONCE + tls->plain_size / BYTES_OF_WORK) tls->is_noisy = true;
+    if (tls->work > WORK_BURST + tls->plain_size / BYTES_PER_WORK) tls->is_noisy = true;
     if (tls->is_noisy) return -1;
     if (size == 0) {
         BIO_set_retry_read(bio);
         return -1;
     }
     memcpy(out, input->bytes, size);
-    follow(tls, input->bytes, size);
+    track_records(tls, input->bytes, size);
     input->bytes += size;
     input->size -= size;
     return (int)size;
 }
 
-/* Returns: false without memory. */
+/* Grows OUTPUT so that SIZE more bytes fit. Returns false if memory runs out. */
 static bool reserve(struct kz_tls_output *output, size_t size)
 {
     if (output->capacity - output->size >= size) return true;
@@ -128,9 +132,10 @@ static long on_bio_control(BIO *bio, int command, long number, void *pointer)
     return command == BIO_CTRL_FLUSH;
 }
 
-/* ---- What sessions share ---- */
+/* ---- Contexts ---- */
 
-/* Any Ed25519 key is taken. That the other side has the private one is checked by TLS itself. */
+/* Accepts any certificate with an Ed25519 key. The TLS handshake itself verifies that the peer
+ * holds the private key. */
 static int on_certificate(X509_STORE_CTX *store, void *context)
 {
     const X509 *certificate = X509_STORE_CTX_get0_cert(store);
@@ -142,17 +147,18 @@ static int on_certificate(X509_STORE_CTX *store, void *context)
     return 0;
 }
 
-/* Sees the messages that change keys. */
+/* Counts each handshake message received after the handshake, normally a key update, as work. */
 static void on_message(int is_written, int version, int type, const void *bytes, size_t size,
                        SSL *ssl, void *context)
 {
     struct kz_tls *tls = SSL_get_app_data(ssl);
     (void)version, (void)bytes, (void)size, (void)context;
 
-    if (!is_written && type == SSL3_RT_HANDSHAKE && tls->is_ready) tls->work += WORK_OF_KEYS;
+    if (!is_written && type == SSL3_RT_HANDSHAKE && tls->is_ready) tls->work += WORK_PER_KEY_UPDATE;
 }
 
-/* A certificate that says nothing but the key: without names, and from 1970 to 9999. */
+/* Creates a self-signed certificate that carries only the key. It has no names and is valid from
+ * 1970 to 9999. */
 static X509 *make_certificate(EVP_PKEY *pair)
 {
     X509 *certificate = X509_new();
@@ -171,7 +177,7 @@ static X509 *make_certificate(EVP_PKEY *pair)
 static bool set_up(SSL_CTX *ssl, EVP_PKEY *pair)
 {
     X509 *certificate = make_certificate(pair);
-    char group[] = "X25519", signature[] = "ed25519"; /* OpenSSL takes no constants */
+    char group[] = "X25519", signature[] = "ed25519"; /* OpenSSL needs non-const strings. */
     bool is_done = certificate != NULL && SSL_CTX_use_certificate(ssl, certificate) == 1 &&
                    SSL_CTX_use_PrivateKey(ssl, pair) == 1 &&
                    SSL_CTX_set_min_proto_version(ssl, TLS1_3_VERSION) == 1 &&
@@ -228,7 +234,7 @@ void kz_tls_context_destroy(struct kz_tls_context *context)
     free(context);
 }
 
-/* ---- A session ---- */
+/* ---- Sessions ---- */
 
 struct kz_tls *kz_tls_create(struct kz_tls_context *context, enum kz_tls_side side)
 {
@@ -265,10 +271,10 @@ static void begin(struct kz_tls *tls, struct kz_tls_input *input, struct kz_tls_
 {
     tls->input = input;
     tls->output = output;
-    ERR_clear_error(); /* SSL_get_error() looks there */
+    ERR_clear_error(); /* SSL_get_error() requires an empty error queue. */
 }
 
-/* Returns: the status and the sentence for why OpenSSL stopped. */
+/* Converts OpenSSL's last error into a message in ERROR, and returns its status. */
 static enum kz_status fail(const struct kz_tls *tls, struct kz_error *error)
 {
     unsigned long code = ERR_peek_last_error();
@@ -279,22 +285,22 @@ static enum kz_status fail(const struct kz_tls *tls, struct kz_error *error)
     if (reason == NULL) reason = "no reason given";
     if (tls->is_noisy) {
         return kz_error_set(error, KZ_MALFORMED,
-                            "the other side makes more work than its data is worth");
+                            "the other side sent too much TLS overhead for its data");
     }
     if (number == ERR_R_MALLOC_FAILURE) {
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for TLS");
+        return kz_error_set(error, KZ_NO_MEMORY, "out of memory for TLS");
     }
     if (number == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE) {
-        return kz_error_set(error, KZ_MALFORMED, "the other side shows no Ed25519 key");
+        return kz_error_set(error, KZ_MALFORMED, "the other side did not present an Ed25519 key");
     }
     if (number >= SSL_AD_REASON_OFFSET) {
         return kz_error_set(error, KZ_MALFORMED, "the other side ended the session: %s", reason);
     }
-    return kz_error_set(error, KZ_MALFORMED, "the other side does not speak TLS 1.3 as we do: %s",
+    return kz_error_set(error, KZ_MALFORMED, "the other side does not use compatible TLS 1.3: %s",
                         reason);
 }
 
-static void learn_other_key(struct kz_tls *tls)
+static void store_peer_key(struct kz_tls *tls)
 {
     const X509 *certificate = SSL_get0_peer_certificate(tls->ssl);
     size_t size = KZ_KEY_SIZE;
@@ -313,7 +319,7 @@ enum kz_status kz_tls_handshake(struct kz_tls *tls, struct kz_tls_input *input,
     if (done != 1 && SSL_get_error(tls->ssl, done) == SSL_ERROR_WANT_READ) return KZ_OK;
     if (done != 1) return fail(tls, error);
 
-    learn_other_key(tls);
+    store_peer_key(tls);
     tls->is_ready = true;
     return KZ_OK;
 }
@@ -330,18 +336,18 @@ const uint8_t *kz_tls_other_key(const struct kz_tls *tls)
 }
 
 enum kz_status kz_tls_read(struct kz_tls *tls, struct kz_tls_input *input,
-                           struct kz_tls_output *output, uint8_t *out_plain, size_t room,
+                           struct kz_tls_output *output, uint8_t *out_plain, size_t capacity,
                            size_t *out_size, struct kz_error *error)
 {
     size_t size = 0;
 
     KZ_ASSERT(tls->is_ready);
     begin(tls, input, output);
-    while (size < room && (input->size > 0 || SSL_pending(tls->ssl) > 0)) {
+    while (size < capacity && (input->size > 0 || SSL_pending(tls->ssl) > 0)) {
         size_t part = 0;
-        int got = SSL_read_ex(tls->ssl, out_plain + size, room - size, &part);
+        int got = SSL_read_ex(tls->ssl, out_plain + size, capacity - size, &part);
         int reason = got == 1 ? SSL_ERROR_NONE : SSL_get_error(tls->ssl, got);
-        if (reason == SSL_ERROR_ZERO_RETURN) input->size = 0; /* nothing counts after an end */
+        if (reason == SSL_ERROR_ZERO_RETURN) input->size = 0; /* Discard data after the close. */
         if (reason == SSL_ERROR_ZERO_RETURN || reason == SSL_ERROR_WANT_READ) break;
         if (reason != SSL_ERROR_NONE) return fail(tls, error);
         size += part;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Web Push encryption and signing, implemented with OpenSSL. */
 #include "client/common/crypto/web_push.h"
 
 #include "client/common/crypto/key_pair.h"
@@ -25,7 +26,7 @@ struct kz_push_key {
     uint8_t point[KZ_POINT_SIZE];
 };
 
-static EVP_PKEY *draw(void)
+static EVP_PKEY *generate(void)
 {
     return EVP_EC_gen("P-256");
 }
@@ -43,7 +44,7 @@ static bool read_point(const EVP_PKEY *pair, uint8_t out[static KZ_POINT_SIZE])
 enum kz_status kz_push_key_open(const char *path, struct kz_push_key **out_key,
                                 struct kz_error *error)
 {
-    static const struct kz_pair_kind P256 = {"P-256", EVP_PKEY_EC, draw};
+    static const struct kz_pair_kind P256 = {"P-256", EVP_PKEY_EC, generate};
     EVP_PKEY *pair = NULL;
     enum kz_status status = kz_pair_open(path, &P256, &pair, error);
     if (status != KZ_OK) return status;
@@ -72,15 +73,15 @@ const uint8_t *kz_push_key_public(const struct kz_push_key *key)
     return key->point;
 }
 
-/* Writes the numbers of a signature, which OpenSSL gives as DER, one behind the other. */
+/* Converts a signature from OpenSSL's DER encoding to r‖s. */
 static bool from_der(const uint8_t *der, size_t size, uint8_t out[static KZ_SIGNATURE_SIZE])
 {
     ECDSA_SIG *numbers = d2i_ECDSA_SIG(NULL, &der, (long)size);
-    bool is_right = numbers != NULL && BN_bn2binpad(ECDSA_SIG_get0_r(numbers), out, 32) == 32 &&
+    bool is_valid = numbers != NULL && BN_bn2binpad(ECDSA_SIG_get0_r(numbers), out, 32) == 32 &&
                     BN_bn2binpad(ECDSA_SIG_get0_s(numbers), out + 32, 32) == 32;
 
     ECDSA_SIG_free(numbers);
-    return is_right;
+    return is_valid;
 }
 
 bool kz_push_key_sign(const struct kz_push_key *key, const void *text, size_t size,
@@ -99,9 +100,9 @@ bool kz_push_key_sign(const struct kz_push_key *key, const void *text, size_t si
     return is_signed;
 }
 
-/* ---- A message ---- */
+/* ---- Encrypting a message ---- */
 
-/* HKDF-SHA-256 (RFC 5869) for SIZE ≤ 32 bytes. */
+/* Derives SIZE bytes, at most 32, with HKDF-SHA-256 (RFC 5869). */
 static bool derive(const uint8_t *salt, size_t salt_size, const uint8_t *secret, size_t secret_size,
                    const void *info, size_t info_size, uint8_t *out, size_t size)
 {
@@ -117,7 +118,7 @@ static bool derive(const uint8_t *salt, size_t salt_size, const uint8_t *secret,
     return is_derived;
 }
 
-/* Makes the secret that OWN shares with the key POINT (ECDH). */
+/* Computes the ECDH shared secret of the private key OWN and the public key POINT. */
 static bool agree(EVP_PKEY *own, const uint8_t point[static KZ_POINT_SIZE], uint8_t out[static 32])
 {
     EVP_PKEY *other = EVP_PKEY_new();
@@ -134,26 +135,29 @@ static bool agree(EVP_PKEY *own, const uint8_t point[static KZ_POINT_SIZE], uint
     return is_agreed;
 }
 
-/* RFC 8291, 3.4: makes the key and the nonce of the message whose first bytes are HEAD. */
+/* Derives the key and the nonce for the message whose header is HEAD (RFC 8291, section 3.4). */
 static bool make_key(EVP_PKEY *own, const uint8_t *head, const uint8_t *point,
                      const uint8_t *secret, uint8_t out_key[static KEY_SIZE],
                      uint8_t out_nonce[static NONCE_SIZE])
 {
-    static const char KEY_INFO[] = "Content-Encoding: aes128gcm"; /* both with their zero */
+    static const char KEY_INFO[] = "Content-Encoding: aes128gcm"; /* Both include their NUL. */
     static const char NONCE_INFO[] = "Content-Encoding: nonce";
     uint8_t shared[32];
-    uint8_t both[32];
+    uint8_t key_material[32];
     uint8_t info[14 + 2 * KZ_POINT_SIZE] = "WebPush: info";
 
     memcpy(info + 14, point, KZ_POINT_SIZE);
     memcpy(info + 14 + KZ_POINT_SIZE, head + HEAD_SIZE - KZ_POINT_SIZE, KZ_POINT_SIZE);
     return agree(own, point, shared) &&
-           derive(secret, KZ_PUSH_SECRET_SIZE, shared, 32, info, sizeof info, both, 32) &&
-           derive(head, SALT_SIZE, both, 32, KEY_INFO, sizeof KEY_INFO, out_key, KEY_SIZE) &&
-           derive(head, SALT_SIZE, both, 32, NONCE_INFO, sizeof NONCE_INFO, out_nonce, NONCE_SIZE);
+           derive(secret, KZ_PUSH_SECRET_SIZE, shared, 32, info, sizeof info, key_material, 32) &&
+           derive(head, SALT_SIZE, key_material, 32, KEY_INFO, sizeof KEY_INFO, out_key,
+                  KEY_SIZE) &&
+           derive(head, SALT_SIZE, key_material, 32, NONCE_INFO, sizeof NONCE_INFO, out_nonce,
+                  NONCE_SIZE);
 }
 
-/* Writes TEXT, the 2 that ends the last record (RFC 8188, 2), and the tag. */
+/* Encrypts TEXT and the delimiter byte 2, which marks the last record (RFC 8188, section 2), and
+ * appends the authentication tag. */
 static bool seal(const uint8_t *key, const uint8_t *nonce, const void *text, size_t size,
                  uint8_t *out)
 {
@@ -180,7 +184,7 @@ bool kz_push_encrypt(const uint8_t point[static KZ_POINT_SIZE],
 
     KZ_ASSERT(size <= KZ_PUSH_TEXT_MAX);
     if (!kz_crypto_is_there()) return false;
-    EVP_PKEY *own = draw();
+    EVP_PKEY *own = generate();
     out[SALT_SIZE] = out[SALT_SIZE + 1] = out[SALT_SIZE + 3] = 0;
     out[SALT_SIZE + 2] = RECORD >> 8;
     out[SALT_SIZE + 4] = KZ_POINT_SIZE;

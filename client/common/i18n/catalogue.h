@@ -1,31 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sentences that people read, in Kazakh, Russian and English: one catalogue for all programs.
- * They are in the JSON files of each language, as groups of named sentences. Each program carries
- * them, but those that only the portal's pages for families have. */
+/* The catalogue of user-facing messages in Kazakh, Russian and English, which all programs share.
+ * The messages are stored in JSON files for each language, as groups of named messages. Each
+ * program embeds all of them, except those that only the portal's pages for families use. */
 #ifndef KZ_I18N_CATALOGUE_H
 #define KZ_I18N_CATALOGUE_H
 
 #include <stddef.h>
 
-struct kz_catalogue; /* of one language */
+struct kz_catalogue; /* The messages of one language. */
 
-/* What stands for a name in braces. */
+/* The value for a placeholder such as {name} in a message. */
 struct kz_filling {
-    const char *name; /* without its braces */
+    const char *name; /* The placeholder's name, without the braces. */
     const char *text;
 };
 
-/* Returns: the catalogue of LANGUAGE ("kk", "ru" or "en"); NULL for another language, or without
- * memory. */
+/* Returns the catalogue for LANGUAGE ("kk", "ru" or "en"). Returns NULL for any other language, or
+ * if memory runs out. */
 struct kz_catalogue *kz_catalogue_open(const char *language);
-void kz_catalogue_close(struct kz_catalogue *catalogue); /* NULL is fine */
+void kz_catalogue_close(struct kz_catalogue *catalogue); /* CATALOGUE may be NULL. */
 
-/* Returns: all sentences of GROUP, which is there, by their names. It is the catalogue's own. */
+/* Returns a JSON object with all messages of GROUP, keyed by name. GROUP must exist. The object
+ * belongs to the catalogue. */
 struct json_t *kz_catalogue_group(const struct kz_catalogue *catalogue, const char *group);
 
-/* Writes the sentence NAME of GROUP, which is there, and a closing zero to OUT. Each {name} becomes
- * the text of one of the COUNT FILLINGS, which are enough for every brace; not all need to be used.
- * What does not fit is cut off between two characters. */
+/* Formats the message NAME of GROUP, which must exist, into OUT as a NUL-terminated string. Each
+ * {placeholder} is replaced by the text of the matching one of the COUNT FILLINGS. Every
+ * placeholder must have a filling, but unused fillings are allowed. Output that does not fit is
+ * truncated at a character boundary. */
 void kz_catalogue_say(const struct kz_catalogue *catalogue, const char *group, const char *name,
                       const struct kz_filling *fillings, size_t count, char *out, size_t capacity);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Rejects application dates that are before 2000, before the child's birth, or given in seconds. */
 #include "client/common/json/date_checks.h"
 
 #include "statemachine/record/date.h"
@@ -6,7 +7,7 @@
 #include <inttypes.h>
 
 #define DAY_MS        INT64_C(86400000)
-#define AHEAD_MINUTES 840 /* of a territory's clock, at most (R10) */
+#define AHEAD_MINUTES 840 /* The largest UTC offset of a territory (R10). */
 
 static bool is_possible(int64_t applied_at)
 {
@@ -23,18 +24,20 @@ enum kz_status kz_date_check(int64_t applied_at, uint16_t birth_year, struct kz_
     int32_t ahead = kz_date_at(applied_at, AHEAD_MINUTES, &minutes);
 
     if (!is_possible(applied_at) && applied_at > 0 && is_possible(applied_at * 1000))
-        return kz_error_set(error, KZ_MALFORMED,
-                            "%" PRId64 " looks like seconds, and this counts milliseconds since "
-                            "1970: write %" PRId64 "000",
-                            applied_at, applied_at);
+        return kz_error_set(
+            error, KZ_MALFORMED,
+            "%" PRId64
+            " looks like seconds, but the unit is milliseconds since 1970; write %" PRId64 "000",
+            applied_at, applied_at);
     kz_date_format(ahead, date);
     if (ahead < KZ_DATE_MIN)
         return kz_error_set(error, KZ_MALFORMED, "%s is before the year 2000", date);
     kz_date_to_civil(ahead, &year, &month, &day);
     if (year >= birth_year) return KZ_OK;
-    return kz_error_set(error, KZ_MALFORMED,
-                        "%s is before the child was born, in %u: correct one of the two", date,
-                        birth_year);
+    return kz_error_set(
+        error, KZ_MALFORMED,
+        "%s is before the child was born, in %u; correct the date or the birth year", date,
+        birth_year);
 }
 
 enum kz_status kz_date_check_entry(const struct kz_entry *entry, struct kz_error *error)

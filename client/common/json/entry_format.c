@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Written by hand because an export writes millions of lines; strings are escaped exactly as
- * jansson's compact dumps escape them (a test compares). No bounds are checked on the way: what has
- * a record fits KZ_LINE_SIZE_MAX, by the sizes asserted here. */
+/* Formats an entry as a JSON line. It does not use jansson, because an export writes millions of
+ * lines. Strings are escaped exactly as in jansson's compact output, which a test verifies. There
+ * are no bounds checks while writing, because the assertions below show that any entry that can be
+ * encoded as a record fits into KZ_LINE_SIZE_MAX. */
 #include "client/common/json/json_lines.h"
 
 #include "client/common/json/field_text.h"
@@ -12,10 +13,10 @@
 #include <assert.h>
 #include <string.h>
 
-/* Of the common keys with their values, and of one member with its keys: generous bounds. */
+/* Generous upper bounds for the common keys with their values, and for one cluster member. */
 #define COMMON_SIZE_MAX 1024
 #define MEMBER_SIZE_MAX (160 + 2 * 2 * KZ_ADDRESS_SIZE_MAX)
-#define ESCAPE_SIZE_MAX 6 /* \u001F */
+#define ESCAPE_SIZE_MAX 6 /* The longest escape, such as \u001F. */
 
 static_assert(COMMON_SIZE_MAX + ESCAPE_SIZE_MAX * KZ_TEXT_SIZE_MAX <= KZ_LINE_SIZE_MAX,
               "the longest text fits a line");
@@ -128,7 +129,7 @@ size_t kz_line_format(uint64_t index, uint64_t term, const struct kz_entry *entr
     if (entry->signature.key_size > 0) next = put_signature(next, &entry->signature);
     if (result != KZ_RESULT_NONE)
         next = kz_put_quoted(kz_put_key(next, "result"), kz_enum_name(&kz_result_words, result));
-    out[0] = '{'; /* in place of the first key's comma */
+    out[0] = '{'; /* Overwrites the comma before the first key. */
     *next++ = '}';
     *next = '\0';
     return (size_t)(next - out);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses a JSON line into an entry, using jansson and the entry schema. */
 #include "client/common/json/json_lines.h"
 #include "client/common/json/value_parse.h"
 
@@ -7,13 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
-static_assert(KZ_TEXT_SIZE_MAX <= KZ_LINE_TEXTS_SIZE, "a line keeps the longest text");
+static_assert(KZ_TEXT_SIZE_MAX <= KZ_LINE_TEXTS_SIZE,
+              "a line must have space for the longest text");
 
 struct parser {
     const json_t *json;
-    size_t taken; /* how many of its keys were asked for: the others are unknown */
+    size_t taken; /* The number of keys that were read. Any other keys are unknown. */
     struct kz_line *line;
-    size_t texts_size; /* of line->texts, used */
+    size_t texts_size; /* The number of bytes used in line->texts. */
     struct kz_error *error;
 };
 
@@ -24,13 +26,13 @@ static const json_t *take(struct parser *parser, const char *key)
     return value;
 }
 
-/* Moves a text into the line, because JSON's own goes with it. */
-static void keep_text(struct parser *parser, struct kz_text *text)
+/* Copies TEXT into the line's own storage, because the original is freed with the JSON value. */
+static void copy_text(struct parser *parser, struct kz_text *text)
 {
-    char *kept = parser->line->texts + parser->texts_size;
-    memcpy(kept, text->bytes, text->size);
+    char *copy = parser->line->texts + parser->texts_size;
+    memcpy(copy, text->bytes, text->size);
     parser->texts_size += text->size;
-    text->bytes = kept;
+    text->bytes = copy;
 }
 
 /* ---- Fields ---- */
@@ -43,7 +45,7 @@ static enum kz_status read_address(struct parser *parser, const char *name, cons
                                    struct kz_text *out_text)
 {
     enum kz_status status = kz_value_address(name, value, out_text, parser->error);
-    if (status == KZ_OK) keep_text(parser, out_text);
+    if (status == KZ_OK) copy_text(parser, out_text);
     return status;
 }
 
@@ -106,7 +108,7 @@ static enum kz_status read_members(struct parser *parser, const char *name, cons
     return KZ_OK;
 }
 
-/* Reads one node's signature of a checkpoint: an object of exactly three keys. */
+/* Reads one node's signature of a checkpoint, which is an object with exactly three keys. */
 static enum kz_status read_node_signature(struct parser *parser, unsigned i, const json_t *json,
                                           struct kz_node_signature *signature)
 {
@@ -160,7 +162,7 @@ static enum kz_status read_field(struct parser *parser, const struct kz_field *f
     if (field->form == KZ_FIELD_TYPE_SIGNATURES) return read_signatures(parser, field->name, value);
     enum kz_status status = kz_value_field(field, value, entry, parser->error);
     if (status == KZ_OK && field->form == KZ_FIELD_TYPE_TEXT)
-        keep_text(parser, (struct kz_text *)((uint8_t *)entry + field->offset));
+        copy_text(parser, (struct kz_text *)((uint8_t *)entry + field->offset));
     return status;
 }
 
@@ -186,9 +188,9 @@ static enum kz_status read_fields(struct parser *parser, enum kz_line_mode mode)
     return KZ_OK;
 }
 
-/* ---- What every type has ---- */
+/* ---- Keys that all entry types have ---- */
 
-/* Reads a number that may be missing: 0 then. */
+/* Reads the optional number NAME, which defaults to 0. */
 static enum kz_status read_number(struct parser *parser, const char *name, int64_t min, int64_t max,
                                   int64_t *out_number)
 {
@@ -238,7 +240,8 @@ static enum kz_status read_common(struct parser *parser, enum kz_line_mode mode)
     return status;
 }
 
-/* An entry is signed when any of the three keys is there; then all must be. */
+/* Reads the entry's signature. The keys `signed_at`, `key` and `signature` must be either all
+ * present or all absent. */
 static enum kz_status read_signature(struct parser *parser)
 {
     struct kz_line *line = parser->line;
@@ -294,11 +297,11 @@ static bool is_known(const char *key, const struct kz_schema *schema)
     return false;
 }
 
-/* Names the first key that nothing asked for; there is one. */
+/* Reports the first unknown key of the line. The line must have one. */
 static enum kz_status fail_unknown(struct parser *parser)
 {
     enum kz_entry_type type = parser->line->entry.type;
-    json_t *json = (json_t *)(uintptr_t)parser->json; /* jansson's iterators are not const */
+    json_t *json = (json_t *)(uintptr_t)parser->json; /* jansson's iterators are not const. */
     const char *key = NULL;
     json_t *value = NULL;
 
@@ -309,7 +312,7 @@ static enum kz_status fail_unknown(struct parser *parser)
     return kz_value_fail_unknown(key, type, parser->error);
 }
 
-/* ---- The line ---- */
+/* ---- Whole lines ---- */
 
 static enum kz_status read_line(const json_t *json, enum kz_line_mode mode, struct kz_line *line,
                                 struct kz_error *error)
@@ -318,10 +321,9 @@ static enum kz_status read_line(const json_t *json, enum kz_line_mode mode, stru
     enum kz_entry_type type = KZ_ENTRY_TYPE_END;
 
     if (json_is_array(json))
-        return kz_error_set(
-            error, KZ_MALFORMED,
-            "it is a list; write each object on a line of its own, without [, ] and "
-            "the commas between them");
+        return kz_error_set(error, KZ_MALFORMED,
+                            "the input is a JSON array; write each object on its own line, without "
+                            "the brackets and the commas between the objects");
     if (!json_is_object(json)) return kz_value_fail("line", json, "an object", error);
     enum kz_status status = read_type(&parser, &type);
     if (status != KZ_OK) return status;
@@ -343,7 +345,7 @@ bool kz_line_is_blank(const char *text, size_t size)
     return spaces == size;
 }
 
-/* Returns: whether TEXT is a part of a list over many lines: "[", or an object and a comma. */
+/* Returns true if TEXT ends with "[" or a comma, as a line of a multi-line JSON array does. */
 static bool is_part_of_list(const char *text, size_t size)
 {
     while (size > 0 && strchr(" \t\r\n", text[size - 1]) != NULL)
@@ -355,8 +357,7 @@ enum kz_status kz_line_parse(const char *text, size_t size, enum kz_line_mode mo
                              struct kz_line *line, struct kz_error *error)
 {
     if (size > KZ_LINE_INPUT_SIZE_MAX)
-        return kz_error_set(error, KZ_TOO_LARGE,
-                            "a line has at most %d bytes, and this one has more",
+        return kz_error_set(error, KZ_TOO_LARGE, "the line is longer than the limit of %d bytes",
                             KZ_LINE_INPUT_SIZE_MAX);
 
     json_error_t reason;

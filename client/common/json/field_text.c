@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses, formats and describes entry fields, with one case for each field type. */
 #include "client/common/json/field_text.h"
 
 #include "client/common/json/json_writer.h"
@@ -12,13 +13,13 @@
 #include <string.h>
 #include <strings.h>
 
-/* ---- From text ---- */
+/* ---- Parsing ---- */
 
-/* Reads a whole number from MIN to MAX. */
+/* Parses a decimal integer between MIN and MAX. */
 static bool parse_number(const char *text, size_t size, int64_t min, int64_t max, int64_t *out)
 {
     bool negative = size > 0 && text[0] == '-';
-    int64_t value = 0; /* counts down, since −INT64_MIN does not exist */
+    int64_t value = 0; /* Accumulated as a negative number, because −INT64_MIN would overflow. */
 
     if (size == negative) return false;
     for (size_t i = negative; i < size; i++) {
@@ -32,7 +33,7 @@ static bool parse_number(const char *text, size_t size, int64_t min, int64_t max
     return true;
 }
 
-/* Reads true or false, in capital letters too, as spreadsheets write them. */
+/* Parses true or false. Case is ignored, because spreadsheets write these words in capitals. */
 static bool parse_bool(const char *text, size_t size, bool *out)
 {
     bool is_true = size == 4 && strncasecmp(text, "true", 4) == 0;
@@ -75,11 +76,12 @@ bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
     }
 }
 
-/* ---- To JSON ---- */
+/* ---- Writing JSON ---- */
 
 char *kz_field_put(char *out, const struct kz_field *field, const void *member)
 {
-    static_assert(KZ_DATE_TEXT_SIZE >= KZ_HOUR_TEXT_SIZE, "a date's text has room for an hour");
+    static_assert(KZ_DATE_TEXT_SIZE >= KZ_HOUR_TEXT_SIZE,
+                  "the buffer for a date must also fit a time of day");
     const struct kz_field_type *form = &kz_forms[field->form];
     char text[KZ_DATE_TEXT_SIZE];
 
@@ -99,7 +101,7 @@ char *kz_field_put(char *out, const struct kz_field *field, const void *member)
     return kz_put_quoted(out, text);
 }
 
-/* ---- For people ---- */
+/* ---- Descriptions for help and error messages ---- */
 
 char *kz_enum_names_join(char *out, const struct kz_enum_names *words, const char *between)
 {
@@ -127,9 +129,9 @@ void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_
     case KZ_FIELD_TYPE_DATE:
         kz_date_format((int32_t)field->min, min);
         kz_date_format((int32_t)field->max, max);
-        (void)snprintf(out, KZ_ALLOWED_SIZE, "a day that exists, %s to %s", min, max);
+        (void)snprintf(out, KZ_ALLOWED_SIZE, "a valid date from %s to %s", min, max);
         break;
-    case KZ_FIELD_TYPE_HOUR: (void)stpcpy(out, "an hour like 18:00, 00:00 to 23:59"); break;
+    case KZ_FIELD_TYPE_HOUR: (void)stpcpy(out, "a time of day from 00:00 to 23:59"); break;
     case KZ_FIELD_TYPE_ID:
     case KZ_FIELD_TYPE_HASH:
         (void)snprintf(out, KZ_ALLOWED_SIZE, "%d hex digits", 2 * form->size);

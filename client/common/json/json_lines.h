@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An entry of the ledger as one line of JSON: what an export writes, an import and `kezek load`
- * read, and `-o json` answers.
+/* The JSON Lines format, with one ledger entry on each line. Exports and `-o json` write it, and
+ * imports and `kezek load` read it.
  *
  * Invariants:
- * 1. Every entry that has a record has exactly one line, and that line gives the entry back: an
- *    export, imported, exports the same bytes.
- * 2. Reading is strict: no unknown type, word or field, no missing field, no null, no number that
- *    does not fit. JSON's own freedom (spaces, escapes, the order of keys) is accepted, and so are
- *    "3", 3.0 and "true" for 3 and true, as spreadsheets write them.
+ * 1. Every entry that can be encoded as a record has exactly one line, and parsing that line yields
+ *    the same entry. Importing an export and exporting it again therefore produces the same bytes.
+ * 2. Parsing is strict. It rejects unknown types, enum names and fields, missing fields, nulls, and
+ *    numbers that are out of range. It accepts any whitespace, escapes and key order. It also
+ *    accepts "3" and 3.0 for 3, and "true" for true, because spreadsheets write values like that.
  *
- * It knows the record's schema alone: neither the rules nor the order of a ledger's lines. */
+ * This module depends only on the entry schema. It checks neither the rules nor the order of the
+ * lines.
+ */
 #ifndef KZ_JSON_JSON_LINES_H
 #define KZ_JSON_JSON_LINES_H
 
@@ -19,34 +21,37 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_LINE_SIZE_MAX       8192  /* of what is written, the closing zero included */
-#define KZ_LINE_INPUT_SIZE_MAX 65536 /* of what is read */
+#define KZ_LINE_SIZE_MAX       8192  /* The output limit, including the NUL. */
+#define KZ_LINE_INPUT_SIZE_MAX 65536 /* The limit for an input line. */
 #define KZ_LINE_TEXTS_SIZE     (2 * KZ_MEMBERS_MAX * KZ_ADDRESS_SIZE_MAX)
 
 /* ---- Writing ---- */
 
-/* Writes an entry's line and a closing zero, no newline:
- * {"index":…,"term":…,"time":…,"request":"…","actor":…,"type":"…", the fields,
- *  "signed_at":…,"key":"…","signature":"…","result":"…"}
- * INDEX or TERM 0, a negative time, KZ_RESULT_NONE and a zero request id leave theirs out. So do a
- * cluster id and a member's key that are zero, and an entry that is not signed. `actor` is left out
- * where only 0 is allowed: in clock-driven and cluster entries. ENTRY has a record
- * (kz_record_encode).
- * Returns: the size without the zero. */
+/* Formats ENTRY as a NUL-terminated line without a newline, and returns the length of the line.
+ * ENTRY must be encodable with kz_record_encode(). The keys are in this order:
+ *
+ *   {"index":…,"term":…,"time":…,"request":"…","actor":…,"type":"…", the fields of the type,
+ *    "signed_at":…,"key":"…","signature":"…","result":"…"}
+ *
+ * A key is omitted if it has no value: an INDEX or TERM of 0, a negative time, KZ_RESULT_NONE, the
+ * signature of an unsigned entry, or a request id, cluster id or member key of all zeros. `actor`
+ * is omitted from clock entries and cluster entries, where it must be 0.
+ */
 size_t kz_line_format(uint64_t index, uint64_t term, const struct kz_entry *entry,
                       enum kz_result result, char out[static KZ_LINE_SIZE_MAX]);
 
 /* ---- Reading ---- */
 
 enum kz_line_mode {
-    KZ_LINE_LEDGER,  /* `time` is required */
-    KZ_LINE_COMMAND, /* `time` and what the schema calls optional may be missing: 0 */
+    KZ_LINE_LEDGER,  /* The key `time` is required. */
+    KZ_LINE_COMMAND, /* The key `time` and the schema's optional fields default to 0. */
 };
 
-/* A line that was read. Not to be copied: the entry's texts and signature point into it. */
+/* A parsed line. Do not copy this struct, because the entry's strings and signature point into
+ * it. */
 struct kz_line {
-    uint64_t index; /* 0: none */
-    uint64_t term;  /* 0: none */
+    uint64_t index; /* The entry's index, or 0 if the line has none. */
+    uint64_t term;  /* The entry's term, or 0 if the line has none. */
     enum kz_result result;
     struct kz_entry entry;
     char texts[KZ_LINE_TEXTS_SIZE];
@@ -54,15 +59,18 @@ struct kz_line {
     uint8_t signature[KZ_SIGNATURE_SIZE];
 };
 
-/* Returns: whether TEXT has nothing but spaces: editors leave such lines at the end of a file. */
+/* Returns true if TEXT contains only whitespace. Editors leave such lines at the end of a file. */
 bool kz_line_is_blank(const char *text, size_t size);
 
-/* Reads the SIZE bytes at TEXT, with or without a newline at the end. `index`, `term`, `request`,
- * `actor`, `result`, a signature (all of it), and a membership's `cluster`, `members` and their
- * `key` may be missing.
- * Returns: KZ_OK; KZ_MALFORMED with a sentence in ERROR (which may be NULL) that names the field
- * and what it may be, KZ_TOO_LARGE over KZ_LINE_INPUT_SIZE_MAX, KZ_NO_MEMORY; LINE then holds
- * nothing of use. */
+/* Parses the SIZE bytes at TEXT, which may end with a newline. The following are optional: `index`,
+ * `term`, `request`, `actor`, `result`, the signature as a whole, the `cluster` and `members` of a
+ * membership, and the `key` of a member. ERROR may be NULL. After an error, the content of LINE is
+ * undefined.
+ * Errors:
+ *   KZ_MALFORMED  The line is invalid. The message names the field and its valid values.
+ *   KZ_TOO_LARGE  The line is longer than KZ_LINE_INPUT_SIZE_MAX.
+ *   KZ_NO_MEMORY  Memory ran out.
+ */
 enum kz_status kz_line_parse(const char *text, size_t size, enum kz_line_mode mode,
                              struct kz_line *line, struct kz_error *error);
 

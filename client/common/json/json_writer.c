@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes JSON numbers, strings and keys directly into a buffer, without allocating. */
 #include "client/common/json/json_writer.h"
 
 #include "statemachine/base/assert.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* JSON written by hand, for what is written many thousand times a second. Each function writes at
- * OUT, where the caller has room, and returns the place behind what it wrote, as stpcpy() does. */
+/* A minimal JSON writer for output that is produced many thousands of times per second. Each
+ * function writes to OUT and returns a pointer to the end of what it wrote, as stpcpy() does. The
+ * caller must provide enough space. */
 #ifndef KZ_JSON_JSON_WRITER_H
 #define KZ_JSON_JSON_WRITER_H
 
@@ -12,15 +13,16 @@
 char *kz_put_unsigned(char *out, uint64_t value);
 char *kz_put_signed(char *out, int64_t value);
 
-/* STRING has nothing to escape. */
+/* Writes STRING in quotation marks. STRING must not contain characters that need escaping. */
 char *kz_put_quoted(char *out, const char *string);
 
-/* In quotation marks: hex digits, and a text with what is to be escaped. */
+/* These functions write a JSON string. kz_put_hex() writes BYTES as hex digits, and kz_put_text()
+ * escapes TEXT as necessary. */
 char *kz_put_hex(char *out, const uint8_t *bytes, size_t size);
 char *kz_put_text(char *out, struct kz_text text);
 
-/* Writes a comma, NAME and a colon. Whoever began an object writes its brace over the first comma.
- */
+/* Writes a comma, the quoted NAME and a colon. To start an object, the caller overwrites the first
+ * comma with the opening brace. */
 char *kz_put_key(char *out, const char *name);
 
 #endif

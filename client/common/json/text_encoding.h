@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Text files as people's programs save them: what is passed over, and what has a sentence. For all
- * who read JSON, proofs and the like. */
+/* Detects the encoding problems of text files that were saved by editors and spreadsheets. The
+ * readers of JSON files, proofs and similar input use it. */
 #ifndef KZ_JSON_TEXT_ENCODING_H
 #define KZ_JSON_TEXT_ENCODING_H
 
 #include <stddef.h>
 
-/* Returns: the size of the byte order mark before the SIZE bytes of TEXT, as Windows writes it; 0
- * without one. */
+/* Returns the size of the UTF-8 byte order mark at the start of TEXT, or 0 if there is none.
+ * Windows programs often write such a mark. */
 size_t kz_text_encoding_mark_size(const char *text, size_t size);
 
-/* Returns: why nobody can read TEXT, which was saved in another way, and how to save it; NULL when
- * nothing of that is seen. */
+/* If TEXT is not UTF-8, returns a message that says what format it appears to have and how to fix
+ * it. Otherwise returns NULL. */
 const char *kz_text_encoding_fault(const char *text, size_t size);
 
 #endif

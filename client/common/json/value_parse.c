@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loads JSON documents, converts their values, and formats the error messages for invalid
+ * values. */
 #include "client/common/json/value_parse.h"
 
 #include "client/common/json/field_text.h"
@@ -14,8 +16,9 @@
 #include <string.h>
 #include <strings.h>
 
-#define SHOWN_SIZE 48                 /* of a value in an error */
-#define WHOLE_MAX  9007199254740992.0 /* up to here a double has every whole number */
+#define SHOWN_SIZE 48 /* The most bytes of a value that an error shows. */
+#define EXACT_INTEGER_MAX \
+    9007199254740992.0 /* 2^53. A double represents every integer up to this. */
 
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
 {
@@ -27,7 +30,7 @@ json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
     return json;
 }
 
-/* Writes the reason for errno to OUT_REASON. Returns NULL. */
+/* Writes the message for errno to OUT_REASON. Returns NULL. */
 static json_t *fail_reading(json_error_t *out_reason)
 {
     *out_reason = (json_error_t){.line = -1, .column = -1};
@@ -60,24 +63,25 @@ json_t *kz_value_load_file(const char *path, json_error_t *out_reason)
 
 /* ---- Errors ---- */
 
-/* Text for an error, cut at a character's end to what fits. */
+/* A value to show in an error message. It is truncated at a character boundary if it is too
+ * long. */
 struct shown {
     char text[SHOWN_SIZE + sizeof "…"];
     size_t size;
 };
 
-/* Takes what fits of the next SIZE bytes. Returns: 0; -1 when it did not all fit. */
+/* Appends as many of the SIZE bytes as fit. Returns 0, or -1 if the value had to be truncated. */
 static int show_part(const char *bytes, size_t size, void *context)
 {
     struct shown *shown = context;
-    size_t room = SHOWN_SIZE - shown->size;
-    size_t count = size < room ? size : room;
+    size_t space = SHOWN_SIZE - shown->size;
+    size_t count = size < space ? size : space;
 
     memcpy(shown->text + shown->size, bytes, count);
     shown->size += count;
     if (count == size) return 0;
 
-    /* The last character may not be whole: back to where it begins. */
+    /* The last character may be incomplete, so remove it. */
     while ((shown->text[shown->size - 1] & 0xc0) == 0x80)
         shown->size--;
     if ((shown->text[shown->size - 1] & 0xc0) == 0xc0) shown->size--;
@@ -103,26 +107,26 @@ enum kz_status kz_value_fail_unknown(const char *key, enum kz_entry_type type,
 {
     struct shown shown = {.size = 0};
     (void)show_part(key, strlen(key), &shown);
-    return kz_error_set(error, KZ_MALFORMED, "\"%s\" is no field of an entry of type \"%s\"",
+    return kz_error_set(error, KZ_MALFORMED, "\"%s\" is not a field of an entry of type \"%s\"",
                         shown.text, kz_enum_name(&kz_entry_type_words, type));
 }
 
 /* ---- Values ---- */
 
-/* Reads a whole number; also one as a text ("3") or with a point (3.0), as spreadsheets and their
- * exporters write it. Returns: false for anything else. */
+/* Reads an integer. It may also be written as a string ("3") or with a decimal point (3.0), as
+ * spreadsheet exports do. Returns false for any other value. */
 static bool read_number(const json_t *value, int64_t *out_number)
 {
     if (json_is_integer(value)) {
         *out_number = json_integer_value(value);
         return true;
     }
-    double real = json_real_value(value); /* 0 for another type */
-    if (json_is_real(value) && real >= -WHOLE_MAX && real <= WHOLE_MAX) {
+    double real = json_real_value(value); /* 0 if VALUE is not a real. */
+    if (json_is_real(value) && real >= -EXACT_INTEGER_MAX && real <= EXACT_INTEGER_MAX) {
         *out_number = (int64_t)real;
         return (double)*out_number == real;
     }
-    const char *text = json_string_value(value); /* NULL for another type */
+    const char *text = json_string_value(value); /* NULL if VALUE is not a string. */
     size_t digits = text == NULL ? 0 : strspn(text + (text[0] == '-'), "0123456789");
     if (digits == 0 || digits > 18 || digits + (text[0] == '-') != json_string_length(value))
         return false;
@@ -163,7 +167,7 @@ enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
     char allowed[KZ_ALLOWED_SIZE];
     char digits[24];
     int64_t number = 0;
-    const char *text = json_string_value(value); /* NULL for another type */
+    const char *text = json_string_value(value); /* NULL if VALUE is not a string. */
     size_t size = json_string_length(value);
 
     if (kz_forms[field->form].is_number && read_number(value, &number)) {
@@ -192,7 +196,7 @@ enum kz_status kz_value_base64(const char *name, const json_t *value, size_t siz
                                size_t size_max, uint8_t *out, size_t *out_size,
                                struct kz_error *error)
 {
-    const char *text = json_string_value(value); /* NULL for another type */
+    const char *text = json_string_value(value); /* NULL if VALUE is not a string. */
     if (text != NULL && kz_base64_read(text, json_string_length(value), out, size_max, out_size) &&
         *out_size >= size_min)
         return KZ_OK;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parts that messages of clients and of nodes have in common. */
+/* Encoding and decoding helpers that the client protocol and the protocol between nodes share. */
 #ifndef KZ_PROTOCOL_COMMON_FIELDS_H
 #define KZ_PROTOCOL_COMMON_FIELDS_H
 
@@ -9,13 +9,14 @@
 #include "statemachine/base/utf8.h"
 #include "statemachine/record/record.h"
 
-/* Begins a frame. Returns: where its header will stand; NULL without room. */
+/* Starts a frame by reserving its header. Returns the header's address, or NULL if WRITER is
+ * full. */
 static inline uint8_t *kz_parts_begin(struct kz_writer *writer)
 {
     return kz_write_room(writer, KZ_FRAME_HEADER_SIZE);
 }
 
-/* Ends the frame that began at FRAME and reaches to the writer's place. */
+/* Completes the frame that starts at FRAME and ends at the writer's current position. */
 static inline void kz_parts_seal(struct kz_writer *writer, uint8_t *frame, uint8_t type,
                                  uint64_t tag)
 {
@@ -23,7 +24,8 @@ static inline void kz_parts_seal(struct kz_writer *writer, uint8_t *frame, uint8
     kz_frame_seal(frame, type, tag, (size_t)(writer->next - frame) - KZ_FRAME_HEADER_SIZE);
 }
 
-/* Returns: a reader of FRAME's body, which has failed if the frame is of another TYPE. */
+/* Returns a reader for the body of FRAME. The reader is marked as failed if the frame's type is not
+ * TYPE. */
 static inline struct kz_reader kz_parts_open(const struct kz_frame *frame, uint8_t type)
 {
     struct kz_reader reader = kz_reader_init(frame->body, frame->body_size);
@@ -31,7 +33,7 @@ static inline struct kz_reader kz_parts_open(const struct kz_frame *frame, uint8
     return reader;
 }
 
-/* Reads a byte below END; else the reader has failed. */
+/* Reads one byte, and marks the reader as failed unless the value is less than END. */
 static inline uint8_t kz_parts_read_below(struct kz_reader *reader, unsigned end)
 {
     uint8_t value = kz_read_u8(reader);
@@ -39,7 +41,8 @@ static inline uint8_t kz_parts_read_below(struct kz_reader *reader, unsigned end
     return value;
 }
 
-/* Reads SIZE bytes of printable UTF-8, at most SIZE_MAX; else the reader has failed. */
+/* Reads a string of SIZE bytes. Marks the reader as failed if the string is longer than SIZE_MAX or
+ * is not printable UTF-8. */
 static inline struct kz_text kz_parts_read_text(struct kz_reader *reader, size_t size,
                                                 size_t size_max)
 {
@@ -51,7 +54,7 @@ static inline struct kz_text kz_parts_read_text(struct kz_reader *reader, size_t
     return (struct kz_text){bytes, (uint16_t)size};
 }
 
-/* An address: a u8 and so many bytes. */
+/* Reads an address, which is a u8 size followed by that many bytes. */
 static inline struct kz_text kz_parts_read_address(struct kz_reader *reader)
 {
     return kz_parts_read_text(reader, kz_read_u8(reader), KZ_ADDRESS_SIZE_MAX);

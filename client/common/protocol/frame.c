@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses and writes frame headers, including their checksums. */
 #include "client/common/protocol/frame.h"
 
 #include "statemachine/base/bytes.h"
@@ -12,13 +13,13 @@ static uint64_t frame_checksum(const uint8_t *frame, size_t body_size)
            kz_checksum(frame + KZ_FRAME_HEADER_SIZE, body_size);
 }
 
-enum kz_status kz_frame_parse(const uint8_t *bytes, size_t size, size_t bound,
+enum kz_status kz_frame_parse(const uint8_t *bytes, size_t size, size_t limit,
                               struct kz_frame *out_frame, size_t *out_size)
 {
     if (size >= 4) {
         uint32_t announced = kz_get_u32(bytes);
         if (announced < KZ_FRAME_HEADER_SIZE) return KZ_MALFORMED;
-        if (announced > bound) return KZ_TOO_LARGE;
+        if (announced > limit) return KZ_TOO_LARGE;
     }
     if (size >= 5 && bytes[4] != KZ_FRAME_VERSION) return KZ_NEWER;
     if (size < KZ_FRAME_HEADER_SIZE) return KZ_NOT_FOUND;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The encoders and decoders for the CHANGE and CHANGED messages. */
 #include "client/common/protocol/membership_messages.h"
 
 #include "client/common/protocol/common_fields.h"
@@ -47,9 +48,10 @@ enum kz_status kz_change_decode(const struct kz_frame *frame, struct kz_change *
         return KZ_MALFORMED;
 
     bool adds = change.what == KZ_CHANGE_ADD || change.what == KZ_CHANGE_FIND;
-    bool places = adds || change.what == KZ_CHANGE_UPDATE;
+    bool has_addresses = adds || change.what == KZ_CHANGE_UPDATE;
     if (!adds && has_key(&change)) return KZ_MALFORMED;
-    if ((change.peer.size > 0) != places || (change.client.size > 0) != places) return KZ_MALFORMED;
+    if ((change.peer.size > 0) != has_addresses || (change.client.size > 0) != has_addresses)
+        return KZ_MALFORMED;
     *out_change = change;
     return KZ_OK;
 }

@@ -1,45 +1,56 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* CHANGE and CHANGED, the messages about a cluster's members and its leader.
- * docs/reference/protocol.md has the tables.
+/* The CHANGE and CHANGED messages, which change a cluster's membership, leader and clock.
+ * docs/reference/protocol.md specifies their layout.
  *
- * A change names the state that is wanted, so that a repeat of one that holds already is `done`. */
+ * A change names the desired state and is therefore idempotent. If that state already holds, the
+ * change succeeds.
+ */
 #ifndef KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
 #define KZ_PROTOCOL_MEMBERSHIP_MESSAGES_H
 
 #include "client/common/protocol/messages.h"
 
 enum kz_change_what {
-    KZ_CHANGE_ADD = 1,     /* `node` is a member, as a standby when it was none */
-    KZ_CHANGE_PROMOTE = 2, /* `node`, which has the ledger, votes */
-    KZ_CHANGE_REMOVE = 3,  /* `node` is no member */
-    KZ_CHANGE_LEADER = 4,  /* `node` leads */
-    KZ_CHANGE_CLOCK = 5,   /* the ledger takes the time that the nodes' clocks show; no `node` */
-    /* From version 2 of the messages on. */
-    KZ_CHANGE_UPDATE = 6, /* `node`, a member, is at these addresses */
-    KZ_CHANGE_FIND = 7,   /* somebody is at the peer address of `node`, which may be added then */
+    KZ_CHANGE_ADD = 1,     /* Adds `node` as a standby, unless it is already a member. */
+    KZ_CHANGE_PROMOTE = 2, /* Makes `node` a voter, once it has the ledger. */
+    KZ_CHANGE_REMOVE = 3,  /* Removes `node` from the cluster. */
+    KZ_CHANGE_LEADER = 4,  /* Makes `node` the leader. */
+    KZ_CHANGE_CLOCK = 5,   /* Accepts the time on the nodes' clocks. `node` is 0. */
+    /* The following changes require message version 2. */
+    KZ_CHANGE_UPDATE = 6, /* Changes the addresses of the member `node`. */
+    /* Checks that a node responds at the peer address, so that `node` can be added. */
+    KZ_CHANGE_FIND = 7,
     KZ_CHANGE_END,
 };
 
 struct kz_change {
     uint8_t what;
-    uint64_t node;       /* from 1; 0 for CLOCK */
-    struct kz_text peer; /* ADD, UPDATE, FIND: its addresses, neither empty; else both are */
+    uint64_t node; /* The id of the node, from 1, or 0 for CLOCK. */
+    /* The node's two addresses. Both are required for ADD, UPDATE and FIND, and empty otherwise. */
+    struct kz_text peer;
     struct kz_text client;
-    uint8_t key[KZ_PUBLIC_KEY_SIZE]; /* ADD, FIND; zero: that of the node which was heard from */
+    /* The node's key, for ADD and FIND. All zeros means the key that the node has presented to the
+     * cluster. */
+    uint8_t key[KZ_PUBLIC_KEY_SIZE];
 };
 
-/* What became of a change. */
+/* The outcome of a change. */
 struct kz_changed {
-    uint8_t code;   /* APPLIED: it holds; REFUSED, NOT_LEADER, BUSY, UNAVAILABLE, UNKNOWN */
-    uint8_t result; /* enum kz_result: `not_allowed` when REFUSED because of the actor, else `ok` */
-    uint8_t reason; /* enum kz_reason, when it does not hold */
+    /* An enum kz_answer_code other than REPEATED and MALFORMED. APPLIED means that the desired
+     * state holds. */
+    uint8_t code;
+    /* An enum kz_result, which is `not_allowed` if the actor is not authorized, and otherwise
+     * `ok`. */
+    uint8_t result;
+    uint8_t reason; /* An enum kz_reason that says why the change was not made. */
     uint32_t retry_ms;
-    uint64_t index;          /* APPLIED: the entry that it holds since, 0: none was needed */
-    uint64_t leader;         /* as the node knows it, 0: none */
-    struct kz_text sentence; /* what stands in the way, in words; may be empty */
+    /* For APPLIED, the index of the entry that made the change, or 0 if no entry was needed. */
+    uint64_t index;
+    uint64_t leader;         /* The leader according to the responding node, or 0 if unknown. */
+    struct kz_text sentence; /* A message that says what prevents the change. It may be empty. */
 };
 
-/* As long as an address or a sentence may be, a CHANGE or CHANGED is a frame of this size. */
+/* The maximum size of the message in CHANGED, and of a whole CHANGE or CHANGED frame. */
 #define KZ_CHANGE_SENTENCE_SIZE_MAX 256
 #define KZ_CHANGE_FRAME_SIZE_MAX    512
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The codec of the messages themselves, but for QUERY and ANSWER. */
+/* The encoders and decoders for the messages in messages.h, except for QUERY and ANSWER, which are
+ * in queries.c. */
 #include "client/common/protocol/messages.h"
 
 #include "client/common/protocol/common_fields.h"
@@ -22,11 +23,12 @@
 static_assert(KZ_FRAME_HEADER_SIZE + 4 + KZ_COMMANDS_MAX * RESULT_SIZE <= KZ_NODE_FRAME_SIZE_MAX,
               "the answers to the largest SUBMIT are one frame");
 
-/* Returns: whether SIZE more bytes fit into MESSAGE's frame, and into its writer. */
-static bool has_room(const struct kz_message_writer *message, size_t bound, size_t size)
+/* Returns true if SIZE more bytes fit into the writer, and keep the frame of MESSAGE within
+ * LIMIT. */
+static bool has_space(const struct kz_message_writer *message, size_t limit, size_t size)
 {
     const struct kz_writer *writer = message->writer;
-    return !writer->failed && (size_t)(writer->next - message->frame) + size <= bound &&
+    return !writer->failed && (size_t)(writer->next - message->frame) + size <= limit &&
            (size_t)(writer->end - writer->next) >= size;
 }
 
@@ -96,22 +98,22 @@ enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome
     return KZ_OK;
 }
 
-void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *sentence)
+void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *text)
 {
-    size_t size = strnlen(sentence, GOODBYE_SIZE_MAX);
+    size_t size = strnlen(text, GOODBYE_SIZE_MAX);
     uint8_t *frame = kz_parts_begin(writer);
     kz_write_u16(writer, (uint16_t)size);
-    kz_write_bytes(writer, sentence, size);
+    kz_write_bytes(writer, text, size);
     kz_parts_seal(writer, frame, KZ_MESSAGE_GOODBYE, tag);
 }
 
-enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_sentence)
+enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_text)
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_GOODBYE);
-    struct kz_text sentence = kz_parts_read_text(&reader, kz_read_u16(&reader), GOODBYE_SIZE_MAX);
+    struct kz_text text = kz_parts_read_text(&reader, kz_read_u16(&reader), GOODBYE_SIZE_MAX);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
-    *out_sentence = sentence;
+    *out_text = text;
     return KZ_OK;
 }
 
@@ -126,7 +128,7 @@ bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *co
     if (submit->count == KZ_COMMANDS_MAX || command->size > KZ_RECORD_SIZE_MAX) return false;
     size_t code_size = command->code == NULL ? 0 : KZ_CODE_SIZE;
     size_t size = COMMAND_PREFIX_SIZE + (size_t)command->size + code_size;
-    if (!has_room(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
+    if (!has_space(submit, KZ_CLIENT_FRAME_SIZE_MAX, size)) return false;
     kz_write_u16(submit->writer, command->size);
     kz_write_u8(submit->writer, (uint8_t)((command->independent ? FLAG_INDEPENDENT : 0) |
                                           (command->code != NULL ? FLAG_CODE : 0)));
@@ -182,15 +184,15 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
     kz_write_u16(writer, count);
     kz_write_u16(writer, 0);
     for (unsigned i = 0; i < count; i++) {
-        uint8_t *room = kz_write_room(writer, RESULT_SIZE);
-        if (room == NULL) return;
-        room[0] = answers[i].code;
-        room[1] = answers[i].result;
-        room[2] = answers[i].reason;
-        room[3] = 0;
-        kz_put_u32(room + 4, answers[i].retry_ms);
-        kz_put_u64(room + 8, answers[i].index);
-        kz_put_u64(room + 16, (uint64_t)answers[i].time);
+        uint8_t *slot = kz_write_room(writer, RESULT_SIZE);
+        if (slot == NULL) return;
+        slot[0] = answers[i].code;
+        slot[1] = answers[i].result;
+        slot[2] = answers[i].reason;
+        slot[3] = 0;
+        kz_put_u32(slot + 4, answers[i].retry_ms);
+        kz_put_u64(slot + 8, answers[i].index);
+        kz_put_u64(slot + 16, (uint64_t)answers[i].time);
     }
     kz_parts_seal(writer, frame, KZ_MESSAGE_RESULTS, tag);
 }
@@ -255,7 +257,7 @@ bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t re
                     const uint8_t *record, size_t size)
 {
     KZ_ASSERT(size <= KZ_RECORD_SIZE_MAX);
-    if (!has_room(entries, KZ_NODE_FRAME_SIZE_MAX, ENTRY_PREFIX_SIZE + size)) return false;
+    if (!has_space(entries, KZ_NODE_FRAME_SIZE_MAX, ENTRY_PREFIX_SIZE + size)) return false;
     kz_write_u64(entries->writer, term);
     kz_write_u8(entries->writer, result);
     kz_write_u8(entries->writer, 0);

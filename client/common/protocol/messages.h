@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages between a client and a node (docs/reference/protocol.md has the tables). Each is the
- * body of a frame; encoders append one whole frame to a writer, decoders take a body. All decoders
- * are strict and give KZ_MALFORMED for anything but exactly one message; what they point to stays
- * inside the body. HELLO, WELCOME and what answers tell (result_fields.h) have room for later
- * fields: what follows the known ones is passed over, and a field that is added one day is zero
- * where an older sender left it out. */
+/* The messages between a client and a node. docs/reference/protocol.md specifies their layout.
+ *
+ * Each message is the body of one frame. An encoder appends a whole frame to a writer, and a
+ * decoder takes a parsed frame. All decoders are strict and return KZ_MALFORMED unless the body is
+ * exactly one valid message. The pointers in a decoded message point into the frame's body.
+ *
+ * HELLO, WELCOME and the items in answers (result_fields.h) are extensible. A decoder ignores any
+ * bytes after the fields that it knows, and a field that an older sender omits is zero.
+ */
 #ifndef KZ_PROTOCOL_MESSAGES_H
 #define KZ_PROTOCOL_MESSAGES_H
 
@@ -16,145 +19,165 @@
 #include <stdint.h>
 
 enum kz_message_type {
-    KZ_MESSAGE_HELLO = 1,   /* client → node, first */
-    KZ_MESSAGE_WELCOME = 2, /* node → client: answers HELLO; sent again (tag 0) for a new leader */
-    KZ_MESSAGE_SUBMIT = 3,  /* client → node: commands to append */
-    KZ_MESSAGE_RESULTS = 4, /* node → client: one for each SUBMIT, an answer for each command */
-    KZ_MESSAGE_QUERY = 5,   /* client → node: a question about the state */
-    KZ_MESSAGE_ANSWER = 6,  /* node → client: one for each QUERY */
-    KZ_MESSAGE_WATCH = 7,   /* client → node: send the applied entries from an index on */
-    KZ_MESSAGE_ENTRIES = 8, /* node → client: some of them, with their results */
-    KZ_MESSAGE_GOODBYE = 9, /* node → client: why the connection is closed now */
-    KZ_MESSAGE_CHANGE =
-        10, /* client → node: change the members or the leader (membership_messages.h) */
-    KZ_MESSAGE_CHANGED = 11, /* node → client: one for each CHANGE */
+    KZ_MESSAGE_HELLO = 1, /* The first message from a client. */
+    /* The node's response to HELLO. It is sent again, with tag 0, when the leader changes. */
+    KZ_MESSAGE_WELCOME = 2,
+    KZ_MESSAGE_SUBMIT = 3,   /* A batch of commands from a client. */
+    KZ_MESSAGE_RESULTS = 4,  /* The response to SUBMIT, with one outcome for each command. */
+    KZ_MESSAGE_QUERY = 5,    /* A client's query about the state. */
+    KZ_MESSAGE_ANSWER = 6,   /* The response to QUERY. */
+    KZ_MESSAGE_WATCH = 7,    /* A client's request for all applied entries from an index onwards. */
+    KZ_MESSAGE_ENTRIES = 8,  /* A batch of entries and their results, for a watching client. */
+    KZ_MESSAGE_GOODBYE = 9,  /* The reason why the node is closing the connection. */
+    KZ_MESSAGE_CHANGE = 10,  /* A cluster change (membership_messages.h). */
+    KZ_MESSAGE_CHANGED = 11, /* The response to CHANGE. */
 };
 
-#define KZ_COMMANDS_MAX 512  /* commands in one SUBMIT */
-#define KZ_NUMBERS_MAX  4096 /* numbers in one QUERY or ANSWER */
-#define KZ_PAGE_MAX     1024 /* things that one page of a list looks at */
+#define KZ_COMMANDS_MAX 512  /* The maximum number of commands in one SUBMIT. */
+#define KZ_NUMBERS_MAX  4096 /* The maximum count of application numbers in a QUERY or ANSWER. */
+#define KZ_PAGE_MAX     1024 /* The maximum number of slots that one page of a list covers. */
 
-/* The newest version of these messages that this build knows; each side tells the other its own.
- * Version 2 gives answers a size (result_fields.h) and CHANGE more to do (membership_messages.h),
- * names the node that UNAVAILABLE is about, and lets a watcher say which entry it has. */
+/* The newest message version that this build supports. Each side sends its own in the handshake.
+ * Version 2 adds a size before each item in an answer (result_fields.h), more kinds of CHANGE
+ * (membership_messages.h), the id of the affected node in UNAVAILABLE, and the hash of the
+ * preceding entry in WATCH. */
 #define KZ_PROTOCOL_VERSION 2
 
 struct kz_hello {
-    uint8_t cluster[KZ_ID_SIZE]; /* zero: any */
-    uint32_t version;            /* the encoder writes KZ_PROTOCOL_VERSION */
+    uint8_t cluster[KZ_ID_SIZE]; /* The required cluster id, or all zeros for any cluster. */
+    /* The client's message version. The encoder ignores it and writes KZ_PROTOCOL_VERSION. */
+    uint32_t version;
 };
 
 struct kz_welcome {
     uint8_t cluster[KZ_ID_SIZE];
     uint64_t node;
-    uint64_t leader;              /* 0: none known */
-    struct kz_text leader_client; /* its client address, empty when unknown */
-    uint32_t version;             /* the encoder writes KZ_PROTOCOL_VERSION */
-    uint32_t actor;  /* the lowest number of an actor with the client's key; 0: nobody */
-    uint32_t actors; /* how many have it */
-    uint8_t role;    /* enum kz_role, of `actor` */
-    bool has_actors; /* the ledger has an `actor` entry, so keys decide who may do what */
-    bool is_local;   /* the client is on the node's own machine */
-    bool
-        is_behind; /* the node lacks entries that others have applied, or has not heard from them */
-    uint8_t leader_key[KZ_PUBLIC_KEY_SIZE]; /* its public key, so that a client which knows this
-                                             node knows the leader too; zero: not known */
+    uint64_t leader;              /* The id of the leader, or 0 if unknown. */
+    struct kz_text leader_client; /* The leader's client address, or empty if unknown. */
+    /* The node's message version. The encoder ignores it and writes KZ_PROTOCOL_VERSION. */
+    uint32_t version;
+    uint32_t actor;  /* The lowest-numbered actor with the client's key, or 0 if there is none. */
+    uint32_t actors; /* The number of actors with the client's key. */
+    uint8_t role;    /* The role of `actor`, as an enum kz_role. */
+    /* True if the ledger has an `actor` entry, so that clients are authorized by their keys. */
+    bool has_actors;
+    bool is_local; /* True if the client is on the node's own machine. */
+    /* True if the node lacks entries that others have applied, or has lost contact with them. */
+    bool is_behind;
+    /* The leader's public key, or all zeros if unknown. It lets a client that trusts this node also
+     * trust the leader. */
+    uint8_t leader_key[KZ_PUBLIC_KEY_SIZE];
 };
 
-/* What became of one command. */
+/* The outcome of one command. */
 enum kz_answer_code {
-    KZ_ANSWER_APPLIED = 0,  /* appended as entry `index`, with `result` */
-    KZ_ANSWER_REPEATED = 1, /* repeats entry `index`, which had `result` */
-    /* With the next five nothing was appended. REFUSED: `conflict`, or an independent command that
-     * the rules refuse in the state as of entry `index`. */
+    KZ_ANSWER_APPLIED = 0,  /* The command was appended as entry `index`, with `result`. */
+    KZ_ANSWER_REPEATED = 1, /* The command is a duplicate of entry `index`, which had `result`. */
+    /* With the next five codes, nothing was appended. REFUSED means that the request id conflicts
+     * with another command, that the client is not authorized, or that the rules refuse an
+     * independent command in the state as of entry `index`. */
     KZ_ANSWER_REFUSED = 2,
-    KZ_ANSWER_MALFORMED = 3,   /* no record, or one that clients may not send */
-    KZ_ANSWER_NOT_LEADER = 4,  /* ask the leader (see WELCOME) */
-    KZ_ANSWER_BUSY = 5,        /* over a bound: come back in `retry_ms` */
-    KZ_ANSWER_UNAVAILABLE = 6, /* no leader, no trusted clock, or no room on the disk */
-    KZ_ANSWER_UNKNOWN = 7, /* leadership was lost; perhaps appended: repeat the same request id */
+    KZ_ANSWER_MALFORMED = 3,  /* The record is invalid, or clients cannot submit its type. */
+    KZ_ANSWER_NOT_LEADER = 4, /* Retry at the leader, which WELCOME names. */
+    KZ_ANSWER_BUSY = 5,       /* A limit was exceeded. Retry after `retry_ms`. */
+    /* There is no leader, no trusted clock or no free disk space, for example. */
+    KZ_ANSWER_UNAVAILABLE = 6,
+    /* The node lost its leadership, and the command may or may not have been appended. Retry with
+     * the same request id. */
+    KZ_ANSWER_UNKNOWN = 7,
     KZ_ANSWER_CODE_END,
 };
 
 struct kz_answer {
     uint8_t code;
-    uint8_t result; /* enum kz_result, for APPLIED, REPEATED and REFUSED */
-    uint8_t reason; /* enum kz_reason, for UNAVAILABLE, MALFORMED and BUSY; for REFUSED when the
-                       node refuses who asks, with the result `not_allowed` */
+    uint8_t result; /* An enum kz_result, for APPLIED, REPEATED and REFUSED. */
+    /* An enum kz_reason, for UNAVAILABLE, MALFORMED and BUSY. It is also set for REFUSED if the
+     * client is not authorized, and the result is then `not_allowed`. */
+    uint8_t reason;
     uint32_t retry_ms;
-    uint64_t index; /* for UNAVAILABLE: the node that `reason` is about, 0: no single one; version 1
-                       of these messages has 0 */
-    int64_t time;   /* of entry `index` (APPLIED), else 0 */
+    /* The index of the entry. For UNAVAILABLE, it is instead the id of the node that `reason`
+     * refers to, or 0 if there is no single such node or the message version is 1. */
+    uint64_t index;
+    int64_t time; /* The time of entry `index` for APPLIED, and otherwise 0. */
 };
 
-/* Why, in a number that clients turn into a sentence. */
+/* The reason why a request was not executed. Clients convert it into a message. */
 enum kz_reason {
     KZ_REASON_NONE = 0,
     KZ_REASON_NO_LEADER,
-    KZ_REASON_CLOCK, /* no majority of voters agrees on the time */
+    KZ_REASON_CLOCK, /* No majority of the voters agrees on the time. */
     KZ_REASON_DISK_FULL,
-    KZ_REASON_STARTING,    /* it reads its ledger */
-    KZ_REASON_LEDGER_FULL, /* near 2^32 entries */
-    KZ_REASON_REFUSALS,    /* too many refused entries by this actor in this minute */
-    KZ_REASON_PENDING,     /* too many commands in flight */
-    KZ_REASON_RECORD,      /* not exactly one record */
-    KZ_REASON_TYPE,        /* a type that only the clock or the cluster writes */
+    KZ_REASON_STARTING,    /* The node is still reading its ledger. */
+    KZ_REASON_LEDGER_FULL, /* The ledger has almost 2^32 entries. */
+    KZ_REASON_REFUSALS,    /* Too many of this actor's entries were refused in this minute. */
+    KZ_REASON_PENDING,     /* Too many commands are in flight. */
+    KZ_REASON_RECORD,      /* The command is not exactly one valid record. */
+    KZ_REASON_TYPE,        /* The command is a clock entry or a cluster entry. */
     KZ_REASON_STOPPING,
-    KZ_REASON_MEMBERS = 11,     /* the membership can not be changed so; a sentence says why */
-    KZ_REASON_NO_MEMBER = 12,   /* no member has that id */
-    KZ_REASON_CHANGING = 13,    /* an earlier change is not committed yet */
-    KZ_REASON_BEHIND = 14,      /* the node is not connected, or does not have the ledger yet */
-    KZ_REASON_CLOCK_STEP = 15,  /* over 24 hours since the last entry, and no synchronized clocks */
-    KZ_REASON_MEMORY_FULL = 16, /* for new applications; in the end for every command */
-    /* Who asks may not, REFUSED. */
-    KZ_REASON_NO_ACTOR = 17,  /* no actor has the connection's key */
-    KZ_REASON_OTHER_KEY = 18, /* the key is not that of the command's actor */
-    KZ_REASON_ROLE = 19,      /* the role of the actor may not ask for this */
+    KZ_REASON_MEMBERS = 11,   /* The membership change is invalid. The message says why. */
+    KZ_REASON_NO_MEMBER = 12, /* No member has the given id. */
+    KZ_REASON_CHANGING = 13,  /* An earlier change is not committed yet. */
+    KZ_REASON_BEHIND = 14,    /* The node is not connected, or does not have the ledger yet. */
+    /* The last entry is more than 24 hours old, and the clocks are not synchronized. */
+    KZ_REASON_CLOCK_STEP = 15,
+    /* Memory is running out. New applications are refused first, and eventually all commands. */
+    KZ_REASON_MEMORY_FULL = 16,
+    /* The reasons from 17 to 25 are authorization failures, and accompany the code REFUSED. */
+    KZ_REASON_NO_ACTOR = 17,  /* No actor has the connection's key. */
+    KZ_REASON_OTHER_KEY = 18, /* The key does not belong to the command's actor. */
+    KZ_REASON_ROLE = 19,      /* The actor's role does not permit this request. */
     KZ_REASON_NOT_SIGNED = 20,
-    KZ_REASON_SIGNATURE = 21,  /* it is not that of this command, key and cluster */
-    KZ_REASON_SIGNED_AT = 22,  /* over 5 minutes ago, or as far in the future */
-    KZ_REASON_NO_REQUEST = 23, /* signed without a request id, so it could be replayed */
-    KZ_REASON_CODE = 24,       /* the family's code is missing or wrong */
-    KZ_REASON_NOT_LOCAL = 25,  /* without actors, only from the node's own machine */
-    KZ_REASON_RULES = 26,      /* UNAVAILABLE: the rules that it needs do not hold yet */
+    KZ_REASON_SIGNATURE = 21, /* The signature does not match the command, key and cluster. */
+    KZ_REASON_SIGNED_AT = 22, /* The signing time is more than 5 minutes from the node's clock. */
+    /* The command is signed but has no request id, so it could be replayed. */
+    KZ_REASON_NO_REQUEST = 23,
+    KZ_REASON_CODE = 24, /* The family code is missing or wrong. */
+    /* The ledger has no actors yet, and the client is not on the node's own machine. */
+    KZ_REASON_NOT_LOCAL = 25,
+    /* The command needs a version of the rules that is not active yet. The code is UNAVAILABLE. */
+    KZ_REASON_RULES = 26,
     KZ_REASON_END,
 };
 
-/* Returns: a sentence for people: what it means and what to do. */
+/* Returns a message that explains REASON and says what to do. */
 const char *kz_reason_text(uint8_t reason);
 
-/* The same for the rules' RESULT (enum kz_result), of any type of entry. */
+/* Returns a message that explains RESULT, an enum kz_result, regardless of the entry type. */
 const char *kz_result_text(uint8_t result);
 
 #define KZ_REASON_SIZE_MAX 256
-/* Writes the same sentence with the number of the NODE that it is about; 0: no single one. */
+/* Writes the message of kz_reason_text(), and names the affected NODE in it where that is useful.
+ * NODE is 0 if the reason does not refer to a single node. */
 void kz_reason_write(uint8_t reason, uint64_t node, char out[static KZ_REASON_SIZE_MAX]);
 
-/* SUBMIT, ANSWER and ENTRIES are begun, filled, and finished. One at a time on a writer. */
+/* A SUBMIT, ANSWER or ENTRIES message that is being built. Call the message's begin function, add
+ * the content, and call kz_message_finish(). A writer can build only one message at a time. */
 struct kz_message_writer {
     struct kz_writer *writer;
     uint8_t *frame;
     uint8_t type;
-    uint32_t count; /* of the commands or entries so far */
+    uint32_t count; /* The number of commands or entries added so far. */
 };
 
 void kz_message_finish(struct kz_message_writer *message, uint64_t tag);
 
-/* HELLO, WELCOME, GOODBYE */
+/* ---- HELLO, WELCOME and GOODBYE ---- */
 void kz_hello_encode(struct kz_writer *writer, uint64_t tag, const struct kz_hello *hello);
 enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *out_hello);
 void kz_welcome_encode(struct kz_writer *writer, uint64_t tag, const struct kz_welcome *welcome);
 enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome *out_welcome);
-/* TAG: of the WATCH that is refused, else 0. */
-void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *sentence);
-enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_sentence);
+/* Encodes a GOODBYE. TAG is the tag of the WATCH that is being refused, or else 0. */
+void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *text);
+enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_text);
 
-/* SUBMIT. The time in a record does not count: the leader stamps it. */
+/* One command in a SUBMIT. The time in its record is ignored, because the leader assigns the
+ * time. */
 struct kz_command {
     const uint8_t *record;
     uint16_t size;
-    bool independent;    /* of all commands before it: its refusal may leave no entry */
-    const uint8_t *code; /* the family's, KZ_CODE_SIZE bytes; NULL: none */
+    /* True if the command does not depend on earlier ones, so that a refusal needs no entry. */
+    bool independent;
+    const uint8_t *code; /* The family code of KZ_CODE_SIZE bytes, or NULL. */
 };
 
 #define KZ_CODE_SIZE 16
@@ -166,77 +189,92 @@ struct kz_command_reader {
 };
 
 void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer);
-/* Returns: false if the frame is full (KZ_COMMANDS_MAX, or its bound) and COMMAND was not added. */
+/* Adds COMMAND to the message. Returns false, without adding it, if the frame would exceed
+ * KZ_COMMANDS_MAX or its size limit. */
 bool kz_submit_add(struct kz_message_writer *submit, const struct kz_command *command);
 
-/* Checks the counts, the flags, and that the sizes fill the body; records are not decoded. */
+/* Validates the count, the flags and the sizes of a SUBMIT. It does not decode the records. */
 enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_reader *out_reader);
-/* Returns: false at the end. */
+/* Reads the next command. Returns false if there are no more. */
 bool kz_command_next(struct kz_command_reader *reader, struct kz_command *out_command);
 
-/* RESULTS */
+/* ---- RESULTS ---- */
 void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_answer *answers,
                        uint16_t count);
 enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
                                  uint16_t capacity, uint16_t *out_count);
 
-/* QUERY: u8 what, u8 local, u16 zero, then by what. */
+/* The kinds of query. A QUERY consists of u8 what, u8 local, u16 zero, and then the parameters that
+ * are listed here for its kind. */
 enum kz_query_what {
-    KZ_QUERY_STATUS = 1,      /* nothing more */
-    KZ_QUERY_APPLICATION = 2, /* u64 number */
-    KZ_QUERY_POSITIONS = 3,   /* u16 count, then u64 numbers */
-    KZ_QUERY_QUEUE = 4, /* u32 territory, u16 birth year, u8 kind, u8 zero, u32 first, u32 count */
-    KZ_QUERY_BULLETINS = 5, /* u32 territory */
-    KZ_QUERY_REQUEST = 6,   /* 16 bytes: a request id */
-    KZ_QUERY_TERRITORY = 7, /* u32 number */
-    KZ_QUERY_PLACES = 8,    /* u32 territory: its open and reported places by kindergarten */
-    KZ_QUERY_MEMBERS = 9,   /* nothing more; its content stands in membership_messages.h */
-    /* Lists, read page by page: u32 territory, u32 first, u32 count */
+    KZ_QUERY_STATUS = 1,      /* No parameters. */
+    KZ_QUERY_APPLICATION = 2, /* u64 application number. */
+    KZ_QUERY_POSITIONS = 3,   /* u16 count, then that many u64 application numbers. */
+    KZ_QUERY_QUEUE = 4, /* u32 territory, u16 birth year, u8 kind, u8 zero, u32 first, u32 count. */
+    KZ_QUERY_BULLETINS = 5, /* u32 territory. */
+    KZ_QUERY_REQUEST = 6,   /* A request id of 16 bytes. */
+    KZ_QUERY_TERRITORY = 7, /* u32 territory. */
+    KZ_QUERY_PLACES = 8,    /* u32 territory. Returns its free places by kindergarten. */
+    KZ_QUERY_MEMBERS = 9,   /* No parameters. */
+    /* The following lists are read in pages. Their parameters are u32 territory, u32 first and u32
+     * count. */
     KZ_QUERY_TERRITORIES = 10,
-    KZ_QUERY_KINDERGARTENS = 11, /* of the territory; the other two have 0 there */
+    KZ_QUERY_KINDERGARTENS = 11, /* Only this list has a territory. The others send 0. */
     KZ_QUERY_ACTORS = 12,
     KZ_QUERY_END,
 };
 
 struct kz_query {
     uint8_t what;
-    bool local;         /* answer at once from this node's state, with the index that it reflects */
-    uint64_t number;    /* APPLICATION */
-    uint32_t territory; /* QUEUE, BULLETINS, TERRITORY, PLACES, KINDERGARTENS */
-    uint16_t birth_year;         /* QUEUE */
-    uint8_t kind;                /* QUEUE */
-    uint8_t zero;                /* QUEUE: behind the kind */
-    uint32_t first;              /* QUEUE: position from 1; lists: place from 1 */
-    uint32_t count;              /* QUEUE, POSITIONS; lists: how many are looked at */
-    uint8_t request[KZ_ID_SIZE]; /* REQUEST */
-    const uint8_t *numbers;      /* POSITIONS: count little-endian u64 */
-    uint32_t version;            /* of the messages that who asks knows; not a part of the QUERY */
+    /* True if the node answers immediately from its own state, which may be stale. */
+    bool local;
+    uint64_t number; /* The application number, for APPLICATION. */
+    /* The territory, for QUEUE, BULLETINS, TERRITORY, PLACES and KINDERGARTENS. */
+    uint32_t territory;
+    uint16_t birth_year; /* The birth year, for QUEUE. */
+    uint8_t kind;        /* The kind of the queue, for QUEUE. */
+    uint8_t zero;        /* The reserved byte after the kind, for QUEUE. */
+    /* The first position for QUEUE, or the first slot for a list. Both count from 1. */
+    uint32_t first;
+    /* The number of applications for QUEUE and POSITIONS, or of slots to examine for a list. */
+    uint32_t count;
+    uint8_t request[KZ_ID_SIZE]; /* The request id, for REQUEST. */
+    const uint8_t *numbers;      /* `count` little-endian u64 application numbers, for POSITIONS. */
+    /* The client's message version. It comes from the connection and is not part of the QUERY. */
+    uint32_t version;
 };
 
 void kz_query_encode(struct kz_writer *writer, uint64_t tag, const struct kz_query *query);
 enum kz_status kz_query_decode(const struct kz_frame *frame, struct kz_query *out_query);
 
-/* ANSWER: this header, then the content, by what. */
+/* The header of an ANSWER. The content that follows it depends on `what`. */
 struct kz_answer_header {
-    uint8_t code; /* enum kz_answer_code: APPLIED for an answer, NOT_LEADER never */
+    uint8_t code; /* An enum kz_answer_code. It is APPLIED on success, and never NOT_LEADER. */
     uint8_t what;
     uint8_t reason;
-    bool found; /* false: unknown application, territory, request … (no content) */
+    bool found; /* False if the queried object does not exist. No content follows then. */
     uint32_t retry_ms;
     uint64_t applied;
     int64_t time;
 };
 
-/* An ANSWER is begun, its content written (result_fields.h), then finished; it is read the same
- * way: the header, then the content until the reader is done. */
+/* To encode an ANSWER, call kz_answer_begin(), write the content (result_fields.h), and call
+ * kz_message_finish(). To decode one, call kz_answer_decode() and read the content from OUT_CONTENT
+ * until the reader is done. */
 void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
                      const struct kz_answer_header *header);
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,
                                 struct kz_reader *out_content);
 
-/* WATCH. Who has the entry before the first one says so: LAST is its leaf hash (log/merkle), of
- * KZ_HASH_SIZE bytes; NULL: not said. A node of version 1 does not know it.
- * ENTRIES. One without entries says: all applied ones were sent, up to first index − 1. */
+/* The WATCH and ENTRIES messages.
+ *
+ * In a WATCH, LAST is the leaf hash (log/merkle) of the entry before the first requested one, and
+ * has KZ_HASH_SIZE bytes. It is NULL if the client sends no hash. A node with message version 1
+ * does not accept the hash.
+ *
+ * An empty ENTRIES message means that all applied entries, up to `first_index` − 1, have been
+ * sent.
+ */
 struct kz_entries_reader {
     struct kz_reader reader;
     uint64_t first_index;
@@ -250,12 +288,13 @@ enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first
                                const uint8_t **out_last);
 void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index);
-/* Returns: false when the frame is full and the entry was not added. */
+/* Adds an entry to the message. Returns false, without adding it, if the frame is full. */
 bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t result,
                     const uint8_t *record, size_t size);
 enum kz_status kz_entries_decode(const struct kz_frame *frame,
                                  struct kz_entries_reader *out_reader);
-/* Returns: the next record, NULL at the end or (then the reader has failed) on malformed bytes. */
+/* Returns the next record, or NULL if there are no more. If the bytes are malformed, it also
+ * returns NULL and marks the reader as failed. */
 const uint8_t *kz_entries_next(struct kz_entries_reader *reader, uint64_t *out_term,
                                uint8_t *out_result, uint16_t *out_size);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* QUERY, and the frame and the header of ANSWER. result_fields.c has the contents. */
+/* The encoders and decoders for QUERY and for the header of ANSWER. The content of an ANSWER is
+ * handled in result_fields.c. */
 #include "client/common/protocol/messages.h"
 
 #include "client/common/protocol/common_fields.h"
@@ -19,11 +20,11 @@ static_assert(KZ_FRAME_HEADER_SIZE + 6 + KZ_NUMBERS_MAX * 8 <= KZ_CLIENT_FRAME_S
         PART(U32, territory), PART(U32, first), PART(U32, count) \
     }
 
-/* What stands behind `what`, `local` and two reserved bytes: these members, one after the other.
- * POSITIONS has its count and its numbers there. */
+/* For each kind of query, the members that are encoded after `what`, `local` and the two reserved
+ * bytes, in order. The count and the numbers of POSITIONS are encoded separately. */
 static const struct part {
     enum kz_field_form form;
-    size_t offset; /* 0: the end */
+    size_t offset; /* The member's offset in struct kz_query, or 0 at the end of the list. */
 } contents[KZ_QUERY_END + 1][7] = {
     [KZ_QUERY_APPLICATION] = {PART(U64, number)},
     [KZ_QUERY_QUEUE] = {PART(U32, territory), PART(U16, birth_year), PART(U8, kind), PART(U8, zero),

@@ -1,68 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a node or the rules refuse something, in words. */
+/* The messages that explain why a node or the rules refused a request. */
 #include "client/common/protocol/messages.h"
 
 #include <stdio.h>
 
-#define OF_FULL_DISK "'s disk is full; reads go on, writes wait until an operator makes room"
+#define DISK_FULL_SUFFIX \
+    "'s disk is full; reads continue, but writes wait until an operator frees space"
 
 const char *kz_reason_text(uint8_t reason)
 {
     static const char *const texts[KZ_REASON_END] = {
         [KZ_REASON_NONE] = "no reason was given",
-        [KZ_REASON_NO_LEADER] = "the node has no leader at the moment; try again shortly; "
-                                "`kezek endpoint health` says why",
-        [KZ_REASON_CLOCK] =
-            "the nodes' clocks disagree, or are told late: type `kezek clock show`, "
-            "and set the wrong ones right",
-        [KZ_REASON_DISK_FULL] = "the node" OF_FULL_DISK,
+        [KZ_REASON_NO_LEADER] = "the node has no leader at the moment; try again shortly, or run "
+                                "`kezek endpoint health` for details",
+        [KZ_REASON_CLOCK] = "the nodes' clocks disagree, or their readings arrive late; run `kezek "
+                            "clock show` and correct the wrong clocks",
+        [KZ_REASON_DISK_FULL] = "the node" DISK_FULL_SUFFIX,
         [KZ_REASON_STARTING] =
-            "the node is starting; `systemctl status kezekd` says what it waits for",
-        [KZ_REASON_LEDGER_FULL] = "the ledger is near 2^32 entries and takes no more",
+            "the node is starting; `systemctl status kezekd` shows what it is waiting for",
+        [KZ_REASON_LEDGER_FULL] = "the ledger has almost 2^32 entries and cannot accept more",
         [KZ_REASON_REFUSALS] = "too many entries of this actor were refused in this minute; "
-                               "look at why before trying again",
+                               "find the cause before trying again",
         [KZ_REASON_PENDING] = "too many commands are in flight; try again shortly",
         [KZ_REASON_RECORD] =
-            "the node can not read the command as exactly one record; if the node is older "
+            "the node cannot read the command as exactly one record; if the node is older "
             "than this program, upgrade the nodes first",
         [KZ_REASON_TYPE] = "only the clock or the cluster itself writes entries of this type",
-        [KZ_REASON_STOPPING] = "the node is stopping; ask another one",
-        [KZ_REASON_MEMBERS] = "the members can not be changed so",
-        [KZ_REASON_NO_MEMBER] = "the cluster has no member of that number",
-        [KZ_REASON_CHANGING] = "another change of the members is in progress; try again shortly",
-        [KZ_REASON_MEMORY_FULL] = "the nodes have no memory left for this; new applications are "
-                                  "refused first; an operator adds memory, or raises "
-                                  "--state-memory",
-        [KZ_REASON_NO_ACTOR] = "no actor has this key: type `kezek key show`, and give the 64 "
-                               "digits to an administrator, who types `kezek actor set`",
-        [KZ_REASON_OTHER_KEY] = "this key is not the actor's: take the key of the actor that is "
-                                "named, or name the one that has this key",
-        [KZ_REASON_ROLE] = "the actor's role may not ask for this",
-        [KZ_REASON_NOT_SIGNED] = "commands of this actor have to be signed with its key",
-        [KZ_REASON_SIGNATURE] = "the signature is not that of this command, made with this key for "
-                                "this cluster",
-        [KZ_REASON_SIGNED_AT] = "the command was not signed within 5 minutes of the node's clock: "
-                                "set the clock of the machine that signs, and sign it again",
+        [KZ_REASON_STOPPING] = "the node is stopping; try another node",
+        [KZ_REASON_MEMBERS] = "the membership cannot be changed in this way",
+        [KZ_REASON_NO_MEMBER] = "the cluster has no member with that id",
+        [KZ_REASON_CHANGING] = "another membership change is in progress; try again shortly",
+        [KZ_REASON_MEMORY_FULL] =
+            "the nodes have no memory left for this; new applications are "
+            "refused first; an operator must add memory or raise --state-memory",
+        [KZ_REASON_NO_ACTOR] = "no actor has this key: run `kezek key show` and give the 64 digits "
+                               "to an administrator, who registers them with `kezek actor set`",
+        [KZ_REASON_OTHER_KEY] = "this key is not the actor's; use the key of the specified actor, "
+                                "or specify the actor that has this key",
+        [KZ_REASON_ROLE] = "the actor's role does not permit this request",
+        [KZ_REASON_NOT_SIGNED] = "commands of this actor must be signed with its key",
+        [KZ_REASON_SIGNATURE] = "the signature does not match this command, key and cluster",
+        [KZ_REASON_SIGNED_AT] =
+            "the command was not signed within 5 minutes of the node's clock; correct the clock of "
+            "the signing machine and sign the command again",
         [KZ_REASON_NO_REQUEST] = "a signed command needs a request id, or it could be replayed",
-        [KZ_REASON_CODE] = "the family's code is missing or wrong; a clerk can give a new one",
+        [KZ_REASON_CODE] = "the family's code is missing or wrong; a clerk can issue a new one",
         [KZ_REASON_NOT_LOCAL] =
-            "the ledger has no actors yet: type this on the leader's own "
-            "machine (`kezek endpoint status` names it), `kezek actor set` first",
-        [KZ_REASON_RULES] = "not all nodes know the rules that this needs yet; try again when each "
-                            "runs the new version",
+            "the ledger has no actors yet: run this on the leader's own machine (see `kezek "
+            "endpoint status`), and start with `kezek actor set`",
+        [KZ_REASON_RULES] = "not all nodes support the rules that this command needs; try again "
+                            "when all of them run the new version",
         [KZ_REASON_BEHIND] = "the node is not connected, or does not have the ledger yet; try "
                              "again when it has caught up",
-        [KZ_REASON_CLOCK_STEP] = "the last entry is over 24 hours old: type `kezek clock show`; if "
-                                 "the clocks are right, "
-                                 "type `kezek clock accept`",
+        [KZ_REASON_CLOCK_STEP] = "the last entry is over 24 hours old: run `kezek clock show` and, "
+                                 "if the clocks are correct, run `kezek clock accept`",
     };
-    return reason < KZ_REASON_END ? texts[reason] : "a reason that this version does not know";
+    return reason < KZ_REASON_END ? texts[reason]
+                                  : "the node gave a reason that is unknown to this version";
 }
 
 void kz_reason_write(uint8_t reason, uint64_t node, char out[static KZ_REASON_SIZE_MAX])
 {
     if (reason == KZ_REASON_DISK_FULL && node != 0)
-        (void)snprintf(out, KZ_REASON_SIZE_MAX, "node %llu" OF_FULL_DISK, (unsigned long long)node);
+        (void)snprintf(out, KZ_REASON_SIZE_MAX, "node %llu" DISK_FULL_SUFFIX,
+                       (unsigned long long)node);
     else
         (void)snprintf(out, KZ_REASON_SIZE_MAX, "%s", kz_reason_text(reason));
 }
@@ -80,7 +81,7 @@ const char *kz_result_text(uint8_t result)
         [KZ_RESULT_DUPLICATE] = "the child has a live application of this kind in the territory",
         [KZ_RESULT_WRONG_TERRITORY] = "the kindergarten belongs to another territory",
         [KZ_RESULT_CLOSED] = "the kindergarten is closed",
-        [KZ_RESULT_NO_ACCESS] = "its places are kept for those who are called first",
+        [KZ_RESULT_NO_ACCESS] = "the places are reserved for applications that are called first",
         [KZ_RESULT_NO_PLACE] = "there are not that many free places",
     };
     const char *text = result < KZ_RESULT_END ? texts[result] : NULL;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The field tables of the items in query results, and the codec that they drive. */
 #include "client/common/protocol/result_fields.h"
 
 #include "client/common/protocol/common_fields.h"
@@ -8,29 +9,30 @@
 
 #include <string.h>
 
-/* ---- Words that answers alone have ---- */
+/* ---- Enum names that occur only in answers ---- */
 
 static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
 static const struct kz_enum_names node_role_words = {node_roles, 5};
 
-/* Places in a bulletin are told as open ones that have a bulletin. */
+/* Places in a bulletin are encoded with the state "open" and a nonzero bulletin. */
 static const char *const place_states[] = {"open", "reported"};
 static const struct kz_enum_names place_state_words = {place_states, 2};
 
 /* ---- The table ---- */
 
-/* A field: `from` is the member of the node's struct, `to` that of libkezek's. Then comes the
- * version of the messages that brought it, and what else struct kz_field says. */
-#define ITEM(node, told, shape, from, to, ...)                                      \
-    {                                                                               \
-        .field = {.name = #to,                                                      \
-                  .form = KZ_FIELD_TYPE_##shape,                                    \
-                  .offset = offsetof(struct node, from),                            \
-                  .since = __VA_ARGS__},                                            \
-        .offset = offsetof(struct told, to), .size = sizeof(((struct told *)0)->to) \
+/* Defines a field. `from` is the member of the node's struct, and `to` is the member of libkezek's
+ * struct. The remaining arguments are the message version that introduced the field, and any
+ * further initializers for struct kz_field. */
+#define ITEM(node, exported, shape, from, to, ...)                                          \
+    {                                                                                       \
+        .field = {.name = #to,                                                              \
+                  .form = KZ_FIELD_TYPE_##shape,                                            \
+                  .offset = offsetof(struct node, from),                                    \
+                  .since = __VA_ARGS__},                                                    \
+        .offset = offsetof(struct exported, to), .size = sizeof(((struct exported *)0)->to) \
     }
-/* One that libkezek tells in another way. */
-#define OWN(node, shape, from, ...)                \
+/* Defines a field that libkezek converts with special code instead of copying it. */
+#define SPECIAL(node, shape, from, ...)            \
     {                                              \
         .field = {                                 \
             .name = #from,                         \
@@ -55,7 +57,7 @@ static const struct kz_item_field status_fields[] = {
     STATUS(ID, digest, 1),
     STATUS(ID, cluster, 1),
     STATUS(BOOL, ready, 2),
-    OWN(kz_status_view, TEXT, health, 2, .max = KZ_STATUS_HEALTH_SIZE_MAX),
+    SPECIAL(kz_status_view, TEXT, health, 2, .max = KZ_STATUS_HEALTH_SIZE_MAX),
 };
 
 #define APPLICATION(shape, from, to, ...) \
@@ -173,7 +175,7 @@ static const struct kz_item_field members_fields[] = {
     MEMBERS(U64, leader, 1),
     MEMBERS(U64, term, 1),
     MEMBERS(U64, last_index, 1),
-    OWN(kz_members_view, U8, clock_trouble, 1),
+    SPECIAL(kz_members_view, U8, clock_trouble, 1),
 };
 
 #define MEMBER(shape, from, to, ...) \
@@ -214,22 +216,24 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
 
 /* ---- The codec ---- */
 
-/* Returns: how many values a field has: libkezek's member may be an array of numbers. */
-static unsigned count_of(const struct kz_item_field *it)
+/* Returns the number of values in a field, which is more than 1 if libkezek's member is an array of
+ * numbers. */
+static unsigned count_of(const struct kz_item_field *row)
 {
-    const struct kz_field_type *form = &kz_forms[it->field.form];
-    return form->is_number && it->size > form->size ? it->size / form->size : 1;
+    const struct kz_field_type *form = &kz_forms[row->field.form];
+    return form->is_number && row->size > form->size ? row->size / form->size : 1;
 }
 
-/* From version 2 on each item has a size, so a field may come at any time. */
+/* Returns true if items are preceded by their size, which allows new fields to be added. This is
+ * the case from version 2 on. */
 static bool is_sized(uint32_t version)
 {
     return version > 1;
 }
 
-static bool is_told(const struct kz_item_field *it, uint32_t version)
+static bool is_encoded(const struct kz_item_field *row, uint32_t version)
 {
-    return it->field.since == 1 || is_sized(version);
+    return row->field.since == 1 || is_sized(version);
 }
 
 void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view)
@@ -239,12 +243,12 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
     const uint8_t *begin = writer->next;
 
     for (unsigned i = 0; i < table->count; i++) {
-        const struct kz_item_field *it = &table->fields[i];
-        const uint8_t *member = (const uint8_t *)view + it->field.offset;
-        if (!is_told(it, version)) continue;
-        for (unsigned left = count_of(it); left > 0; left--) {
-            kz_field_type_write(it->field.form, member, writer);
-            member += kz_forms[it->field.form].size;
+        const struct kz_item_field *row = &table->fields[i];
+        const uint8_t *member = (const uint8_t *)view + row->field.offset;
+        if (!is_encoded(row, version)) continue;
+        for (unsigned left = count_of(row); left > 0; left--) {
+            kz_field_type_write(row->field.form, member, writer);
+            member += kz_forms[row->field.form].size;
         }
     }
     if (size != NULL && !writer->failed) kz_put_u16(size, (uint16_t)(writer->next - begin));
@@ -252,9 +256,9 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
 
 static bool is_valid(const struct kz_field *field, const void *value)
 {
-    uint8_t word = *(const uint8_t *)value;
-    bool is_none =
-        field->form == KZ_FIELD_TYPE_ENUM && field->optional && (word == 0 || word == UINT8_MAX);
+    uint8_t enum_value = *(const uint8_t *)value;
+    bool is_none = field->form == KZ_FIELD_TYPE_ENUM && field->optional &&
+                   (enum_value == 0 || enum_value == UINT8_MAX);
     return is_none || kz_field_type_is_valid(field->form, field->words, value);
 }
 
@@ -262,14 +266,14 @@ static void read_fields(struct kz_reader *reader, const struct kz_item_table *ta
                         uint32_t version, void *view)
 {
     for (unsigned i = 0; i < table->count && !reader->failed; i++) {
-        const struct kz_item_field *it = &table->fields[i];
-        uint8_t *member = (uint8_t *)view + it->field.offset;
-        if (!is_told(it, version)) continue;
-        if (it->field.since > 1 && kz_reader_left(reader) == 0) return; /* the node is older */
-        for (unsigned left = count_of(it); left > 0; left--) {
-            kz_field_type_read(it->field.form, reader, member);
-            if (!reader->failed && !is_valid(&it->field, member)) reader->failed = true;
-            member += kz_forms[it->field.form].size;
+        const struct kz_item_field *row = &table->fields[i];
+        uint8_t *member = (uint8_t *)view + row->field.offset;
+        if (!is_encoded(row, version)) continue;
+        if (row->field.since > 1 && kz_reader_left(reader) == 0) return; /* An older node. */
+        for (unsigned left = count_of(row); left > 0; left--) {
+            kz_field_type_read(row->field.form, reader, member);
+            if (!reader->failed && !is_valid(&row->field, member)) reader->failed = true;
+            member += kz_forms[row->field.form].size;
         }
     }
 }
@@ -312,19 +316,19 @@ void kz_item_read_members(struct kz_reader *reader, uint32_t version,
 
 /* ---- Sizes ---- */
 
-static size_t size_of(enum kz_item item, uint32_t version, bool with_texts)
+static size_t size_of(enum kz_item item, uint32_t version, bool is_maximum)
 {
     const struct kz_item_table *table = &kz_items[item];
     size_t size = is_sized(version) ? sizeof(uint16_t) : 0;
 
     for (unsigned i = 0; i < table->count; i++) {
-        const struct kz_item_field *it = &table->fields[i];
-        if (!is_told(it, version) || (it->field.since > 1 && !with_texts)) continue;
-        size += (size_t)kz_forms[it->field.form].size * count_of(it);
-        if (it->field.form == KZ_FIELD_TYPE_TEXT)
-            size += sizeof(uint16_t) + (with_texts ? (size_t)it->field.max : 0);
-        if (it->field.form == KZ_FIELD_TYPE_ADDRESS)
-            size += 1 + (with_texts ? KZ_ADDRESS_SIZE_MAX : 0);
+        const struct kz_item_field *row = &table->fields[i];
+        if (!is_encoded(row, version) || (row->field.since > 1 && !is_maximum)) continue;
+        size += (size_t)kz_forms[row->field.form].size * count_of(row);
+        if (row->field.form == KZ_FIELD_TYPE_TEXT)
+            size += sizeof(uint16_t) + (is_maximum ? (size_t)row->field.max : 0);
+        if (row->field.form == KZ_FIELD_TYPE_ADDRESS)
+            size += 1 + (is_maximum ? KZ_ADDRESS_SIZE_MAX : 0);
     }
     return size;
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What answers tell: the table of the fields of every thing. A node writes them from its structs, a
- * client reads them, libkezek brings them into its own structs, `kezek` shows them, and
- * docs/reference/protocol.md has them. So a new field is one line here.
+/* The table that defines the fields of every item in a query result. The node's encoder, the
+ * client's decoder, libkezek's conversion to its public structs, the output of `kezek`, and the
+ * table in docs/reference/protocol.md are all derived from it. Adding a field therefore takes one
+ * line in the table.
  *
- * Version 1 of the messages has the fields that were there at first, one after the other. From
- * version 2 on a `u16` before each thing is the size of its fields. Who reads passes over what it
- * does not know, and fields that an older node does not have are zero. */
+ * In message version 1, an item consists of its original fields, in order. From version 2 on, each
+ * item is preceded by a `u16` with the size of its fields. A reader skips the fields that it does
+ * not know, and sets the fields that an older node does not send to zero.
+ */
 #ifndef KZ_PROTOCOL_RESULT_FIELDS_H
 #define KZ_PROTOCOL_RESULT_FIELDS_H
 
@@ -29,22 +31,24 @@ enum kz_item {
 };
 
 struct kz_item_field {
-    struct kz_field field; /* its offset is in the node's struct; `since`: of the messages;
-                              `optional`: zero means none, and of a word also 255 */
-    uint16_t offset;       /* of the member in libkezek's struct (kezek.h) */
-    uint16_t size;         /* of that member; 0: libkezek tells it in another way */
+    /* The field's description. Its `offset` refers to the node's struct, and `since` is a message
+     * version. If it is `optional`, the value 0 means "none", as does 255 for an enum. */
+    struct kz_field field;
+    uint16_t offset; /* The offset of the member in libkezek's public struct (kezek.h). */
+    /* The size of that member, or 0 if libkezek converts the field with special code. */
+    uint16_t size;
 };
 
 struct kz_item_table {
     const char *name;
     const struct kz_item_field *fields;
     uint8_t count;
-    uint16_t size; /* of the node's struct */
+    uint16_t size; /* The size of the node's struct. */
 };
 
 extern const struct kz_item_table kz_items[KZ_ITEM_END];
 
-/* ---- The node's structs that are no views of the rules ---- */
+/* ---- The node's structs for the items that statemachine/record does not define ---- */
 
 #define KZ_STATUS_HEALTH_SIZE_MAX 640
 
@@ -55,18 +59,19 @@ struct kz_status_view {
     uint64_t last_index;
     uint64_t commit_index;
     uint64_t applied_index;
-    uint64_t used_bytes; /* of the ledger on this node's disk */
-    uint64_t waiting;    /* applications waiting */
-    uint8_t role;        /* 0 follower, 1 candidate, 2 leader, 3 starting, 4 halted */
+    uint64_t used_bytes; /* The size of the ledger on this node's disk. */
+    uint64_t waiting;    /* The number of waiting applications. */
+    uint8_t role;        /* 0 follower, 1 candidate, 2 leader, 3 starting, 4 halted. */
     uint8_t digest[KZ_ID_SIZE];
     uint8_t cluster[KZ_ID_SIZE];
-    bool ready;            /* the node and its cluster take writes */
-    struct kz_text health; /* how it is, for people; empty from a node of version 1 */
+    bool ready; /* True if the node and its cluster accept writes. */
+    /* A description of the node's health. It is empty in message version 1. */
+    struct kz_text health;
 };
 
 struct kz_position_view {
     uint32_t position;
-    uint8_t state; /* 255: no such application */
+    uint8_t state; /* The application's state, or 255 if it does not exist. */
 };
 
 struct kz_request_view {
@@ -76,24 +81,30 @@ struct kz_request_view {
 
 struct kz_member_view {
     struct kz_member member;
-    bool connected; /* to the node that answers, both ways; that node itself is */
-    uint64_t match; /* the entry up to which it has the leader's ledger; 0 unless the leader says */
-    int64_t clock_ms;  /* what its clock shows (ms since 1970 UTC); 0: not known */
-    bool synchronized; /* its clock, by the kernel's word */
-    uint64_t trip_ms;  /* the round trip from the node that answers; 0: not known, or that node */
+    /* True if the member and the responding node are connected in both directions, or are the same
+     * node. */
+    bool connected;
+    /* The index up to which the member has the leader's ledger, or 0 unless the leader responds. */
+    uint64_t match;
+    /* The time on the member's clock in milliseconds since 1970 UTC, or 0 if unknown. */
+    int64_t clock_ms;
+    bool synchronized; /* True if the member's kernel reports that its clock is synchronized. */
+    /* The round-trip time from the responding node, or 0 if unknown or for that node itself. */
+    uint64_t trip_ms;
 };
 
 struct kz_members_view {
-    uint64_t node;   /* who answers */
-    uint64_t leader; /* 0: none known */
+    uint64_t node;   /* The id of the responding node. */
+    uint64_t leader; /* The id of the leader, or 0 if unknown. */
     uint64_t term;
     uint64_t last_index;
-    uint8_t clock_trouble; /* enum kz_reason: why nothing can be stamped; 0: it can */
+    /* An enum kz_reason that says why entries cannot be timestamped, or 0 if they can. */
+    uint8_t clock_trouble;
     uint8_t count;
     struct kz_member_view members[KZ_MEMBERS_MAX];
 };
 
-/* One thing of any kind, as a node has it. */
+/* An item of any kind, in the node's representation. */
 union kz_item_view {
     struct kz_status_view status;
     struct kz_application_view application;
@@ -108,20 +119,22 @@ union kz_item_view {
     struct kz_member_view member;
 };
 
-/* Writes the thing that VIEW, the node's struct, has, for messages of VERSION. */
+/* Encodes VIEW, the node's struct for ITEM, in the message version VERSION. */
 void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view);
 
-/* Reads one into the node's struct; texts point into what was read. The reader has failed when a
- * field can not be what is there. */
+/* Decodes one item into the node's struct, whose strings then point into the reader's bytes. Marks
+ * the reader as failed if a field has an invalid value. */
 void kz_item_read(struct kz_reader *reader, enum kz_item item, uint32_t version, void *out_view);
 
-/* The members are the whole content of an answer: who they are to each other, a count, and each. */
+/* These functions encode and decode the whole content of a MEMBERS answer, which consists of the
+ * `members` item, a count, and one `member` item for each member. */
 void kz_item_write_members(struct kz_writer *writer, uint32_t version,
                            const struct kz_members_view *view);
 void kz_item_read_members(struct kz_reader *reader, uint32_t version,
                           struct kz_members_view *out_view);
 
-/* Returns: how many bytes one thing takes at least, and at most: as long as names may be. */
+/* These functions return the minimum and the maximum encoded size of one item. The maximum assumes
+ * that all strings have their greatest length. */
 size_t kz_item_size_min(enum kz_item item, uint32_t version);
 size_t kz_item_size_max(enum kz_item item, uint32_t version);
 

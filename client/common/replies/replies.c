@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Computes the size of each kind of answer, and encodes its content from the state machine's
+ * views. */
 #include "client/common/replies/replies.h"
 
 #include "client/common/protocol/result_fields.h"
@@ -6,12 +8,13 @@
 
 #include <string.h>
 
-#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* frame, answer's header, a count */
-#define PAGE_SIZE     8                               /* of what stands before a page's items */
+#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24 + 4) /* The two headers and a count. */
+#define PAGE_SIZE     8                               /* The `next` and `count` of a page. */
 
-/* ---- Finding ---- */
+/* ---- Looking up and sizing ---- */
 
-/* O(1), unlike a view with its position. */
+/* Returns true if the application exists. This is O(1), whereas its view would compute its
+ * position. */
 static bool has_application(const struct kz_machine *machine, uint64_t number)
 {
     uint8_t secret[KZ_ID_SIZE];
@@ -32,7 +35,7 @@ static bool has_request(const struct kz_machine *machine, const struct kz_query 
     return kz_machine_request(machine, query->request, kz_machine_time(machine), &index, &result);
 }
 
-/* Returns: how many of ITEM fit one frame. */
+/* Returns the maximum number of items of the type ITEM that fit into one frame. */
 static uint32_t list_max(const struct kz_query *query, enum kz_item item)
 {
     return (uint32_t)((KZ_NODE_FRAME_SIZE_MAX - PREAMBLE_SIZE) /
@@ -45,8 +48,8 @@ static size_t list_size(const struct kz_query *query, enum kz_item item, uint32_
     return 4 + (count < max ? count : max) * kz_item_size_max(item, query->version);
 }
 
-/* One kindergarten may have reported places, open ones, and some of each bulletin: so they are
- * counted. */
+/* Counts the items of a PLACES answer. They have to be counted, because one kindergarten can have
+ * reported places, open places, and places in each bulletin. */
 static uint32_t count_places(const struct kz_machine *machine, const struct kz_query *query)
 {
     struct kz_places_view view;
@@ -58,7 +61,7 @@ static uint32_t count_places(const struct kz_machine *machine, const struct kz_q
     return count;
 }
 
-/* Returns: what the answer to QUERY tells, or the items of its list are. */
+/* Returns the type of the item, or of the list items, in the answer to QUERY. */
 static enum kz_item item_of(const struct kz_query *query)
 {
     static const enum kz_item items[KZ_QUERY_END] = {
@@ -108,9 +111,9 @@ bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *qu
     return false;
 }
 
-/* ---- Writing: each writes the content of one kind ---- */
+/* ---- Writing the content of each kind of answer ---- */
 
-/* Writes one thing of what QUERY asks about. */
+/* Writes one item of the answer to QUERY. */
 static void write_one(const struct kz_query *query, const void *view, struct kz_writer *writer)
 {
     kz_item_write(writer, item_of(query), query->version, view);
@@ -145,7 +148,7 @@ static void write_queue(const struct kz_machine *machine, const struct kz_query 
     struct kz_queue_view view;
     uint64_t numbers[KZ_NUMBERS_MAX];
     uint32_t count = 0;
-    /* A queue that nobody has asked for yet is an empty one. */
+    /* A queue that has never been used does not exist, and is reported as empty. */
     if (!kz_machine_queue(machine, id, &view)) view = (struct kz_queue_view){.id = id};
     if (query->count > 0)
         count = kz_machine_queue_order(machine, id, query->first, numbers, query->count);
@@ -155,7 +158,7 @@ static void write_queue(const struct kz_machine *machine, const struct kz_query 
         kz_write_u64(writer, numbers[i]);
 }
 
-/* Bulletins and places, as many as fit. */
+/* Writes a list of bulletins or places, truncated to what fits into one frame. */
 static void write_list(const struct kz_machine *machine, const struct kz_query *query,
                        struct kz_writer *writer)
 {
@@ -163,7 +166,7 @@ static void write_list(const struct kz_machine *machine, const struct kz_query *
     uint64_t cursor = 0;
     uint32_t count = 0;
     uint32_t max = list_max(query, item_of(query));
-    uint8_t *room = kz_write_room(writer, 4);
+    uint8_t *count_bytes = kz_write_room(writer, 4);
     for (; count < max; count++) {
         bool is_there =
             query->what == KZ_QUERY_PLACES
@@ -172,7 +175,7 @@ static void write_list(const struct kz_machine *machine, const struct kz_query *
         if (!is_there) break;
         write_one(query, &view, writer);
     }
-    kz_put_u32(room, count);
+    kz_put_u32(count_bytes, count);
 }
 
 static void write_request(const struct kz_machine *machine, const struct kz_query *query,
@@ -193,36 +196,37 @@ static void write_territory(const struct kz_machine *machine, const struct kz_qu
     write_one(query, &view, writer);
 }
 
-/* Finds what stands at PLACE of a list. Returns: false behind its end. */
-static bool find_item(const struct kz_machine *machine, const struct kz_query *query,
-                      uint32_t place, union kz_item_view *out_view)
+/* Reads the item in SLOT of the list that QUERY refers to. Returns false after the end of the
+ * list. */
+static bool find_item(const struct kz_machine *machine, const struct kz_query *query, uint32_t slot,
+                      union kz_item_view *out_view)
 {
     switch (query->what) {
     case KZ_QUERY_TERRITORIES:
-        return kz_machine_territory_at(machine, place, &out_view->territory.territory,
+        return kz_machine_territory_at(machine, slot, &out_view->territory.territory,
                                        &out_view->territory.policy);
-    case KZ_QUERY_ACTORS: return kz_machine_actor_at(machine, place, &out_view->actor);
-    default: return kz_machine_kindergarten_at(machine, place, &out_view->kindergarten);
+    case KZ_QUERY_ACTORS: return kz_machine_actor_at(machine, slot, &out_view->actor);
+    default: return kz_machine_kindergarten_at(machine, slot, &out_view->kindergarten);
     }
 }
 
-/* Kindergartens of other territories are passed over. */
+/* Writes one page of a list. Kindergartens of other territories are skipped. */
 static void write_page(const struct kz_machine *machine, const struct kz_query *query,
                        struct kz_writer *writer)
 {
     union kz_item_view view;
     uint32_t count = 0;
-    uint32_t looked = 0;
+    uint32_t examined = 0;
     uint8_t *head = kz_write_room(writer, PAGE_SIZE);
-    while (looked < query->count && find_item(machine, query, query->first + looked, &view)) {
-        looked++;
+    while (examined < query->count && find_item(machine, query, query->first + examined, &view)) {
+        examined++;
         if (query->what == KZ_QUERY_KINDERGARTENS &&
             view.kindergarten.territory != query->territory)
             continue;
         write_one(query, &view, writer);
         count++;
     }
-    kz_put_u32(head, looked == query->count ? query->first + query->count : 0);
+    kz_put_u32(head, examined == query->count ? query->first + query->count : 0);
     kz_put_u32(head + 4, count);
 }
 

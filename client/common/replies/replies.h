@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a state answers to a question of the client protocol (docs/reference/protocol.md). A node
- * asks its present state, and whoever looks back an earlier one: so both tell the same. STATUS and
- * MEMBERS are about a node, which answers them itself. */
+/* Answers the queries of the client protocol (docs/reference/protocol.md) from a state machine. A
+ * node uses this for its current state, and point-in-time queries use it for an earlier state, so
+ * both give the same answers. STATUS and MEMBERS describe a node, so the node answers those
+ * itself. */
 #ifndef KZ_REPLIES_REPLIES_H
 #define KZ_REPLIES_REPLIES_H
 
 #include "client/common/protocol/messages.h"
 #include "statemachine/rules/machine.h"
 
-/* Looks for what QUERY asks about. Returns: false if MACHINE has no such thing: the answer is then
- * without content. OUT_SIZE: the content has at most so many bytes. */
+/* Looks up the object that QUERY refers to, and sets OUT_SIZE to an upper bound for the size of the
+ * answer's content. Returns false if MACHINE has no such object, in which case the answer has no
+ * content. */
 bool kz_replies_find(const struct kz_machine *machine, const struct kz_query *query,
                      size_t *out_size);
 
-/* Writes the content of the answer, after kz_replies_find() found it. WRITER has room for it. */
+/* Writes the content of the answer. kz_replies_find() must have returned true, and WRITER must have
+ * space for the size that it reported. */
 void kz_replies_write(const struct kz_machine *machine, const struct kz_query *query,
                       struct kz_writer *writer);
 

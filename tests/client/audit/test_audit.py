@@ -108,7 +108,7 @@ class Import(audit.Case):
             "saved as UTF-16; save it again as UTF-8": text.encode("utf-16"),
             "encoding like windows-1251": text.replace("Қ", "К").replace("ғ", "г").encode("cp1251"),
             "it is a workbook": b"PK\x03\x04" + bytes(50),
-            "write each object on a line of its own": b"[\n" + text.replace("}\n", "},\n").encode() + b"]\n",
+            "write each object on its own line": b"[\n" + text.replace("}\n", "},\n").encode() + b"]\n",
         }.items():
             with self.subTest(says):
                 self.assertIn(says, self.import_text(1, saved).error)

@@ -43,7 +43,7 @@ class CommandLine(Case):
             (("claim", "1"), "missing: --kindergarten; see"),
             (("apply", "--territory", "1"), "missing: --birth-year, --kind, --category, --child; see: kezek help apply"),
             (("reclassify", "5", "first"), "out_of_turn"),
-            (("calendar", "set", "2026-02-30", "--working", "true"), "--date: a day that exists, 2000-01-01 to 2199-12-31"),
+            (("calendar", "set", "2026-02-30", "--working", "true"), "--date: a valid date from 2000-01-01 to 2199-12-31"),
             (("vacancy", "7", "2021", "ordinary", "1001"), '--places: a whole number from 1 to 1000, not "1001"'),
             (("show",), "usage: kezek show APPLICATION"),
             (("show", "0"), "no number from 1"),
@@ -568,7 +568,7 @@ class Nodes(Case):
 
     def test_what_speaks_another_protocol_is_said(self):
         self.node.greeting = b"HTTP/1.1 400 Bad Request\r\n\r\n"
-        self.assertIn("does not speak TLS 1.3", self.kezek("show", "5", "--timeout", "2", code=3).stderr)
+        self.assertIn("does not use compatible TLS 1.3", self.kezek("show", "5", "--timeout", "2", code=3).stderr)
 
 
 if __name__ == "__main__":

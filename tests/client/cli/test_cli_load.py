@@ -195,7 +195,7 @@ class Loading(Case):
     def test_a_line_that_is_too_long_is_said(self):
         for text in (" " * 70000 + "{}\n", "x" * 1_000_000):
             done = self.kezek("load", self.file(text), code=1)
-            self.assertIn(":1: a line has at most 65536 bytes, and this one has more; nothing was sent", done.stderr)
+            self.assertIn(":1: the line is longer than the limit of 65536 bytes; nothing was sent", done.stderr)
 
     def test_a_silent_cluster_is_not_sent_the_rest(self):
         self.node.silent = True

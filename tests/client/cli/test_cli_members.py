@@ -160,7 +160,7 @@ class Members(Case):
             (fake.changed(fake.REFUSED, reason=12), 4, "the cluster has no member 4"),
             (fake.changed(fake.REFUSED, word="not_allowed"), 6, "not_allowed: this actor is not an operator"),
             (fake.changed(fake.UNAVAILABLE, reason=14, sentence="node 4 has 3 of 9 entries"), 3, "node 4 has 3 of 9 entries"),
-            (fake.changed(fake.UNAVAILABLE, reason=13), 3, "another change of the members is in progress"),
+            (fake.changed(fake.UNAVAILABLE, reason=13), 3, "another membership change is in progress"),
         ]:
             with self.subTest(text=text):
                 self.node.changed = [told] * 100

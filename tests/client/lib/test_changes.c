@@ -157,7 +157,7 @@ static void a_refusal_has_its_sentence(void **state)
         {{.code = KZ_ANSWER_REFUSED, .reason = KZ_REASON_NO_MEMBER},
          KEZEK_NOT_FOUND,
          NULL,
-         "the cluster has no member of that number"},
+         "the cluster has no member with that id"},
         {{.code = KZ_ANSWER_REFUSED, .result = KZ_RESULT_NOT_ALLOWED},
          KEZEK_REFUSED,
          "not_allowed",

@@ -63,7 +63,7 @@ class Examples(unittest.TestCase):
         subprocess.run([KEZEK, "--endpoints", endpoints, "actor", "set", "1", "--role", "administrator", "--territory", "0",
                         "--key-hash", key], env=chief, capture_output=True, check=True)
         done = subprocess.run([FOLDER / "kezek-example-apply", endpoints, "1", "2020"], env=portal, capture_output=True, text=True)
-        self.assertIn("apply: no actor has this key: type `kezek key show`", done.stderr)
+        self.assertIn("apply: no actor has this key: run `kezek key show`", done.stderr)
 
 
 if __name__ == "__main__":

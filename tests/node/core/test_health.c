@@ -194,7 +194,7 @@ static void clocks_that_stop_the_cluster_are_told_by_each_node(void **state)
     kz_sim_start_all(&sim);
     kz_sim_run(&sim, 3000);
     for (uint64_t id = 1; id <= 3; id++)
-        is_not_ready(id, "type `kezek clock accept`");
+        is_not_ready(id, "run `kezek clock accept`");
 }
 
 static size_t size_of(enum kz_query_what what)

@@ -238,7 +238,7 @@ class Directories(unittest.TestCase):
         key = self.node.directory / "key"
         run("key", "--data", str(self.node.directory))
         key.chmod(0o644)
-        self.assertIn(f"others may read the key {key} (mode 0644). If nobody did, type: chmod 600 {key}", self.refused(code=2))
+        self.assertIn(f"other users can read the key {key} (mode 0644). If nobody has read it, run: chmod 600 {key}", self.refused(code=2))
         key.chmod(0o600)
         key.write_text("no key")
         self.assertIn(f"{key} has no Ed25519 key", self.refused(code=3))

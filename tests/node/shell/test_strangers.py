@@ -74,7 +74,7 @@ class Strangers(unittest.TestCase):
         whole = hello()
         for data in (hello(ssl.TLSVersion.TLSv1_2), whole[:50] + b"\xff" * (len(whole) - 50), b"\x16" * 600):
             self.say(self.node.client, data)
-        cluster.wait_for(lambda: self.node.log().count("the other side does not speak TLS 1.3 as we do") == 3, what="three sentences")
+        cluster.wait_for(lambda: self.node.log().count("the other side does not use compatible TLS 1.3") == 3, what="three sentences")
 
     def test_who_shows_no_key_is_refused(self):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -82,7 +82,7 @@ class Strangers(unittest.TestCase):
         with socket.create_connection(("127.0.0.1", self.node.client), cluster.PATIENCE_S) as plain:
             with self.assertRaisesRegex(ssl.SSLError, "(?i)certificate.required"), context.wrap_socket(plain) as connection:
                 connection.recv(1)
-        self.wait_journal('reason="the other side shows no Ed25519 key"')
+        self.wait_journal('reason="the other side did not present an Ed25519 key"')
 
     def test_a_million_tiny_records_end_soon(self):
         with self.node.connect() as connection:
@@ -92,7 +92,7 @@ class Strangers(unittest.TestCase):
             with contextlib.suppress(ConnectionError):
                 for at in range(0, len(frame), 1000):
                     connection.socket.sendall(b"".join(connection.session.sealed(frame[i:i + 1]) for i in range(at, at + 1000)))
-            self.wait_journal('reason="the other side makes more work than its data is worth"')
+            self.wait_journal('reason="the other side sent too much TLS overhead for its data"')
         self.bad_frames = 1
 
     def test_a_changed_record_ends_the_connection(self):

@@ -133,7 +133,7 @@ static void files_without_a_good_key_are_refused_with_a_sentence(void **state)
         const char *part;
     } CASES[] = {
         {PRIVATE_KEY, 0640, KZ_USAGE, "chmod 600 /tmp/kezek-test-key-"},
-        {PRIVATE_KEY, 0604, KZ_USAGE, "others may read the key /tmp/"},
+        {PRIVATE_KEY, 0604, KZ_USAGE, "other users can read the key /tmp/"},
         {"", 0600, KZ_MALFORMED, "has no Ed25519 key"},
         {"root:x:0:0:root:/root:/bin/bash\n", 0644, KZ_MALFORMED, "has no Ed25519 key"},
         {"-----BEGIN PRIVATE KEY-----\nMC4C\n-----END PRIVATE KEY-----\n", 0600, KZ_MALFORMED,

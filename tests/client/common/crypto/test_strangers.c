@@ -105,7 +105,7 @@ static void who_has_no_ed25519_key_is_refused(void **state)
         struct stranger stranger = stranger_create(KINDS[i]);
         pair_init(&pair);
         assert_int_equal(greet(&pair.server, &stranger, &error), KZ_MALFORMED);
-        assert_string_equal(error.text, "the other side shows no Ed25519 key");
+        assert_string_equal(error.text, "the other side did not present an Ed25519 key");
         stranger_destroy(&stranger);
         pair_finish(&pair);
     }
@@ -121,7 +121,7 @@ static void an_older_tls_is_refused(void **state)
     pair_init(&pair);
     SSL_set_max_proto_version(stranger.ssl, TLS1_2_VERSION);
     assert_int_equal(greet(&pair.server, &stranger, &error), KZ_MALFORMED);
-    assert_non_null(strstr(error.text, "does not speak TLS 1.3"));
+    assert_non_null(strstr(error.text, "does not use compatible TLS 1.3"));
     stranger_destroy(&stranger);
     pair_finish(&pair);
 }
@@ -138,7 +138,7 @@ static void plaintext_is_refused_by_both_sides(void **state)
         pair_init(&pair);
         struct side *side = i == 0 ? &pair.server : &pair.client;
         assert_int_equal(kz_tls_handshake(side->tls, &input, &side->output, &error), KZ_MALFORMED);
-        assert_non_null(strstr(error.text, "does not speak TLS 1.3"));
+        assert_non_null(strstr(error.text, "does not use compatible TLS 1.3"));
         pair_finish(&pair);
     }
 }
@@ -160,7 +160,7 @@ static void who_sends_a_byte_a_record_is_refused(void **state)
         assert_true(records < 2000);
     }
     assert_int_equal(records, 1093);
-    assert_string_equal(error.text, "the other side makes more work than its data is worth");
+    assert_string_equal(error.text, "the other side sent too much TLS overhead for its data");
     stranger_destroy(&stranger);
     pair_finish(&pair);
 }
@@ -183,7 +183,7 @@ static void who_changes_keys_all_the_time_is_refused(void **state)
         assert_true(changes < 100);
     }
     assert_int_equal(changes, 16);
-    assert_string_equal(error.text, "the other side makes more work than its data is worth");
+    assert_string_equal(error.text, "the other side sent too much TLS overhead for its data");
     stranger_destroy(&stranger);
     pair_finish(&pair);
 }
@@ -211,7 +211,7 @@ static void an_endless_handshake_is_refused(void **state)
     }
     assert_int_equal(records, 4);
     assert_int_equal(status, KZ_MALFORMED);
-    assert_string_equal(error.text, "the other side makes more work than its data is worth");
+    assert_string_equal(error.text, "the other side sent too much TLS overhead for its data");
     free(record);
     pair_finish(&pair);
 }

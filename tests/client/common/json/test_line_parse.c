@@ -128,9 +128,8 @@ struct refusal {
 #define ZERO_HASH      "\"0000000000000000000000000000000000000000000000000000000000000000\""
 
 static const struct refusal of_the_line[] = {
-    {"[]",
-     "it is a list; write each object on a line of its own, without [, ] and the commas between "
-     "them"},
+    {"[]", "the input is a JSON array; write each object on its own line, without the brackets and "
+           "the commas between the objects"},
     {"7", "\"line\": 7 is not an object"},
     {"{}", "\"type\" is missing"},
     {"{\"type\":null}",
@@ -162,11 +161,11 @@ static const struct refusal of_the_line[] = {
      "unknown_kindergarten, unknown_application, invalid, wrong_state, duplicate, "
      "wrong_territory, closed, no_access, no_place, not_due, not_next"},
     {"{\"type\":\"barrier\",\"time\":0,\"request_id\":1}",
-     "\"request_id\" is no field of an entry of type \"barrier\""},
+     "\"request_id\" is not a field of an entry of type \"barrier\""},
     {"{\"type\":\"barrier\",\"time\":0,\"\":1}",
-     "\"\" is no field of an entry of type \"barrier\""},
+     "\"\" is not a field of an entry of type \"barrier\""},
     {TIME_AND("\"type\":\"ready\",\"application\":1,\"kindergarten\":1"),
-     "\"kindergarten\" is no field of an entry of type \"ready\""},
+     "\"kindergarten\" is not a field of an entry of type \"ready\""},
 };
 
 static const char *const no_json[] = {
@@ -202,15 +201,15 @@ static const struct refusal of_fields[] = {
               "\"places\":2147483648"),
      "\"places\": 2147483648 is not a whole number from 1 to 1000"},
     {TIME_AND("\"type\":\"calendar\",\"date\":\"2026-02-29\",\"working\":true"),
-     "\"date\": \"2026-02-29\" is not a day that exists, 2000-01-01 to 2199-12-31"},
+     "\"date\": \"2026-02-29\" is not a valid date from 2000-01-01 to 2199-12-31"},
     {TIME_AND("\"type\":\"calendar\",\"date\":20780,\"working\":true"),
-     "\"date\": 20780 is not a day that exists, 2000-01-01 to 2199-12-31"},
+     "\"date\": 20780 is not a valid date from 2000-01-01 to 2199-12-31"},
     {TIME_AND("\"type\":\"calendar\",\"date\":\"2026-11-23\",\"working\":1"),
      "\"working\": 1 is not true or false"},
     {TIME_AND("\"type\":\"policy\",\"territory\":1,\"evening\":\"18.00\""),
-     "\"evening\": \"18.00\" is not an hour like 18:00, 00:00 to 23:59"},
+     "\"evening\": \"18.00\" is not a time of day from 00:00 to 23:59"},
     {TIME_AND("\"type\":\"policy\",\"territory\":1,\"evening\":18"),
-     "\"evening\": 18 is not an hour like 18:00, 00:00 to 23:59"},
+     "\"evening\": 18 is not a time of day from 00:00 to 23:59"},
     {TIME_AND("\"type\":\"reclassify\",\"application\":1,\"category\":\"general\","
               "\"evidence\":\"0000000000000000000000000000000g\""),
      "\"evidence\": \"0000000000000000000000000000000g\" is not 32 hex digits"},
@@ -426,8 +425,9 @@ static void a_long_value_is_cut_at_a_character(void **state)
     assert_int_equal(parse("{\"type\":\"barrier\",\"time\":0,"
                            "\"қққққққққққққққққққққққққққққққққққққққққққққ\":1}"),
                      KZ_MALFORMED);
-    assert_string_equal(error.text, "\"қққққққққққққққққққққққ…\" is no field of an entry of type "
-                                    "\"barrier\"");
+    assert_string_equal(error.text,
+                        "\"қққққққққққққққққққққққ…\" is not a field of an entry of type "
+                        "\"barrier\"");
 }
 
 static void a_line_has_at_most_its_bytes(void **state)
@@ -440,7 +440,7 @@ static void a_line_has_at_most_its_bytes(void **state)
 
     assert_int_equal(kz_line_parse(text, sizeof text - 1, KZ_LINE_LEDGER, &line, &error), KZ_OK);
     assert_int_equal(kz_line_parse(text, sizeof text, KZ_LINE_LEDGER, &line, &error), KZ_TOO_LARGE);
-    assert_string_equal(error.text, "a line has at most 65536 bytes, and this one has more");
+    assert_string_equal(error.text, "the line is longer than the limit of 65536 bytes");
 }
 
 /* ---- Memory ---- */

@@ -123,7 +123,7 @@ static void a_reason_names_the_node_that_it_is_about(void **state)
     (void)state;
 
     kz_reason_write(KZ_REASON_DISK_FULL, 3, text);
-    assert_non_null(strstr(text, "node 3's disk is full; reads go on"));
+    assert_non_null(strstr(text, "node 3's disk is full; reads continue"));
     kz_reason_write(KZ_REASON_DISK_FULL, 0, text);
     assert_string_equal(text, kz_reason_text(KZ_REASON_DISK_FULL));
     kz_reason_write(KZ_REASON_CLOCK, 3, text);
