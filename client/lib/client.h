@@ -166,8 +166,8 @@ struct kezek_client {
     struct kz_buffer output;
 
     struct pending_request *calls;
-    struct pending_request *
-        *end; /* The link at the end of the list, where the next request is added. */
+    /* The link at the end of the list, where the next request is added. */
+    struct pending_request **end;
     struct pending_request *unsent;
     struct pending_request *unbegun;
     uint64_t earliest_ms;

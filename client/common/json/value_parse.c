@@ -17,8 +17,8 @@
 #include <strings.h>
 
 #define SHOWN_SIZE 48 /* The most bytes of a value that an error shows. */
-#define EXACT_INTEGER_MAX \
-    9007199254740992.0 /* 2^53. A double represents every integer up to this. */
+/* 2^53. A double represents every integer up to this. */
+#define EXACT_INTEGER_MAX 9007199254740992.0
 
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
 {
