@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One write of the log: into the journal, or with all that the journal has into LMDB. */
+/* The write path of the ledger. A small write is appended to the write-ahead log (WAL). Any other
+ * write goes to LMDB, in one transaction with everything that the WAL holds. */
 #include "log/files/append_files.h"
 #include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
-/* What an entry takes beside its record, at most: the rest of its row, and its share of a page. */
+/* The most bytes that an entry needs in LMDB in addition to its record: the rest of its row, and
+ * its share of the page overhead. */
 #define ENTRY_OVERHEAD 64
 
-/* Return: about how many bytes LMDB writes for BATCH, for WRITE, and for the tail. */
+/* These three functions estimate how many bytes LMDB writes for a batch, for a write, and for the
+ * content of the WAL cache. */
 static uint64_t size_of_batch(const struct kz_batch *batch)
 {
     return batch->size + (uint64_t)batch->count * ENTRY_OVERHEAD;
 }
 
-static uint64_t size_of(const struct kz_log *log, const struct kz_log_write *write)
+static uint64_t size_of_write(const struct kz_log *log, const struct kz_log_write *write)
 {
     uint64_t size = write->result_count;
     if (write->drop_from != 0 && write->drop_from <= log->head.last_index)
@@ -23,13 +26,13 @@ static uint64_t size_of(const struct kz_log *log, const struct kz_log_write *wri
     return size;
 }
 
-static uint64_t size_of_tail(const struct kz_log *log)
+static uint64_t size_of_cache(const struct kz_log *log)
 {
     return size_of_batch(log->tail.entries) + log->tail.result_count;
 }
 
-/* Brings the history up to date with WRITE, which is durable. */
-static void remember(struct kz_log *log, const struct kz_log_write *write)
+/* Updates the term index after WRITE has become durable. */
+static void update_term_index(struct kz_log *log, const struct kz_log_write *write)
 {
     if (write->drop_from != 0) kz_term_index_drop_from(&log->history, write->drop_from);
     for (uint32_t i = 0; i < write->batch_count; i++)
@@ -37,11 +40,10 @@ static void remember(struct kz_log *log, const struct kz_log_write *write)
 }
 
 /* Updates the high-water mark after a write became durable. */
-static void note_reached(struct kz_log *log)
+static void update_high_water_mark(struct kz_log *log)
 {
-    const struct kz_reached reached = {log->transaction, log->journal.count};
-    if (kz_reached_note(&log->reached, reached, &log->warnings.last) != KZ_OK)
-        log->warnings.count++;
+    const struct kz_reached mark = {log->transaction, log->journal.count};
+    if (kz_reached_note(&log->reached, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
 }
 
 void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings)
@@ -51,33 +53,33 @@ void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnin
     log->warnings.count = 0;
 }
 
-/* ---- Into LMDB ---- */
+/* ---- Writing to LMDB ---- */
 
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change)
 {
-    const struct kz_wal_cache *tail = &log->tail;
+    const struct kz_wal_cache *cache = &log->tail;
     struct kz_transaction *transaction = &out_change->transaction;
     KZ_ASSERT(!log->read_only);
     if (log->poisoned) {
-        (void)kz_error_set(error, KZ_POISONED,
-                           "the ledger takes nothing more since an earlier write failed: restart "
-                           "the node");
+        (void)kz_error_set(
+            error, KZ_POISONED,
+            "the ledger accepts no more writes because an earlier write failed: restart the node");
         return KZ_POISONED;
     }
     *out_change = (struct kz_log_change){.log = log, .head = log->head};
     enum kz_status status =
-        kz_transaction_begin_write(log->store, size + size_of_tail(log), error, transaction);
+        kz_transaction_begin_write(log->store, size + size_of_cache(log), error, transaction);
     if (status != KZ_OK) return status;
-    status = kz_entries_append(transaction, &out_change->head, tail->entries);
+    status = kz_entries_append(transaction, &out_change->head, cache->entries);
     if (status == KZ_OK)
         status =
-            kz_blocks_append(transaction, &out_change->head, tail->results, tail->result_count);
+            kz_blocks_append(transaction, &out_change->head, cache->results, cache->result_count);
     if (status != KZ_OK) kz_transaction_abort(transaction);
     return status;
 }
 
-/* Returns: whether nobody knows what the disk holds after a write that ended with STATUS. */
+/* Returns true if a write that failed with STATUS leaves the content of the disk unknown. */
 static bool poisons(enum kz_status status)
 {
     return status != KZ_OK && status != KZ_NO_SPACE && status != KZ_NO_MEMORY;
@@ -103,11 +105,11 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     log->head = change->head;
     kz_wal_cache_begin(&log->tail, &log->head);
     kz_wal_begin(&log->journal);
-    note_reached(log);
+    update_high_water_mark(log);
     return KZ_OK;
 }
 
-static enum kz_status perform(struct kz_log_change *change, const struct kz_log_write *write)
+static enum kz_status apply_write(struct kz_log_change *change, const struct kz_log_write *write)
 {
     struct kz_transaction *transaction = &change->transaction;
     struct kz_head *head = &change->head;
@@ -122,7 +124,7 @@ static enum kz_status perform(struct kz_log_change *change, const struct kz_log_
     return kz_blocks_append(transaction, head, write->results, write->result_count);
 }
 
-static bool is_nothing(const struct kz_log_write *write)
+static bool is_empty(const struct kz_log_write *write)
 {
     return write->drop_from == 0 && write->batch_count == 0 && write->result_count == 0;
 }
@@ -131,30 +133,30 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
                                      struct kz_error *error)
 {
     struct kz_log_change change;
-    enum kz_status status = kz_log_begin_change(log, size_of(log, write), error, &change);
+    enum kz_status status = kz_log_begin_change(log, size_of_write(log, write), error, &change);
     if (status != KZ_OK) return status;
-    /* A write of nothing has found that there is room. It is not committed: while a reader holds
-     * pages, each commit takes new ones. */
-    if (is_nothing(write) && kz_wal_cache_is_empty(&log->tail)) {
+    /* An empty write only checks for free space, and that check has passed. The transaction is not
+     * committed, because each commit uses new pages while a reader holds the old ones. */
+    if (is_empty(write) && kz_wal_cache_is_empty(&log->tail)) {
         kz_transaction_abort(&change.transaction);
         return KZ_OK;
     }
-    status = kz_log_end_change(&change, perform(&change, write));
+    status = kz_log_end_change(&change, apply_write(&change, write));
     if (status != KZ_OK) return status;
-    remember(log, write);
+    update_term_index(log, write);
     KZ_ASSERT(log->head.last_term == kz_term_index_term(&log->history, log->head.last_index));
     KZ_ASSERT(log->head.run_count == log->history.run_count);
     KZ_ASSERT(log->head.membership_count == log->history.membership_count);
     return KZ_OK;
 }
 
-/* ---- Into the journal ---- */
+/* ---- Writing to the WAL ---- */
 
 bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
 {
-    const struct kz_wal_cache *tail = &log->tail;
-    size_t size = tail->entries->size;
-    uint64_t end = kz_batch_end(tail->entries);
+    const struct kz_wal_cache *cache = &log->tail;
+    size_t size = cache->entries->size;
+    uint64_t end = kz_batch_end(cache->entries);
     uint64_t term = kz_term_index_term(&log->history, end - 1);
     for (uint32_t i = 0; i < write->batch_count; i++) {
         const struct kz_batch *batch = write->batches[i];
@@ -164,32 +166,35 @@ bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
         end += batch->count;
         term = kz_batch_term(batch, batch->count - 1);
     }
-    uint64_t result_count = (uint64_t)tail->result_count + write->result_count;
-    return tail->result_first + result_count <= end && result_count <= KZ_WAL_CACHE_ITEMS_MAX &&
-           end - tail->entries->first_index <= KZ_WAL_CACHE_ITEMS_MAX &&
-           size <= tail->entries->capacity;
+    uint64_t result_count = (uint64_t)cache->result_count + write->result_count;
+    return cache->result_first + result_count <= end && result_count <= KZ_WAL_CACHE_ITEMS_MAX &&
+           end - cache->entries->first_index <= KZ_WAL_CACHE_ITEMS_MAX &&
+           size <= cache->entries->capacity;
 }
 
 void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
 {
-    remember(log, write);
+    update_term_index(log, write);
     kz_wal_cache_add(&log->tail, write);
 }
 
-/* Returns: whether WRITE may go into the journal. On a full disk it may not: LMDB has to find out
- * whether there is room. LMDB takes what the journal has from the room that is kept, and may need
- * twice its size. A quarter leaves as much for what is in flight. */
-static bool is_small(const struct kz_log *log, const struct kz_log_write *write)
+/* Returns true if WRITE may be appended to the WAL. On a full disk it may not, because only an LMDB
+ * transaction finds out whether space is available again.
+ *
+ * Moving the WAL's records to LMDB may take twice their size from the space reserve. The WAL is
+ * therefore limited to a quarter of the reserve, which leaves half for the entries in flight.
+ */
+static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *write)
 {
-    uint64_t room = kz_store_room(log->store);
+    uint64_t reserve = kz_store_room(log->store);
     return log->journals && log->head.is_journaled && !log->poisoned && !log->is_full &&
-           !is_nothing(write) && kz_store_has_room(log->store) &&
-           (room == 0 || size_of_tail(log) + size_of(log, write) <= room / 4) &&
+           !is_empty(write) && kz_store_has_room(log->store) &&
+           (reserve == 0 || size_of_cache(log) + size_of_write(log, write) <= reserve / 4) &&
            (write->drop_from == 0 || write->drop_from >= kz_batch_end(log->tail.entries));
 }
 
-/* Returns: whether WRITE is durable in the journal. */
-static bool append_to_journal(struct kz_log *log, const struct kz_log_write *write)
+/* Appends WRITE to the WAL. Returns true if it is now durable. */
+static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 {
     enum kz_status status =
         kz_wal_append(&log->journal, log->head.checksum, write, &log->warnings.last);
@@ -199,16 +204,16 @@ static bool append_to_journal(struct kz_log *log, const struct kz_log_write *wri
     }
     kz_log_take(log, write);
     log->sync_count++;
-    note_reached(log);
+    update_high_water_mark(log);
     return true;
 }
 
-/* If WRITE does not fit into the journal, or the disk failed there, LMDB gets it, with all that the
- * journal had before. */
+/* If WRITE does not fit into the WAL, or the WAL cannot be written, WRITE goes to LMDB together
+ * with the WAL's earlier records. */
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error)
 {
-    if (is_small(log, write) && kz_log_can_take(log, write) && append_to_journal(log, write))
+    if (may_use_wal(log, write) && kz_log_can_take(log, write) && append_to_wal(log, write))
         return KZ_OK;
     enum kz_status status = append_to_lmdb(log, write, error);
     log->is_full = status == KZ_NO_SPACE;

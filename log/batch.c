@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Batches of consecutive ledger entries: allocation, copying, hashing and parsing. */
 #include "log/batch.h"
 
 #include "statemachine/base/bytes.h"
@@ -7,7 +8,7 @@
 
 #include <stdlib.h>
 
-/* One allocation: the struct, then the offsets, then the bytes. */
+/* A batch is a single allocation that holds the struct, then the offsets, then the bytes. */
 struct kz_batch *kz_batch_create(uint64_t first_index, uint32_t count_max, size_t capacity)
 {
     KZ_ASSERT(first_index > 0);
@@ -62,9 +63,9 @@ uint8_t *kz_batch_add(struct kz_batch *batch, uint64_t term, uint32_t size)
 
 void kz_batch_put(struct kz_batch *batch, uint64_t term, const uint8_t *record, uint32_t size)
 {
-    uint8_t *room = kz_batch_add(batch, term, size);
-    KZ_ASSERT(room != NULL);
-    memcpy(room, record, size);
+    uint8_t *buffer = kz_batch_add(batch, term, size);
+    KZ_ASSERT(buffer != NULL);
+    memcpy(buffer, record, size);
 }
 
 uint64_t kz_batch_term(const struct kz_batch *batch, uint32_t i)
@@ -123,7 +124,7 @@ uint64_t kz_batch_end(const struct kz_batch *batch)
     return batch->first_index + batch->count;
 }
 
-/* Adds the next entry of READER to BATCH. */
+/* Validates the next entry in READER and adds it to BATCH. */
 static enum kz_status parse_entry(struct kz_batch *batch, struct kz_reader *reader)
 {
     uint64_t term = kz_read_u64(reader);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Formats a checkpoint as the text that the nodes sign. */
 #include "log/checkpoint.h"
 
 #include "statemachine/base/assert.h"

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the nodes sign of a `checkpoint` entry: a text that anybody can read, and that other
- * programs know as a C2SP tlog-checkpoint.
+/* The text form of a `checkpoint` entry, which is what the nodes sign. It is human-readable and
+ * follows the C2SP tlog-checkpoint format, so that other tools can verify it.
  *
- *   kezek/<the cluster's id, 32 hex>
+ *   kezek/<the cluster's id, 32 hex digits>
  *   <at>
  *   <root, base64>
- *   state <version> <state, 32 hex> <results, 64 hex>
- *   positions <queues> <positions, base64>              only when queues > 0 */
+ *   state <version> <state, 32 hex digits> <results, 64 hex digits>
+ *   positions <queues> <positions, base64>              only if queues > 0
+ */
 #ifndef KZ_LOG_CHECKPOINT_H
 #define KZ_LOG_CHECKPOINT_H
 
@@ -14,10 +15,12 @@
 
 #include <stddef.h>
 
-#define KZ_CHECKPOINT_TEXT_SIZE 384 /* always enough, the closing zero included */
+/* The buffer size that is sufficient for any checkpoint text and its terminating NUL. */
+#define KZ_CHECKPOINT_TEXT_SIZE 384
 
-/* Writes the text of CHECKPOINT of the cluster CLUSTER, each line with a newline, and a closing
- * zero. CAPACITY is at least KZ_CHECKPOINT_TEXT_SIZE. Returns: the size without the zero. */
+/* Writes the text of CHECKPOINT, for the cluster with the id CLUSTER, to OUT. Each line ends with a
+ * newline, and the text is NUL-terminated. CAPACITY must be at least KZ_CHECKPOINT_TEXT_SIZE.
+ * Returns the size of the text without the NUL. */
 size_t kz_checkpoint_text(const uint8_t cluster[static KZ_ID_SIZE],
                           const struct kz_checkpoint_fields *checkpoint, char *out,
                           size_t capacity);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The digest tracker. It keeps the results and the points since the last digest in two arrays, and
+ * hashes the results on demand. */
 #include "log/digests.h"
 
 #include "log/merkle/sha256.h"
@@ -7,19 +9,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define RESULTS_MIN 4096 /* bytes of memory for results that are never given back */
-#define POINT_SIZE  28   /* index 8, version 4, state 16 */
+#define RESULTS_MIN 4096 /* The minimum capacity of the result buffer, in bytes. */
+/* The size of a stored point in bytes: index (8), version (4) and state hash (16). */
+#define POINT_SIZE 28
 
 struct kz_digests {
     uint64_t interval;
-    uint64_t last;  /* index of the last digest */
-    uint64_t noted; /* index of the entry noted last */
+    uint64_t last;  /* The index of the last digest's point. */
+    uint64_t noted; /* The index of the last recorded entry. */
     enum kz_entry_type noted_type;
-    uint64_t moved; /* index of the last accepted `publish` or `morning` */
+    uint64_t moved; /* The index of the last accepted `publish` or `morning`. */
     uint8_t *results;
     size_t capacity;
     uint32_t count;
-    uint8_t points[KZ_DIGEST_POINTS_MAX * POINT_SIZE]; /* in order, as they are saved */
+    /* The points in the order of their indexes, encoded as in a state image. */
+    uint8_t points[KZ_DIGEST_POINTS_MAX * POINT_SIZE];
 };
 
 struct kz_digests *kz_digests_create(uint32_t interval)
@@ -47,9 +51,9 @@ static const uint8_t *point_at(const struct kz_digests *digests, uint32_t i)
     return &digests->points[(size_t)i * POINT_SIZE];
 }
 
-/* ---- Noting ---- */
+/* ---- Recording entries ---- */
 
-/* Makes room for twice COUNT results. */
+/* Resizes the result buffer to hold twice COUNT results, plus RESULTS_MIN. */
 static void resize(struct kz_digests *digests, size_t count)
 {
     digests->capacity = 2 * count + RESULTS_MIN;
@@ -91,7 +95,7 @@ bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting
     return kz_digests_has_moved(digests) || waiting <= KZ_DIGEST_WAITING;
 }
 
-/* Forgets the oldest COUNT points. */
+/* Removes the oldest COUNT points. */
 static void drop_points(struct kz_digests *digests, uint32_t count)
 {
     digests->count -= count;
@@ -110,7 +114,7 @@ void kz_digests_note_point(struct kz_digests *digests, uint32_t version,
     memcpy(point + 12, state, KZ_ID_SIZE);
 }
 
-/* ---- Values ---- */
+/* ---- Computing and checking values ---- */
 
 static struct kz_digest_value value_of(const struct kz_digests *digests, const uint8_t *point)
 {
@@ -128,7 +132,8 @@ bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *o
     return true;
 }
 
-/* Makes AT the last digest's point, and forgets all that no later digest needs. */
+/* Makes AT the last digest's point, and discards the points and results that no later digest
+ * needs. */
 static void move_to(struct kz_digests *digests, uint64_t at)
 {
     KZ_ASSERT(at > digests->last && at <= digests->noted);
@@ -205,7 +210,7 @@ uint32_t kz_digests_points(const struct kz_digests *digests)
     return digests->count;
 }
 
-/* ---- In an image ---- */
+/* ---- Saving and restoring ---- */
 
 void kz_digests_save(const struct kz_digests *digests, uint32_t tag, struct kz_image_writer *writer)
 {

@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which entries a `digest` or `checkpoint` entry may be about, and whether it is right. Nodes write
- * them and auditors check them; both use this. Here both are called digests.
+/* The digest tracker, which determines the entries that a `digest` or `checkpoint` entry may refer
+ * to, and checks the values in such entries. Nodes use it to write them, and auditors to verify
+ * them. In this module, "digest" means an entry of either type.
  *
- * A *point* is an index that is a multiple of the interval, or an accepted `publish` or `morning`.
- * From version 3 of the rules on, when digests are checkpoints, every `barrier` is one and nothing
- * else. A point's value has three parts: the digest of the state after that entry; the version of
- * the rules; the SHA-256 of the results since the previous digest's point, up to this one. Not
- * every point gets a digest entry, but digests come in the order of their points.
+ * A *point* is an entry that a digest may refer to. Before version 3 of the rules, the points are
+ * the entries whose index is a multiple of the interval, and every accepted `publish` or `morning`.
+ * From version 3 on, checkpoints replace `digest` entries, and the points are exactly the `barrier`
+ * entries. Not every point gets a digest, but digests appear in the order of their points.
+ *
+ * The value of a point has three parts: the hash of the state after that entry, the version of the
+ * rules, and the SHA-256 of the results from after the previous digest's point up to this point.
  *
  * Invariants:
- * 1. Entries are noted in the order of their indexes, without a gap.
- * 2. The results of all entries after `last` are kept, a byte each, and the newest points among
- *    them, at most KZ_DIGEST_POINTS_MAX.
- * 3. All of this follows from the entries and the interval alone: it is equal on every node. */
+ * 1. Entries are recorded in the order of their indexes, without gaps.
+ * 2. The tracker keeps one result byte for each entry after the last digest's point, and the newest
+ *    KZ_DIGEST_POINTS_MAX points among those entries.
+ * 3. The tracker's state depends only on the entries and the interval, so it is equal on all
+ *    nodes.
+ */
 #ifndef KZ_LOG_DIGESTS_H
 #define KZ_LOG_DIGESTS_H
 
@@ -23,20 +28,25 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define KZ_RULES_WITH_CHECKPOINTS 3 /* they take the place of digests */
+/* The version of the rules in which `checkpoint` entries replace `digest` entries. */
+#define KZ_RULES_WITH_CHECKPOINTS 3
 
-#define KZ_DIGEST_INTERVAL   100000
-#define KZ_DIGEST_POINTS_MAX 8192  /* more than the clock can have in flight */
-#define KZ_DIGEST_WAITING    10000 /* while at most so many wait, positions are hashed each time */
+#define KZ_DIGEST_INTERVAL 100000
+/* The most points that are kept. This exceeds the number of scheduled entries that can be in
+ * flight. */
+#define KZ_DIGEST_POINTS_MAX 8192
+/* If at most this many applications are waiting, every checkpoint includes their positions. */
+#define KZ_DIGEST_WAITING 10000
 
 struct kz_digests;
 
-/* A point's value. The last three are those of a checkpoint's fields: nodes fill them in, here they
- * stay zero. */
+/* The value of a point. This module leaves `root`, `queues` and `positions` zero; a node fills them
+ * in for a checkpoint. */
 struct kz_digest_value {
     uint64_t at;
-    uint64_t since;   /* the previous digest's point: later results are hashed; 0: none */
-    uint32_t version; /* of the rules */
+    /* The previous digest's point, or 0 if there is none. `results` covers the entries after it. */
+    uint64_t since;
+    uint32_t version; /* The version of the rules. */
     uint8_t state[KZ_ID_SIZE];
     uint8_t results[KZ_HASH_SIZE];
     uint8_t root[KZ_HASH_SIZE];
@@ -46,67 +56,78 @@ struct kz_digest_value {
 
 enum kz_digest_verdict {
     KZ_DIGEST_RIGHT,
-    KZ_DIGEST_WRONG,   /* the replay has another value */
-    KZ_DIGEST_UNKNOWN, /* its index is no point, too old, or not after the previous digest's */
+    KZ_DIGEST_WRONG, /* The replay computed a different value. */
+    /* The claimed index is not a point, is too old, or is not after the previous digest's point. */
+    KZ_DIGEST_UNKNOWN,
 };
 
-struct kz_digests *kz_digests_create(uint32_t interval); /* > 0 */
-void kz_digests_destroy(struct kz_digests *digests);     /* NULL is fine */
+struct kz_digests *kz_digests_create(uint32_t interval); /* INTERVAL must be positive. */
+void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL. */
 
-/* Notes entry INDEX, the next one, which is of TYPE and has RESULT. O(1). */
+/* Records that entry INDEX, which must be the next one, has TYPE and RESULT. O(1). */
 void kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                      enum kz_result result);
 
-/* Returns: whether the entry noted last is a point; after it RULES hold. */
+/* Returns true if the last recorded entry is a point. RULES is the version of the rules in force
+ * after that entry. */
 bool kz_digests_is_point(const struct kz_digests *digests, uint32_t rules);
 
-/* Returns: whether as many entries as the interval came since the last digest's point. */
+/* Returns true if at least one full interval of entries was recorded after the last digest's
+ * point. */
 bool kz_digests_is_due(const struct kz_digests *digests);
 
-/* Returns: whether a `publish` or `morning` was accepted after the last digest's point. */
+/* Returns true if a `publish` or `morning` was accepted after the last digest's point. */
 bool kz_digests_has_moved(const struct kz_digests *digests);
 
-/* Returns: whether a checkpoint of the entry noted last commits to the positions of the WAITING
- * applications. It does if a `publish` or `morning` was accepted after the point of the previous
- * one, and always while few wait. */
+/* Returns true if a checkpoint of the last recorded entry must include the positions. That is the
+ * case if a `publish` or `morning` was accepted after the previous checkpoint's point, or if
+ * WAITING, the number of waiting applications, is at most KZ_DIGEST_WAITING. */
 bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting);
 
-/* Notes that the entry noted last is a point. After it the state has the digest STATE, and the
- * rules of VERSION hold. */
+/* Marks the last recorded entry as a point. VERSION is the version of the rules, and STATE the hash
+ * of the state, after that entry. */
 void kz_digests_note_point(struct kz_digests *digests, uint32_t version,
                            const uint8_t state[static KZ_ID_SIZE]);
 
-/* Gives the newest point, which the next checkpoint is about. Returns: false when there is none
- * since the last one. O(entries since then). */
+/* Computes the value of the newest point, which the next checkpoint refers to. Returns false if
+ * there is no point after the last digest's. O(entries since the last digest's point). */
 bool kz_digests_next(const struct kz_digests *digests, struct kz_digest_value *out_value);
 
-/* Returns: what ENTRY says of the state and the results; at 0: it is no `digest` or `checkpoint`.
- */
+/* Returns the values that a `digest` or `checkpoint` ENTRY claims for the state and the results.
+ * For any other type of entry, `at` is 0. */
 struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
 
-/* Judges a digest entry, which says CLAIMED. Call it before the entry itself is noted. If the
- * claimed index is noted and comes after the previous digest's, it becomes `last`, whatever the
- * verdict. OUT_OWN: the point's value here, unless the verdict is UNKNOWN. O(entries since the last
- * digest). */
+/* Checks the values that a digest entry has CLAIMED. Call this before the digest entry itself is
+ * recorded. If the claimed index has been recorded and is after the previous digest's point, it
+ * becomes the last digest's point, even if the values are wrong.
+ *
+ * OUT_OWN receives the locally computed value of the point, unless the function returns
+ * KZ_DIGEST_UNKNOWN. O(entries since the last digest's point).
+ */
 enum kz_digest_verdict kz_digests_judge(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
                                         struct kz_digest_value *out_own);
 
-/* The first returns whether the two values are of the same point and the same results, and so must
- * be equal; the second, whether they are equal. */
+/* kz_digest_values_match() returns true if A and B refer to the same point and the same range of
+ * results, so that they ought to be equal. kz_digest_values_equal() returns true if they are
+ * equal. */
 bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b);
 bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
 
-uint64_t kz_digests_noted(const struct kz_digests *digests);  /* index of the entry noted last */
-uint64_t kz_digests_last(const struct kz_digests *digests);   /* 0: none yet */
-uint32_t kz_digests_points(const struct kz_digests *digests); /* without a digest */
+/* Returns the index of the last recorded entry. */
+uint64_t kz_digests_noted(const struct kz_digests *digests);
+/* Returns the index of the last digest's point, or 0 if there is no digest yet. */
+uint64_t kz_digests_last(const struct kz_digests *digests);
+/* Returns the number of points after the last digest's point. */
+uint32_t kz_digests_points(const struct kz_digests *digests);
 
-/* Writes the notes to an image, as three blocks of TAG: their counts, the points, the results. */
+/* Writes the tracker to a state image, as three blocks with TAG: the counters, the points and the
+ * results. */
 void kz_digests_save(const struct kz_digests *digests, uint32_t tag,
                      struct kz_image_writer *writer);
 
-/* Reads saved notes into DIGESTS, which is new. Returns: false when the image is damaged; then only
- * destroy DIGESTS. */
+/* Restores a saved tracker into DIGESTS, which must be newly created. Returns false if the image is
+ * corrupted; the caller may then only destroy DIGESTS. */
 bool kz_digests_open(struct kz_digests *digests, uint32_t tag, struct kz_image_reader *reader);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Creates, opens and closes the ledger, and recovers the write-ahead log (WAL) after a crash. */
 #include "log/log.h"
 
 #include "log/files/append_files.h"
@@ -11,7 +12,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#define REHEARSED_SIZE UINT64_C(16384) /* bytes of rows in each table */
+/* The number of bytes that the test write at opening adds to each table. */
+#define TEST_WRITE_SIZE UINT64_C(16384)
 
 uint64_t kz_log_last_index(const struct kz_log *log)
 {
@@ -65,29 +67,32 @@ struct kz_store *kz_log_store(const struct kz_log *log)
     return log->store;
 }
 
-/* Who only reads a ledger may have no better one. */
-static enum kz_status lacks_records(const struct kz_log *log, const char *directory,
-                                    uint64_t reached, struct kz_error *error)
+/* Reports that the WAL has fewer than DURABLE_COUNT records. The user of a read-only program may
+ * have no better copy of the ledger, so the message then explains how to open this one anyway. */
+static enum kz_status report_lost_records(const struct kz_log *log, const char *directory,
+                                          uint64_t durable_count, struct kz_error *error)
 {
-    return kz_error_set(error, KZ_MISMATCH,
-                        "%s/journal lacks what was durable: it ends after %u records, and had "
-                        "%" PRIu64 "%s",
-                        directory, log->journal.count, reached,
-                        log->read_only ? ". If no other ledger is left, delete the file `reached` "
-                                         "beside it, and go on without"
-                                       : "");
+    return kz_error_set(
+        error, KZ_MISMATCH,
+        "%s/journal has lost records that were durable: it ends after %u records, but had "
+        "%" PRIu64 "%s",
+        directory, log->journal.count, durable_count,
+        log->read_only ? ". If no other copy of the ledger is left, delete the file `reached` next "
+                         "to it to continue without them"
+                       : "");
 }
 
-/* Reads what the journal has behind the head. REACHED: how many records are known to be durable. */
-static enum kz_status read_journal(struct kz_log *log, const char *directory, uint64_t reached,
-                                   struct kz_error *error)
+/* Loads the WAL's records that follow the head into the WAL cache. DURABLE_COUNT is the number of
+ * records that are known to have been durable. */
+static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64_t durable_count,
+                               struct kz_error *error)
 {
     struct kz_wal_record record;
     enum kz_status status = kz_wal_open(directory, false, &log->journal, error);
     if (status == KZ_NOT_FOUND) {
         return kz_error_set(error, KZ_CORRUPT,
-                            "%s/journal is missing, which may have the ledger's last entries (put "
-                            "it back, or copy the whole directory)",
+                            "%s/journal is missing, and it may hold the ledger's last entries "
+                            "(restore it, or copy the whole directory)",
                             directory);
     }
     if (status != KZ_OK) return status;
@@ -102,17 +107,19 @@ static enum kz_status read_journal(struct kz_log *log, const char *directory, ui
         if (fits) kz_log_take(log, &write);
         kz_batch_release(record.entries);
         if (!fits)
-            return kz_error_set(error, KZ_CORRUPT, "%s/journal does not fit the ledger", directory);
+            return kz_error_set(error, KZ_CORRUPT, "%s/journal does not match the ledger",
+                                directory);
     }
     if (status != KZ_NOT_FOUND) return status;
-    if (log->journal.count < reached) return lacks_records(log, directory, reached, error);
+    if (log->journal.count < durable_count)
+        return report_lost_records(log, directory, durable_count, error);
     /* A killed process may have left a record that is only in the page cache. A writer is about to
      * treat it as durable, and a full disk can prevent the commit that would make it so. */
     if (log->read_only || log->journal.count == 0) return KZ_OK;
     return kz_wal_file_sync(&log->journal.file, error);
 }
 
-/* Adds advice to the message of a failed read of the journal or the high-water mark. */
+/* Adds advice to the message of a failed read of the WAL or the high-water mark. */
 static enum kz_status refuse_unreadable(struct kz_error *error)
 {
     if (error == NULL) return KZ_IO;
@@ -124,26 +131,26 @@ static enum kz_status refuse_unreadable(struct kz_error *error)
                         reason.text);
 }
 
-/* Adds the journal's records to the ledger, and checks the result against the high-water mark. */
+/* Adds the WAL's records to the ledger, and checks the result against the high-water mark. */
 static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
 {
-    struct kz_reached reached = {0};
+    struct kz_reached mark = {0};
     if (log->read_only && !log->head.is_journaled) return KZ_OK;
 
-    enum kz_status status = kz_reached_read(directory, &reached, error);
-    uint64_t records = reached.transaction == log->transaction ? reached.records : 0;
+    enum kz_status status = kz_reached_read(directory, &mark, error);
+    uint64_t records = mark.transaction == log->transaction ? mark.records : 0;
     if (status == KZ_OK && log->head.is_journaled)
-        status = read_journal(log, directory, records, error);
+        status = read_wal(log, directory, records, error);
     kz_wal_close(&log->journal);
     if (status != KZ_OK) return status == KZ_IO ? refuse_unreadable(error) : status;
-    if (log->read_only || reached.transaction <= log->transaction) return KZ_OK;
+    if (log->read_only || mark.transaction <= log->transaction) return KZ_OK;
     return kz_error_set(error, KZ_MISMATCH,
                         "%s/ledger is an older copy of this node's ledger: it ends with "
                         "transaction %" PRIu64 ", but transaction %" PRIu64 " was durable",
-                        directory, log->transaction, reached.transaction);
+                        directory, log->transaction, mark.transaction);
 }
 
-/* Loads what the getters return. */
+/* Reads and checks the head and the term index, recovers the WAL, and opens the high-water mark. */
 static enum kz_status load(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_transaction transaction;
@@ -162,34 +169,37 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
     return status;
 }
 
-/* Appends rows to TABLE, more than a page of them, and drops them again. */
-static enum kz_status rehearse(struct kz_transaction *transaction, enum kz_store_table_id table)
+/* Appends more than a page of rows to TABLE, and deletes them again. */
+static enum kz_status test_table_write(struct kz_transaction *transaction,
+                                       enum kz_store_table_id table)
 {
-    uint8_t *room;
+    uint8_t *buffer;
     struct kz_row last = {.key = 0, .size = 8};
     enum kz_status status = kz_store_table_last(transaction, table, &last);
     if (status == KZ_NOT_FOUND) status = KZ_OK;
-    for (uint64_t i = 1; i * last.size <= REHEARSED_SIZE && status == KZ_OK; i++)
-        status = kz_store_table_append(transaction, table, last.key + i, last.size, &room);
+    for (uint64_t i = 1; i * last.size <= TEST_WRITE_SIZE && status == KZ_OK; i++)
+        status = kz_store_table_append(transaction, table, last.key + i, last.size, &buffer);
     return status == KZ_OK ? kz_store_table_drop_from(transaction, table, last.key + 1) : status;
 }
 
-/* LMDB trusts the pages that it writes to, so damaged ones can end the process. That must happen
- * here: a node has a child open its ledger first. So this changes the pages that later writes will
- * change, and leaves all rows as they are. A full disk is no damage. */
+/* Performs a test write that modifies the same pages as later writes will, but leaves all rows
+ * unchanged. LMDB trusts the pages that it writes to, so a corrupted page can crash the process.
+ * The test write makes such a crash happen during opening, which a node first tries in a child
+ * process. A full disk is not corruption, so it is not an error here. */
 static enum kz_status try_to_write(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
     enum kz_status status =
-        kz_log_begin_change(log, KZ_STORE_TABLE_END * REHEARSED_SIZE, error, &change);
+        kz_log_begin_change(log, KZ_STORE_TABLE_END * TEST_WRITE_SIZE, error, &change);
     if (status != KZ_OK) return status == KZ_NO_SPACE ? KZ_OK : status;
     for (int table = KZ_STORE_TABLE_ENTRIES; table < KZ_STORE_TABLE_END && status == KZ_OK; table++)
-        status = rehearse(&change.transaction, (enum kz_store_table_id)table);
+        status = test_table_write(&change.transaction, (enum kz_store_table_id)table);
     status = kz_log_end_change(&change, status);
     return status == KZ_NO_SPACE ? KZ_OK : status;
 }
 
-/* Makes an empty ledger, in another place first, so that PATH is there as a whole or not at all. */
+/* Creates an empty ledger. It is built under a temporary name and then renamed, so that PATH is
+ * either complete or absent. */
 static enum kz_status create(const char *directory, const char *path, uint64_t map_size,
                              struct kz_error *error)
 {
@@ -242,7 +252,8 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
 
 enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, struct kz_error *error)
 {
-    enum kz_status status = kz_log_settle(log, error); /* the journal begins anew */
+    /* Opening the WAL erases it, so its records must be in LMDB first. */
+    enum kz_status status = kz_log_settle(log, error);
     if (status == KZ_OK) status = kz_wal_open(directory, true, &log->journal, error);
     if (status == KZ_OK) {
         log->journals = true;
@@ -253,7 +264,7 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, str
     return status;
 }
 
-/* The last commit says that LMDB has all, so that programs without a journal can go on. */
+/* The final commit marks the head as complete, so that the ledger can be opened without the WAL. */
 enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;

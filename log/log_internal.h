@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The log's insides, for its own files: log.c, append.c, read.c, repair.c.
+/* The internal definitions that log.c, append.c, read.c and repair.c share.
  *
- * Invariant: head, history and tail change only after a write is durable. So a write that fails has
- * nothing to take back here. */
+ * Invariant: the head, the term index and the WAL cache change only after a write is durable. A
+ * failed write therefore has nothing to undo in memory.
+ */
 #ifndef KZ_LOG_LOG_INTERNAL_H
 #define KZ_LOG_LOG_INTERNAL_H
 
@@ -13,41 +14,50 @@
 
 struct kz_log {
     struct kz_store *store;
-    struct kz_head head;          /* LMDB's */
-    struct kz_term_index history; /* of LMDB and the tail */
+    struct kz_head head; /* The head as of the last LMDB commit. */
+    /* The terms and memberships of all entries, both in LMDB and in the WAL cache. */
+    struct kz_term_index history;
     struct kz_logger_write journal;
-    struct kz_wal_cache tail; /* what the journal says behind `head` */
+    struct kz_wal_cache tail; /* The entries and results that are in the WAL and not yet in LMDB. */
     struct kz_append_file reached;
-    struct kz_log_warnings warnings; /* since kz_log_take_warnings() */
-    uint64_t transaction;            /* number of the last commit */
+    /* The warnings since the last call of kz_log_take_warnings(). */
+    struct kz_log_warnings warnings;
+    uint64_t transaction; /* The transaction number of the last LMDB commit. */
     uint64_t sync_count;
     bool read_only;
-    bool journals; /* commits say that the journal may have more */
+    /* True if the WAL is enabled. Each commit then marks the head as possibly followed by WAL
+     * records. */
+    bool journals;
     bool poisoned;
-    bool is_full; /* LMDB had no room for the last write: the journal takes no more either */
+    /* True if LMDB had no space for the last write. The WAL then accepts no writes either. */
+    bool is_full;
 };
 
-/* Returns: whether WRITE, which drops nothing, follows what LOG has, and fits into its tail. */
+/* Returns true if WRITE, which must not drop entries, continues LOG without a gap and fits into the
+ * WAL cache. */
 bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write);
 
-/* Adds such a WRITE, which the journal has, to tail and history. */
+/* Adds WRITE to the WAL cache and the term index. WRITE must already be in the WAL, and
+ * kz_log_can_take() must be true for it. */
 void kz_log_take(struct kz_log *log, const struct kz_log_write *write);
 
-/* One write to LMDB. Each one gives it the tail first, and so ends all records of the journal. */
+/* One write transaction on LMDB. Each begins by storing the content of the WAL cache, so its commit
+ * makes all WAL records obsolete. */
 struct kz_log_change {
     struct kz_log *log;
     struct kz_transaction transaction;
-    struct kz_head head; /* as it will be */
+    struct kz_head head; /* The head that the commit will store. */
 };
 
-/* Begins a write of about SIZE bytes, and writes the tail. After an error there is nothing to end.
+/* Begins a write of about SIZE bytes, and stores the content of the WAL cache in it. After an
+ * error, the caller must not call kz_log_end_change().
  * Errors: KZ_POISONED, and those of kz_log_append(). */
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change);
 
-/* Ends the write: commits it when STATUS, of all that was done in it, is KZ_OK; else takes it back.
- * Returns: STATUS, or why the commit failed; that poisons the log, except for KZ_NO_SPACE and
- * KZ_NO_MEMORY. */
+/* Commits the write if STATUS, the outcome of its operations, is KZ_OK, and aborts it otherwise.
+ * Returns STATUS, or the error of the commit. A failed commit poisons the log, unless the error is
+ * KZ_NO_SPACE or KZ_NO_MEMORY. */
 enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status status);
 
 #endif

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What any thread may read of the log. */
+/* The read path of the ledger. Entries and results come from the WAL cache or from LMDB. */
 #include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
-#define HASHED_SIZE ((size_t)256 << 10) /* read at once, to stay in the processor's cache */
+/* The number of bytes that are read at once for hashing, small enough to stay in the CPU cache. */
+#define HASHED_SIZE ((size_t)256 << 10)
 
 enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_max, size_t size_max,
                            struct kz_batch **out_batch, struct kz_error *error)
 {
     KZ_ASSERT(first > 0 && count_max > 0);
-    /* First: what leaves the tail is in LMDB by then. */
+    /* The WAL cache is tried first. An entry leaves the cache only after LMDB has it, so this order
+     * cannot miss an entry that is being moved. */
     *out_batch = kz_wal_cache_read(&log->tail, first, count_max, size_max);
     if (*out_batch != NULL) return KZ_OK;
 

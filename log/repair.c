@@ -1,37 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds which entry, or which block of results, is damaged, and makes it whole again.
+/* Finds corrupted entries and blocks of results in the ledger, and repairs them.
  *
  * Invariants:
- * 1. A damaged row is written over only by one of the same size. Another size means that LMDB's own
- *    pages are damaged. They are not repaired (KZ_CORRUPT): the node has to be replaced.
- * 2. Before a repair is committed, the entry and its neighbours are examined again. A repair that
- *    damages others is taken back. */
+ * 1. A corrupted row is overwritten only by a row of the same size. A different size means that
+ *    LMDB's own pages are corrupted. They are not repaired (KZ_CORRUPT), and the node must be
+ *    replaced.
+ * 2. Before the repair of an entry is committed, the entry and its neighbours are checked again. A
+ *    repair that corrupts other entries is aborted.
+ */
 #include "log/log_internal.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>
 
-#define NEIGHBOURS 64                   /* examined on either side: more than a page holds */
-#define WRITE_SIZE (UINT64_C(64) << 10) /* a repair writes less */
+/* The number of entries that are checked on each side of a repair, which is more than a page
+ * holds. */
+#define NEIGHBOURS 64
+#define WRITE_SIZE (UINT64_C(64) << 10) /* An upper bound on the bytes that one repair writes. */
 
-/* ---- Finding ---- */
+/* ---- Finding corruption ---- */
 
-/* Looks at FIRST … LAST. Returns: KZ_NOT_FOUND when something is not sound; FAULT then names it. */
+/* Checks the entries FIRST … LAST. Returns KZ_NOT_FOUND if a row is corrupted or missing, and then
+ * describes it in FAULT. */
 static enum kz_status examine(struct kz_transaction *transaction, uint64_t first, uint64_t last,
                               bool with_results, struct kz_fault *fault)
 {
     struct kz_head head;
-    struct kz_term_index history = {0};
+    struct kz_term_index term_index = {0};
     enum kz_status status = kz_head_read(transaction, &head);
     if (status != KZ_OK) return status;
 
     if (last > head.last_index) last = head.last_index;
-    status = kz_tables_read_history(transaction, &history);
+    status = kz_tables_read_history(transaction, &term_index);
     for (uint64_t index = first; index <= last && status == KZ_OK; index++) {
-        status = kz_entries_find(transaction, &history, index);
+        status = kz_entries_find(transaction, &term_index, index);
         if (status == KZ_NOT_FOUND) *fault = (struct kz_fault){KZ_DAMAGE_ENTRY, index, 1};
     }
-    kz_term_index_finish(&history);
+    kz_term_index_finish(&term_index);
     if (!with_results) return status;
 
     uint64_t in_blocks = head.applied_index - head.applied_index % KZ_RESULTS_PER_BLOCK;
@@ -63,16 +68,17 @@ enum kz_status kz_log_examine(struct kz_log *log, uint64_t first, uint32_t count
     return KZ_OK;
 }
 
-/* ---- Repairing ---- */
+/* ---- Repairing corruption ---- */
 
 static enum kz_status dropped(const struct kz_log_change *change, uint64_t index)
 {
     return kz_error_set(change->transaction.error, KZ_NOT_FOUND,
-                        "entry %" PRIu64 " was dropped meanwhile", index);
+                        "entry %" PRIu64 " has been dropped in the meantime", index);
 }
 
-/* Counts the sound ones of the entries around INDEX, itself included. */
-static enum kz_status count_sound(struct kz_log_change *change, uint64_t index, uint32_t *out_count)
+/* Counts the intact entries within NEIGHBOURS of INDEX, including INDEX itself. */
+static enum kz_status count_intact(struct kz_log_change *change, uint64_t index,
+                                   uint32_t *out_count)
 {
     uint32_t count = 0;
     uint64_t first = index > NEIGHBOURS ? index - NEIGHBOURS : 1;
@@ -87,23 +93,23 @@ static enum kz_status count_sound(struct kz_log_change *change, uint64_t index, 
 
 static enum kz_status repair_entry(struct kz_log_change *change, const struct kz_batch *entry)
 {
-    const struct kz_term_index *history = &change->log->history;
+    const struct kz_term_index *term_index = &change->log->history;
     uint32_t before = 0;
     uint32_t after = 0;
     uint64_t index = entry->first_index;
-    if (kz_batch_term(entry, 0) != kz_term_index_term(history, index))
+    if (kz_batch_term(entry, 0) != kz_term_index_term(term_index, index))
         return dropped(change, index);
-    enum kz_status status = kz_entries_find(&change->transaction, history, index);
+    enum kz_status status = kz_entries_find(&change->transaction, term_index, index);
     if (status != KZ_NOT_FOUND) return status;
 
-    status = count_sound(change, index, &before);
+    status = count_intact(change, index, &before);
     if (status == KZ_OK) status = kz_entries_restore(&change->transaction, entry);
-    if (status == KZ_OK) status = count_sound(change, index, &after);
-    if (status == KZ_OK) status = kz_entries_find(&change->transaction, history, index);
+    if (status == KZ_OK) status = count_intact(change, index, &after);
+    if (status == KZ_OK) status = kz_entries_find(&change->transaction, term_index, index);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
     if (status == KZ_OK && after > before) return KZ_OK;
     return kz_error_set(change->transaction.error, KZ_CORRUPT,
-                        "entry %" PRIu64 " can not be repaired: the pages around it are damaged",
+                        "entry %" PRIu64 " cannot be repaired: the pages around it are damaged",
                         index);
 }
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds Merkle tiles and entry bundles (C2SP tlog-tiles) from the entries of a ledger. */
 #include "log/tlog_tiles.h"
 
 #include "statemachine/base/assert.h"
@@ -6,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define AT_ONCE 4096 /* leaves */
+#define LEAVES_PER_PASS 4096 /* The number of leaves that are hashed in one pass. */
 
 static enum kz_status read_leaves(void *data, uint64_t first, uint32_t count,
                                   uint8_t (*out)[KZ_LEAF_HASH_SIZE])
@@ -17,10 +18,11 @@ static enum kz_status read_leaves(void *data, uint64_t first, uint32_t count,
 enum kz_status kz_tlog_tiles(struct kz_log *log, uint64_t size, struct kz_tiles **out_tiles,
                              struct kz_error *error)
 {
-    uint8_t leaves[AT_ONCE][KZ_LEAF_HASH_SIZE];
+    uint8_t leaves[LEAVES_PER_PASS][KZ_LEAF_HASH_SIZE];
     struct kz_tiles *tiles = kz_tiles_create(read_leaves, log);
-    for (uint64_t added = 0; added < size; added += AT_ONCE) {
-        uint32_t count = size - added < AT_ONCE ? (uint32_t)(size - added) : AT_ONCE;
+    for (uint64_t added = 0; added < size; added += LEAVES_PER_PASS) {
+        uint32_t count =
+            size - added < LEAVES_PER_PASS ? (uint32_t)(size - added) : LEAVES_PER_PASS;
         enum kz_status status = kz_log_read_leaves(log, added + 1, count, leaves, error);
         if (status != KZ_OK) {
             kz_tiles_destroy(tiles);

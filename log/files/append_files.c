@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The system calls on the write-ahead log's file and on the high-water mark's file. */
 #include "log/files/append_files.h"
 
 #include "log/files/file_io.h"
@@ -11,10 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define REACHED   "reached"
-#define FILE_MODE 0600
-#define FILE_SIZE ((size_t)4 << 20)
-#define ZERO_SIZE ((size_t)64 << 10)
+#define MARK_FILE_NAME "reached"
+#define FILE_MODE      0600
+#define FILE_SIZE      ((size_t)4 << 20)
+#define ZERO_SIZE      ((size_t)64 << 10)
 
 static enum kz_status open_file(struct kz_append_file *file, const char *directory,
                                 const char *name, int flags, struct kz_error *error)
@@ -35,7 +36,7 @@ void kz_append_close(struct kz_append_file *file)
 /* ---- The write-ahead log ---- */
 
 /* Fills FILE with zeros. Space that is only reserved would need a metadata update at its first use.
- * If the whole file does not fit, its space is released. */
+ * If the whole file does not fit on the disk, its space is released. */
 static enum kz_status clear(const struct kz_append_file *file, struct kz_error *error)
 {
     static const uint8_t zeros[ZERO_SIZE];
@@ -52,15 +53,15 @@ static enum kz_status clear(const struct kz_append_file *file, struct kz_error *
 enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
                                 struct kz_error *error)
 {
-    struct stat found = {0};
+    struct stat info = {0};
     enum kz_status status =
         open_file(file, directory, "journal", to_write ? O_RDWR | O_CREAT : O_RDONLY, error);
     if (status == KZ_OK && to_write) status = clear(file, error);
     if (status == KZ_OK && to_write) status = kz_directory_sync(directory, error);
-    if (status == KZ_OK && fstat(file->descriptor, &found) != 0)
+    if (status == KZ_OK && fstat(file->descriptor, &info) != 0)
         status = kz_file_fail("read", file->path, error);
     if (status != KZ_OK) kz_append_close(file);
-    file->size = (size_t)found.st_size;
+    file->size = (size_t)info.st_size;
     return status;
 }
 
@@ -89,39 +90,39 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
 
 /* ---- The high-water mark ---- */
 
-enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
+enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_mark,
                                struct kz_error *error)
 {
     uint8_t content[KZ_CONTENT_SIZE] = {0};
     struct kz_error reason;
-    enum kz_status status = kz_node_file_read(directory, REACHED, content, &reason);
+    enum kz_status status = kz_node_file_read(directory, MARK_FILE_NAME, content, &reason);
     if (status != KZ_OK && status != KZ_NOT_FOUND && status != KZ_CORRUPT)
         return kz_error_set(error, status, "%s", reason.text);
-    *out_reached = (struct kz_reached){kz_get_u64(content), kz_get_u64(content + 8)};
+    *out_mark = (struct kz_reached){kz_get_u64(content), kz_get_u64(content + 8)};
     return KZ_OK;
 }
 
 enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error)
 {
-    return open_file(file, directory, REACHED, O_WRONLY | O_CREAT, error);
+    return open_file(file, directory, MARK_FILE_NAME, O_WRONLY | O_CREAT, error);
 }
 
 enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
-    enum kz_status status = kz_path_join(directory, REACHED, path, error);
+    enum kz_status status = kz_path_join(directory, MARK_FILE_NAME, path, error);
     if (status != KZ_OK || unlink(path) == 0 || errno == ENOENT) return status;
     return kz_file_fail("remove", path, error);
 }
 
-enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached reached,
+enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached mark,
                                struct kz_error *error)
 {
     uint8_t copy[KZ_COPY_SIZE];
     uint8_t content[KZ_CONTENT_SIZE] = {0};
-    kz_put_u64(content, reached.transaction);
-    kz_put_u64(content + 8, reached.records);
-    kz_small_file_encode(REACHED, content, copy);
+    kz_put_u64(content, mark.transaction);
+    kz_put_u64(content + 8, mark.records);
+    kz_small_file_encode(MARK_FILE_NAME, content, copy);
     return kz_file_write_at(file->descriptor, file->path, 0, copy, sizeof copy, error);
 }

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The two files that are written with each append to a ledger. The simulator replaces this module.
+/* I/O on the two files that are written with each append to a ledger. The simulator replaces this
+ * module.
  *
- * DIR/journal holds the write-ahead log. It has a fixed size and is allocated in full when it is
- * opened for writing, so an append changes no metadata and needs one sync.
+ * DIR/journal holds the write-ahead log (WAL). It has a fixed size and is allocated in full when it
+ * is opened for writing, so an append changes no metadata and needs one sync.
  *
  * DIR/reached is the ledger's high-water mark. An older copy of the ledger's file has only valid
  * checksums, yet it lacks entries that this node acknowledged. The number of the last transaction
  * is therefore stored outside the ledger, as the first copy of a small file
- * (log/files/small_file.h). It is written after each transaction and each record, and it is not
- * synced: it may be behind the ledger after a power cut, and it is never ahead. */
+ * (log/files/small_file.h). The mark is written after each transaction and each WAL record, and it
+ * is not synced. It may lag behind the ledger after a power cut, but it is never ahead.
+ */
 #ifndef KZ_FILES_APPEND_FILES_H
 #define KZ_FILES_APPEND_FILES_H
 
@@ -18,16 +20,16 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Either of the two files. */
+/* A handle for the WAL's file or for the high-water mark's file. */
 struct kz_append_file {
-    int descriptor; /* -1: closed */
-    size_t size;    /* of the write-ahead log */
+    int descriptor; /* The file descriptor, or -1 if the file is closed. */
+    size_t size;    /* The file's size in bytes. It is set only for the WAL. */
     char path[KZ_PATH_SIZE];
 };
 
-/* Opens DIRECTORY/journal to read. With TO_WRITE, creates it, or clears the existing one, which may
- * belong to another ledger. FILE stays closed on failure. Errors: KZ_NOT_FOUND, KZ_IO,
- * KZ_NO_SPACE. */
+/* Opens DIRECTORY/journal for reading. With TO_WRITE, opens it for writing and creates it, or
+ * erases the existing file, which may belong to another ledger. FILE stays closed on failure.
+ * Errors: KZ_NOT_FOUND, KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directory, bool to_write,
                                 struct kz_error *error);
 
@@ -38,32 +40,34 @@ enum kz_status kz_wal_file_write(const struct kz_append_file *file, size_t offse
 /* Makes the file durable, including what another process wrote. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_wal_file_sync(const struct kz_append_file *file, struct kz_error *error);
 
-/* Reads SIZE bytes at OFFSET, all of which lie within the file's size. Errors: KZ_IO. */
+/* Reads SIZE bytes at OFFSET. The range must lie within the file. Errors: KZ_IO. */
 enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset, size_t size,
                                 void *out, struct kz_error *error);
 
-/* The content of DIR/reached: 8 bytes each. */
+/* The high-water mark. DIR/reached stores each member in 8 bytes. */
 struct kz_reached {
-    uint64_t transaction; /* LMDB's count */
-    uint64_t records;     /* of the journal, behind it */
+    uint64_t transaction; /* The number of the last LMDB transaction. */
+    uint64_t records;     /* The number of WAL records written after that transaction. */
 };
 
-/* Reads DIRECTORY/reached. A missing or damaged file yields zeros, because a power cut can leave
- * one. Errors: KZ_IO (the file exists and cannot be read), KZ_NEWER. */
-enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
+/* Reads the high-water mark from DIRECTORY/reached. A missing or corrupted file yields zeros,
+ * because a power cut can cause either.
+ * Errors: KZ_IO (the file exists and cannot be read), KZ_NEWER. */
+enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_mark,
                                struct kz_error *error);
 
-/* Opens DIRECTORY/reached to write, or creates it. Errors: KZ_IO, KZ_NO_SPACE. */
+/* Opens DIRECTORY/reached for writing, and creates it if necessary. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error);
 
-/* Removes DIRECTORY/reached, before a new ledger is made there. */
+/* Removes DIRECTORY/reached. Call this before a new ledger is created in DIRECTORY. */
 enum kz_status kz_reached_forget(const char *directory, struct kz_error *error);
 
-/* Records that REACHED is durable. Errors: KZ_IO, KZ_NO_SPACE; the file is then behind. */
-enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached reached,
+/* Writes a new high-water mark, without a sync. Errors: KZ_IO, KZ_NO_SPACE. After an error, the
+ * file lags behind the ledger. */
+enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached mark,
                                struct kz_error *error);
 
-void kz_append_close(struct kz_append_file *file); /* a closed one is fine */
+void kz_append_close(struct kz_append_file *file); /* FILE may already be closed. */
 
 #endif

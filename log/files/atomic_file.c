@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Atomic, durable writing of a whole file. */
+/* Writes a whole file atomically and durably, by way of a temporary file that is then renamed. */
 #include "log/files/atomic_file.h"
 
 #include "log/files/directory.h"
@@ -12,7 +12,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-/* Creates the file TEMPORARY, private to its owner. Returns its descriptor, or -1 with errno. */
+/* Creates the file TEMPORARY, accessible only to its owner. Returns its descriptor, or -1 with
+ * errno set. */
 static int create(char *temporary, const struct kz_atomic_file *file)
 {
     if (!file->is_sole_writer) return mkostemp(temporary, O_CLOEXEC);
@@ -20,7 +21,7 @@ static int create(char *temporary, const struct kz_atomic_file *file)
     return open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 }
 
-/* Sets the attributes of FILE and syncs it. Returns false with errno on failure. */
+/* Applies the owner and the mode of FILE, and syncs it. Returns false with errno set on failure. */
 static bool finish(int descriptor, const struct kz_atomic_file *file)
 {
     const struct stat *owner = file->owner;
@@ -29,14 +30,15 @@ static bool finish(int descriptor, const struct kz_atomic_file *file)
     return fchmod(descriptor, file->mode) == 0 && fsync(descriptor) == 0;
 }
 
-/* Gives TEMPORARY the name PATH. Returns false with errno on failure. */
+/* Gives TEMPORARY the name PATH. Returns false with errno set on failure. */
 static bool publish(const char *temporary, const char *path, const struct kz_atomic_file *file)
 {
     if (!file->create_only) return rename(temporary, path) == 0;
     return (link(temporary, path) == 0 || errno == EEXIST) && unlink(temporary) == 0;
 }
 
-/* A missing directory is not reported as KZ_NOT_FOUND, which callers take for an absent file. */
+/* Reports a failed write. A missing directory becomes KZ_IO, because callers interpret KZ_NOT_FOUND
+ * as a missing file. */
 static enum kz_status fail(const char *path, struct kz_error *error)
 {
     enum kz_status status = kz_file_fail("write", path, error);

@@ -17,16 +17,18 @@
 struct kz_atomic_file {
     const void *bytes;
     size_t size;
-    mode_t mode;              /* the permissions; the umask does not apply */
-    const struct stat *owner; /* if not NULL, the file gets this user and group */
-    bool create_only;         /* an existing file is kept, and that is not an error */
-    /* No other process writes this file at the same time. The temporary file is then PATH.new, so
-     * the next write removes what a crash left behind. Otherwise it has a random name. */
+    mode_t mode;              /* The file's permissions. The umask does not apply. */
+    const struct stat *owner; /* If not NULL, the file gets this user and group. */
+    bool create_only;         /* If true, an existing file is kept, and that is not an error. */
+    /* True if no other process writes this file at the same time. The temporary file is then
+     * PATH.new, so the next write removes what a crash left behind. Otherwise it has a random
+     * name. */
     bool is_sole_writer;
 };
 
 /* Writes FILE to PATH. After an error PATH is unchanged, unless only the sync of the directory
- * failed: then PATH is the new file, but a power cut may undo that. Errors: KZ_IO, KZ_NO_SPACE. */
+ * failed. In that case PATH is the new file, but a power cut may undo the change.
+ * Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_atomic_file_write(const char *path, const struct kz_atomic_file *file,
                                     struct kz_error *error);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Paths, directory locks and durable changes to directories, implemented with POSIX calls. */
 #include "log/files/directory.h"
 
 #include <errno.h>
@@ -38,7 +39,7 @@ enum kz_status kz_path_join(const char *directory, const char *name,
     return kz_error_set(error, KZ_IO, "the path %.64s… is too long: use a shorter one", directory);
 }
 
-/* Calls SYNC_CALL for FILE, the result of opening PATH, and closes it. */
+/* Calls SYNC_CALL on FILE and closes it. FILE is the result of opening PATH, and may be -1. */
 static enum kz_status sync_and_close(int file, int (*sync_call)(int), const char *path,
                                      struct kz_error *error)
 {
@@ -73,12 +74,13 @@ enum kz_status kz_directory_make(const char *path, struct kz_error *error)
     char parent[KZ_PATH_SIZE];
     if (mkdir(path, DIRECTORY_MODE) != 0) {
         if (errno == EEXIST) return KZ_OK;
-        return kz_error_set(error, KZ_IO, "cannot make %s: %s; is the path right?", path,
+        return kz_error_set(error, KZ_IO, "cannot create %s: %s; check the path", path,
                             strerror(errno));
     }
     enum kz_status status = kz_path_join(path, "..", parent, error);
     if (status == KZ_OK) status = kz_directory_sync_entry(parent, path, error);
-    if (status != KZ_OK) (void)rmdir(path); /* the next attempt would take it for durable */
+    /* Otherwise the next attempt would find the directory and assume that it is durable. */
+    if (status != KZ_OK) (void)rmdir(path);
     return status;
 }
 
@@ -100,7 +102,7 @@ enum kz_status kz_directory_next(DIR *directory, const char *path, const char **
 enum kz_status kz_directory_make_empty(const char *path, struct kz_error *error)
 {
     if (mkdir(path, DIRECTORY_MODE) == 0) return KZ_OK;
-    if (errno != EEXIST) return kz_file_fail("make", path, error);
+    if (errno != EEXIST) return kz_file_fail("create", path, error);
 
     DIR *directory = opendir(path);
     if (directory == NULL) return kz_file_fail("open", path, error);
@@ -121,22 +123,22 @@ static enum kz_status locked_by_another(int file, const char *directory, struct 
     ssize_t size = pread(file, text, sizeof text - 1, 0);
     long process = size > 0 ? strtol(text, NULL, 10) : 0;
     return kz_error_set(error, KZ_LOCKED,
-                        "%s is in use by process %ld: stop it, or give another directory",
-                        directory, process);
+                        "%s is in use by process %ld: stop it, or use another directory", directory,
+                        process);
 }
 
-/* Writes this process's id into the lock file, for the message above. */
-static void sign(int file)
+/* Writes this process's id into the lock file, so that locked_by_another() can report it. */
+static void write_pid(int file)
 {
     char text[PID_TEXT_SIZE];
     int size = snprintf(text, sizeof text, "%ld\n", (long)getpid());
     if (ftruncate(file, 0) != 0 || pwrite(file, text, (size_t)size, 0) != size) {
-        /* The lock holds without the id too. */
+        /* The failure is ignored, because the lock works without the id. */
     }
 }
 
-/* Opens the lock file. A reader may hold one that it can not write. Returns: a descriptor, or -1
- * with errno; EROFS: nothing can be written here, and there is no lock file. */
+/* Opens the lock file. A reader may also lock a file that it cannot write to. Returns a descriptor,
+ * or -1 with errno set. EROFS means that there is no lock file and that none can be created. */
 static int open_lock(const char *path, bool is_reader)
 {
     int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
@@ -166,7 +168,7 @@ enum kz_status kz_directory_lock(const char *directory, bool create, int *out_lo
         (void)close(file);
         return status;
     }
-    sign(file);
+    write_pid(file);
     *out_lock = file;
     return KZ_OK;
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loops around pread() and pwrite() that continue after a signal or a short transfer. */
 #include "log/files/file_io.h"
 
 #include "log/files/directory.h"

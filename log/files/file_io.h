@@ -9,8 +9,8 @@
 
 #include <stddef.h>
 
-/* Reads SIZE bytes at OFFSET to OUT. OUT_SIZE is less than SIZE only if the file ends earlier.
- * Errors: KZ_IO. */
+/* Reads SIZE bytes at OFFSET into OUT. OUT_SIZE receives the number of bytes read, which is less
+ * than SIZE only if the file ends earlier. Errors: KZ_IO. */
 enum kz_status kz_file_read_at(int file, const char *path, size_t offset, size_t size, void *out,
                                size_t *out_size, struct kz_error *error);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Lists, reads, creates and removes the files of state images in DIR/state. */
 #include "log/files/image_files.h"
 
 #include "log/files/directory.h"
@@ -19,7 +20,7 @@
 #define FILE_MODE      0600
 #define DIRECTORY_MODE 0700
 
-/* ---- Names ---- */
+/* ---- File names ---- */
 
 static void path_of(const char *directory, const char *name, char out_path[static KZ_PATH_SIZE])
 {
@@ -31,7 +32,7 @@ static void path_of_image(const char *directory, uint64_t index, char out_path[s
     (void)snprintf(out_path, KZ_PATH_SIZE, "%s/state/" PREFIX "%" PRIu64, directory, index);
 }
 
-/* Returns: the index in an image's file name; 0 for any other name. */
+/* Returns the entry index in an image's file name, or 0 if NAME is not the name of an image. */
 static uint64_t index_of(const char *name)
 {
     char *end = NULL;
@@ -83,7 +84,8 @@ static enum kz_status read_file(int file, const char *path, struct kz_arena *are
     if (state.st_size <= 0) return kz_error_set(error, KZ_CORRUPT, "it is damaged");
     size_t size = (size_t)state.st_size;
     uint8_t *area = kz_arena_map(arena, size);
-    if (area == NULL) return kz_error_set(error, KZ_NO_MEMORY, "there is no memory for it");
+    if (area == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "there is not enough memory to load it");
     for (size_t done = 0; done < size;) {
         ssize_t got = read(file, area + done, size - done < READ_SIZE ? size - done : READ_SIZE);
         if (got < 0 && errno == EINTR) continue;
@@ -109,11 +111,12 @@ enum kz_status kz_state_files_read(const char *directory, uint64_t index, struct
 
 /* ---- Saving ---- */
 
-bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t room)
+bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t reserve)
 {
     struct statvfs disk;
-    if (statvfs(directory, &disk) != 0) return true; /* writing will tell */
-    return (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * size + room;
+    /* If the free space is unknown, the write itself will report a full disk. */
+    if (statvfs(directory, &disk) != 0) return true;
+    return (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * size + reserve;
 }
 
 enum kz_status kz_state_files_create(const char *directory, int *out_file, struct kz_error *error)
@@ -122,7 +125,7 @@ enum kz_status kz_state_files_create(const char *directory, int *out_file, struc
 
     path_of(directory, "", path);
     if (mkdir(path, DIRECTORY_MODE) != 0 && errno != EEXIST)
-        return kz_file_fail("make", path, error);
+        return kz_file_fail("create", path, error);
     path_of(directory, "new", path);
     int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
     if (file < 0) return kz_file_fail("create", path, error);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads and writes small files, overwriting their two copies one after the other so that one of
+ * them is always intact. */
 #include "log/files/node_files.h"
 
 #include "log/files/atomic_file.h"
@@ -12,7 +14,8 @@
 
 #define FILE_MODE 0600
 
-/* Reads the open FILE; what it lacks of its size is zeros, which are no copy. */
+/* Reads the open FILE into OUT. A short file is padded with zeros, which never form a valid
+ * copy. */
 static enum kz_status read_bytes(int file, const char *path, uint8_t out[static KZ_SMALL_FILE_SIZE],
                                  struct kz_error *error)
 {
@@ -46,7 +49,7 @@ enum kz_status kz_node_file_read(const char *directory, const char *name,
     return KZ_OK;
 }
 
-/* Writes COPY in the place WHICH, 0 or 1, and waits until it is durable. */
+/* Writes COPY to the slot WHICH, 0 or 1, and waits until it is durable. */
 static enum kz_status write_copy(int file, const char *path, int which,
                                  const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
 {
@@ -63,7 +66,7 @@ static enum kz_status write_both(int file, const char *path,
     return status == KZ_OK ? write_copy(file, path, 1, copy, error) : status;
 }
 
-/* Creates the file at PATH with COPY in both places. */
+/* Creates the file at PATH with COPY in both slots. */
 static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY_SIZE],
                              struct kz_error *error)
 {
@@ -75,9 +78,9 @@ static enum kz_status create(const char *path, const uint8_t copy[static KZ_COPY
     return kz_atomic_file_write(path, &file, error);
 }
 
-/* Writes COPY over both copies of the open FILE, which holds OLD. An earlier write may have been
- * interrupted between the two: then only the first is whole, and it is saved in the second place
- * before it is overwritten. */
+/* Writes COPY over both copies of the open FILE, whose current bytes are OLD. If an earlier write
+ * was interrupted, only the first copy may be intact. It is then saved to the second slot before it
+ * is overwritten. */
 static enum kz_status rewrite(int file, const char *path, const char *name,
                               const uint8_t old[static KZ_SMALL_FILE_SIZE],
                               const uint8_t copy[static KZ_COPY_SIZE], struct kz_error *error)
@@ -107,8 +110,9 @@ enum kz_status kz_node_file_write(const char *directory, const char *name,
 
     status = read_bytes(file, path, old, error);
     if (status == KZ_OK) {
-        bool is_whole = kz_small_file_decode(name, old, &old_content) == KZ_OK;
-        status = is_whole ? rewrite(file, path, name, old, copy, error) : create(path, copy, error);
+        bool is_intact = kz_small_file_decode(name, old, &old_content) == KZ_OK;
+        status =
+            is_intact ? rewrite(file, path, name, old, copy, error) : create(path, copy, error);
     }
     (void)close(file);
     return status;

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads and writes the small files of a node (log/files/small_file.h), and above all DIR/identity:
- * who the node is, and what it promised in its present term. Both stand in one file, so that
- * neither is ever without the other. If the file is missing or damaged, a node does not open the
- * ledger beside it: it might vote twice in one term.
+/* Durable reading and writing of a node's small files (log/files/small_file.h), mainly
+ * DIR/identity.
  *
- * A file is rewritten in place, so a full disk can not refuse the write.
+ * DIR/identity holds the node's identity and its current term and vote (Raft thesis, section 3.8).
+ * They share one file, so that neither can exist without the other. If the file is missing or
+ * corrupted, the node does not open the ledger next to it, because it might vote twice in one term.
+ *
+ * A file is overwritten in place, so that the write needs no free space.
  *
  * Invariants:
- * 1. The first copy is written and durable before the second one is touched. So the first is the
- *    newer one, if it is whole.
- * 2. Between writes both copies are equal: damage to one of them loses nothing. */
+ * 1. The first copy is durable before the second one is written. If the first copy is intact, it is
+ *    therefore the newest.
+ * 2. Between writes both copies are equal, so corruption of one of them loses nothing.
+ */
 #ifndef KZ_FILES_NODE_FILES_H
 #define KZ_FILES_NODE_FILES_H
 
@@ -21,14 +24,14 @@ enum kz_status kz_node_file_read(const char *directory, const char *name,
                                  uint8_t out_content[static KZ_CONTENT_SIZE],
                                  struct kz_error *error);
 
-/* Makes CONTENT the durable content of DIRECTORY/NAME. After a crash, or an error, the file holds
- * the old or the new content. Errors: KZ_IO; KZ_NO_SPACE only when there is no file yet, or a
- * damaged one. */
+/* Writes CONTENT durably to DIRECTORY/NAME. After a crash or an error, the file holds either the
+ * old or the new content.
+ * Errors: KZ_IO, KZ_NO_SPACE (only if the file is missing or corrupted and must be created). */
 enum kz_status kz_node_file_write(const char *directory, const char *name,
                                   const uint8_t content[static KZ_CONTENT_SIZE],
                                   struct kz_error *error);
 
-/* The same for DIRECTORY/identity. Errors: as above. */
+/* These read and write DIRECTORY/identity. Their errors are those of the two functions above. */
 enum kz_status kz_identity_read(const char *directory, struct kz_identity *out_identity,
                                 struct kz_vote *out_vote, struct kz_error *error);
 enum kz_status kz_identity_write(const char *directory, const struct kz_identity *identity,

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes and validates the copies of a small file, and the content of the identity file. */
 #include "log/files/small_file.h"
 
 #include "statemachine/base/assert.h"
@@ -78,7 +79,7 @@ void kz_identity_encode(const struct kz_identity *identity, const struct kz_vote
 bool kz_identity_decode(const uint8_t content[static KZ_CONTENT_SIZE],
                         struct kz_identity *out_identity, struct kz_vote *out_vote)
 {
-    uint8_t again[KZ_CONTENT_SIZE];
+    uint8_t reencoded[KZ_CONTENT_SIZE];
     uint64_t peer_count = kz_get_u64(content + 56);
     if (peer_count > KZ_MEMBERS_MAX) return false;
 
@@ -94,8 +95,8 @@ bool kz_identity_decode(const uint8_t content[static KZ_CONTENT_SIZE],
         memcpy(identity.peers[i].key, content + KEYS_OFFSET + i * KZ_PUBLIC_KEY_SIZE,
                KZ_PUBLIC_KEY_SIZE);
     }
-    kz_identity_encode(&identity, &vote, again);
-    if (memcmp(again, content, sizeof again) != 0) return false;
+    kz_identity_encode(&identity, &vote, reencoded);
+    if (memcmp(reencoded, content, sizeof reencoded) != 0) return false;
     *out_identity = identity;
     *out_vote = vote;
     return true;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reopens closed standard streams at the start of a program, and checks standard output at its
+ * end. */
 #include "log/files/standard_streams.h"
 
 #include <errno.h>
@@ -12,8 +14,8 @@ void kz_streams_hold(void)
 {
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
         if (fcntl(stream, F_GETFD) >= 0) continue;
-        /* open() gives the lowest free number. The stream stays open after an exec(), since a child
-         * needs it too. */
+        /* open() returns the lowest free descriptor. O_CLOEXEC is not set, because a child process
+         * needs the stream too. */
         if (open("/dev/null", O_RDWR) != stream) _exit(EXIT_FAILURE);
     }
 }
@@ -22,7 +24,7 @@ int kz_streams_finish(const char *program, int code)
 {
     errno = 0;
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return code;
-    int reason = errno; /* 0 when it was an earlier part */
+    int reason = errno; /* This is 0 if an earlier write failed, rather than the flush. */
     (void)fprintf(stderr, "%s: cannot write to standard output%s%s\n", program,
                   reason == 0 ? "" : ": ", reason == 0 ? "" : strerror(reason));
     return code == 0 ? EXIT_FAILURE : code;

@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The standard streams of a program that opens ledgers: its main() begins and ends with these.
+/* Safeguards for the standard streams. The main() of each program that opens ledgers calls one of
+ * these functions first and the other last.
  *
- * Where a parent left a stream closed, the next file that is opened gets its number, and a message
- * that is written to the stream goes into that file, which may be the ledger's. */
+ * If the parent process left a standard stream closed, the next file that is opened gets its
+ * descriptor. Output to that stream would then overwrite the file, which may be the ledger.
+ */
 #ifndef KZ_FILES_STANDARD_STREAMS_H
 #define KZ_FILES_STANDARD_STREAMS_H
 
-/* Opens /dev/null for each of standard input, output and error that is closed. To be called before
- * anything else is opened. Ends the process with 1 when it can not. */
+/* Opens /dev/null in place of standard input, output or error if it is closed. Call this before any
+ * other file is opened. The process exits with 1 if it fails. */
 void kz_streams_hold(void);
 
-/* Writes what is left of standard output. When not all could be written (a full disk, say), the
- * reader would take a part for the whole: then it says so on standard error, as PROGRAM. Returns:
- * the exit code, which is CODE, or 1 in the place of 0. */
+/* Flushes standard output, and returns the exit code. If some output was lost, for example on a
+ * full disk, its reader could mistake the rest for the whole. The function then prints an error in
+ * the name of PROGRAM, and returns 1 if CODE is 0. In all other cases it returns CODE. */
 int kz_streams_finish(const char *program, int code);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes, decodes and validates the ledger's head row. */
 #include "log/ledger/head.h"
 
 #include "statemachine/base/assert.h"
@@ -13,14 +14,14 @@
 
 static const uint8_t magic[MAGIC_SIZE] = "KZLEDGER";
 
-/* Returns: how many results HEAD holds. */
+/* Returns the number of results that HEAD holds. */
 static size_t result_count(const struct kz_head *head)
 {
     return head->applied_index % KZ_RESULTS_PER_BLOCK;
 }
 
-/* Decodes ROW, whose magic and version are right. Returns: false when it is damaged, or was not
- * written by TRANSACTION. */
+/* Decodes ROW, whose magic number and version have been checked. Returns false if the row is
+ * corrupted or was not written by the transaction with the number TRANSACTION. */
 static bool decode(const struct kz_row *row, uint64_t transaction, struct kz_head *out_head)
 {
     if (row->size < FIELDS_SIZE + CHECKSUM_SIZE || row->size > ROW_SIZE_MAX) return false;
@@ -52,13 +53,14 @@ enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *
     }
     if (status != KZ_OK) return status;
     if (memcmp(row.bytes, magic, MAGIC_SIZE) != 0) {
-        return kz_error_set(error, KZ_MALFORMED, "the ledger's head has another magic");
+        return kz_error_set(error, KZ_MALFORMED, "the ledger's head has the wrong magic number");
     }
     uint32_t version = kz_get_u32(row.bytes + MAGIC_SIZE);
     if (version > KZ_JOURNALED_VERSION) {
-        return kz_error_set(error, KZ_NEWER,
-                            "the ledger has format version %u; this program knows up to %u",
-                            version, KZ_JOURNALED_VERSION);
+        return kz_error_set(
+            error, KZ_NEWER,
+            "the ledger has format version %u; this program supports versions up to %u", version,
+            KZ_JOURNALED_VERSION);
     }
     if (version < KZ_LEDGER_VERSION ||
         !decode(&row, kz_transaction_number(transaction), out_head)) {

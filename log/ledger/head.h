@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The head: one row that says what the tables must hold. Each transaction writes it. So a table
- * that lost rows is found when the ledger is opened.
+/* The head of the ledger: a single row that states what the tables must contain. Every transaction
+ * writes it, so a table that has lost rows is detected when the ledger is opened.
  *
  *   OFFSET SIZE FIELD
  *        0    8 "KZLEDGER"
- *        8    4 format version: 2; 3 while a journal (log/ledger/wal.h) may have more
+ *        8    4 format version: 2, or 3 while the WAL (log/ledger/wal.h) may hold later writes
  *       12    4 zero
  *       16    8 last index
  *       24    8 last term
  *       32    8 applied index
  *       40    8 number of term runs
  *       48    8 number of memberships
- *       56    8 LMDB's number of the transaction that wrote this head
+ *       56    8 number of the LMDB transaction that wrote this head
  *       64    n the last n results, n = applied index mod 1,024 (log/ledger/tables.h)
- *     64+n    8 XXH3-64 of all before
+ *     64+n    8 XXH3-64 of all preceding bytes
  *
- * If that number is not the last transaction's, the head is of an older state of the ledger. */
+ * If the stored transaction number is not that of LMDB's last transaction, the head belongs to an
+ * older state of the ledger and counts as corrupted.
+ */
 #ifndef KZ_LEDGER_HEAD_H
 #define KZ_LEDGER_HEAD_H
 
@@ -33,12 +35,14 @@ struct kz_head {
     uint64_t applied_index;
     uint64_t run_count;
     uint64_t membership_count;
-    uint8_t results[KZ_RESULTS_PER_BLOCK]; /* those that are in no block yet */
-    uint64_t checksum;                     /* of the row, as it was read or written */
+    uint8_t results[KZ_RESULTS_PER_BLOCK]; /* The latest results, which do not fill a block yet. */
+    /* The checksum of the row, as it was last read or written. */
+    uint64_t checksum;
     bool is_journaled;
 };
 
-/* Errors: KZ_MALFORMED (no head), KZ_NEWER, KZ_CORRUPT, KZ_IO. */
+/* Reads and validates the head. Errors: KZ_MALFORMED (there is no head), KZ_NEWER, KZ_CORRUPT,
+ * KZ_IO. */
 enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *out_head);
 enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head *head);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads, writes and verifies the rows of the ledger's tables: entries, results, term runs and
+ * memberships. */
 #include "log/ledger/tables.h"
 
 #include "statemachine/base/assert.h"
@@ -10,9 +12,11 @@
 
 #define CHECKSUM_SIZE 8
 #define TERM_SIZE     8
-#define HEADER_SIZE   (CHECKSUM_SIZE + TERM_SIZE) /* of an entry's row */
+/* The number of bytes that precede the record in an entry's row. */
+#define HEADER_SIZE (CHECKSUM_SIZE + TERM_SIZE)
 
-#define ENTRY_SIZE_MIN ((size_t)KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) /* in a batch */
+/* The smallest and the largest size of an entry in a batch. */
+#define ENTRY_SIZE_MIN ((size_t)KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE)
 #define ENTRY_SIZE_MAX ((size_t)KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX)
 #define READ_SIZE_MAX  ((size_t)64 << 20)
 
@@ -27,14 +31,16 @@ static enum kz_status past_the_end(const struct kz_transaction *transaction, uin
                                    uint64_t last)
 {
     return kz_error_set(transaction->error, KZ_NOT_FOUND,
-                        "entry %" PRIu64 " is not there: the last one is %" PRIu64, index, last);
+                        "entry %" PRIu64 " does not exist: the last entry is %" PRIu64, index,
+                        last);
 }
 
-/* ---- Rows that end with their checksum: blocks, runs, memberships ---- */
+/* ---- Rows that end with a checksum: blocks, runs and memberships ---- */
 
-static enum kz_status write_summed(struct kz_transaction *transaction, enum kz_store_table_id table,
-                                   uint64_t key, const uint8_t *bytes, size_t size,
-                                   kz_store_table_put *put)
+static enum kz_status write_with_checksum(struct kz_transaction *transaction,
+                                          enum kz_store_table_id table, uint64_t key,
+                                          const uint8_t *bytes, size_t size,
+                                          kz_store_table_put *put)
 {
     uint8_t *row = NULL;
     enum kz_status status = put(transaction, table, key, size + CHECKSUM_SIZE, &row);
@@ -44,8 +50,8 @@ static enum kz_status write_summed(struct kz_transaction *transaction, enum kz_s
     return KZ_OK;
 }
 
-/* Returns: whether ROW is SIZE bytes and their checksum. */
-static bool is_summed(const struct kz_row *row, size_t size)
+/* Returns true if ROW consists of SIZE bytes followed by their correct checksum. */
+static bool has_valid_checksum(const struct kz_row *row, size_t size)
 {
     return row->size == size + CHECKSUM_SIZE &&
            kz_hash64(row->bytes, size, row->key) == kz_get_u64(row->bytes + size);
@@ -53,39 +59,39 @@ static bool is_summed(const struct kz_row *row, size_t size)
 
 /* ---- All tables ---- */
 
-/* Returns: whether ROW is a run that can follow those of HISTORY. */
-static bool is_next_run(const struct kz_term_index *history, const struct kz_row *row)
+/* Returns true if ROW is a valid term run that can follow the runs in TERM_INDEX. */
+static bool is_next_run(const struct kz_term_index *term_index, const struct kz_row *row)
 {
-    if (!is_summed(row, TERM_SIZE)) return false;
-    if (history->run_count == 0) return row->key == 1 && kz_get_u64(row->bytes) > 0;
-    const struct kz_term_run *last = &history->runs[history->run_count - 1];
+    if (!has_valid_checksum(row, TERM_SIZE)) return false;
+    if (term_index->run_count == 0) return row->key == 1 && kz_get_u64(row->bytes) > 0;
+    const struct kz_term_run *last = &term_index->runs[term_index->run_count - 1];
     return row->key > last->first_index && kz_get_u64(row->bytes) > last->term;
 }
 
 enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
-                                      struct kz_term_index *history)
+                                      struct kz_term_index *term_index)
 {
     struct kz_row row;
     enum kz_status status = kz_store_table_first(transaction, KZ_STORE_TABLE_RUNS, &row);
     for (; status == KZ_OK; status = kz_store_table_next(transaction, KZ_STORE_TABLE_RUNS, &row)) {
-        if (!is_next_run(history, &row))
-            return damaged(transaction, row.key, "its row in the table of runs");
-        kz_term_index_add_run(history, row.key, kz_get_u64(row.bytes));
+        if (!is_next_run(term_index, &row))
+            return damaged(transaction, row.key, "its row in the table of runs is invalid");
+        kz_term_index_add_run(term_index, row.key, kz_get_u64(row.bytes));
     }
     if (status != KZ_NOT_FOUND) return status;
 
     status = kz_store_table_first(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row);
     for (; status == KZ_OK;
          status = kz_store_table_next(transaction, KZ_STORE_TABLE_MEMBERSHIPS, &row)) {
-        if (!is_summed(&row, 0))
-            return damaged(transaction, row.key, "its row in the table of memberships");
-        kz_term_index_add_membership(history, row.key);
+        if (!has_valid_checksum(&row, 0))
+            return damaged(transaction, row.key, "its row in the table of memberships is invalid");
+        kz_term_index_add_membership(term_index, row.key);
     }
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
-                               const struct kz_term_index *history)
+                               const struct kz_term_index *term_index)
 {
     struct kz_row row = {.key = 0};
     enum kz_status status = kz_store_table_last(transaction, KZ_STORE_TABLE_ENTRIES, &row);
@@ -97,18 +103,18 @@ enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct 
 
     if (last_index != head->last_index) {
         return kz_error_set(transaction->error, KZ_CORRUPT,
-                            "the ledger ends at entry %" PRIu64 " and its head says %" PRIu64,
+                            "the ledger ends at entry %" PRIu64 ", but its head says %" PRIu64,
                             last_index, head->last_index);
     }
     if (last_result != head->applied_index - head->applied_index % KZ_RESULTS_PER_BLOCK) {
         return kz_error_set(transaction->error, KZ_CORRUPT,
                             "the ledger has results up to %" PRIu64
-                            " in blocks, and its head says %" PRIu64 " in all",
+                            " in blocks, but its head says %" PRIu64 " in total",
                             last_result, head->applied_index);
     }
-    if (history->run_count != head->run_count ||
-        history->membership_count != head->membership_count ||
-        kz_term_index_term(history, last_index) != head->last_term) {
+    if (term_index->run_count != head->run_count ||
+        term_index->membership_count != head->membership_count ||
+        kz_term_index_term(term_index, last_index) != head->last_term) {
         return kz_error_set(transaction->error, KZ_CORRUPT,
                             "the ledger's terms or memberships differ from its head");
     }
@@ -122,7 +128,7 @@ static uint64_t checksum(uint64_t index, const uint8_t *row, size_t size)
     return kz_hash64(row + CHECKSUM_SIZE, size - CHECKSUM_SIZE, index);
 }
 
-/* Writes entry I of BATCH into the row that PUT makes. */
+/* Writes entry I of BATCH into a row that PUT allocates. */
 static enum kz_status write_row(struct kz_transaction *transaction, const struct kz_batch *batch,
                                 uint32_t i, kz_store_table_put *put)
 {
@@ -141,13 +147,14 @@ static enum kz_status write_row(struct kz_transaction *transaction, const struct
     return KZ_OK;
 }
 
-/* Returns: what is wrong with ROW, found where entry INDEX should be; NULL when it is whole. */
+/* Validates ROW as the row of entry INDEX. Returns a description of the fault, or NULL if the row
+ * is intact. */
 static const char *find_fault(const struct kz_row *row, uint64_t index)
 {
     if (row->key != index) return "it is missing";
     if (row->size < HEADER_SIZE + KZ_RECORD_HEADER_SIZE ||
         row->size > HEADER_SIZE + KZ_RECORD_SIZE_MAX)
-        return "its size";
+        return "its size is invalid";
     if (checksum(index, row->bytes, row->size) != kz_get_u64(row->bytes))
         return "its checksum differs";
     return kz_get_u64(row->bytes + CHECKSUM_SIZE) == 0 ? "it has no term" : NULL;
@@ -169,23 +176,23 @@ enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_h
             kz_put_u64(run, term);
             head->last_term = term;
             head->run_count++;
-            status = write_summed(transaction, KZ_STORE_TABLE_RUNS, index, run, TERM_SIZE,
-                                  kz_store_table_append);
+            status = write_with_checksum(transaction, KZ_STORE_TABLE_RUNS, index, run, TERM_SIZE,
+                                         kz_store_table_append);
         }
         if (status == KZ_OK && kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP) {
             head->membership_count++;
-            status = write_summed(transaction, KZ_STORE_TABLE_MEMBERSHIPS, index, NULL, 0,
-                                  kz_store_table_append);
+            status = write_with_checksum(transaction, KZ_STORE_TABLE_MEMBERSHIPS, index, NULL, 0,
+                                         kz_store_table_append);
         }
     }
     return status;
 }
 
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
-                                    const struct kz_term_index *history, uint64_t index)
+                                    const struct kz_term_index *term_index, uint64_t index)
 {
     KZ_ASSERT(index > head->applied_index && index <= head->last_index);
-    struct kz_term_index kept = *history;
+    struct kz_term_index kept = *term_index;
     kz_term_index_drop_from(&kept, index);
     head->last_index = index - 1;
     head->last_term = kz_term_index_term(&kept, index - 1);
@@ -199,8 +206,9 @@ enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct k
     return status;
 }
 
-/* Finds the whole row of INDEX. FOLLOWS: the row found last is the one before. A row between the
- * two has a damaged key, and is skipped. */
+/* Finds and validates the row of entry INDEX. If FOLLOWS is true, the cursor is on the previous
+ * entry's row, and the next row is tried first. A row between the two has a corrupted key and is
+ * skipped. */
 static enum kz_status find_row(struct kz_transaction *transaction, uint64_t index, bool follows,
                                struct kz_row *out_row)
 {
@@ -209,13 +217,14 @@ static enum kz_status find_row(struct kz_transaction *transaction, uint64_t inde
     if (status == KZ_NOT_FOUND || (status == KZ_OK && out_row->key != index))
         status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, out_row);
     if (status == KZ_NOT_FOUND) return damaged(transaction, index, "it is missing");
-    if (status == KZ_CORRUPT) return damaged(transaction, index, "its page can not be read");
+    if (status == KZ_CORRUPT) return damaged(transaction, index, "its page cannot be read");
     if (status != KZ_OK) return status;
     const char *fault = find_fault(out_row, index);
     return fault == NULL ? KZ_OK : damaged(transaction, index, fault);
 }
 
-/* Fills the empty BATCH with its entries, as far as they fit into SIZE_MAX bytes; at least one. */
+/* Reads entries into the empty BATCH until it is full or would exceed SIZE_MAX bytes. At least one
+ * entry is read. */
 static enum kz_status fill(struct kz_transaction *transaction, struct kz_batch *batch,
                            size_t size_max)
 {
@@ -229,14 +238,15 @@ static enum kz_status fill(struct kz_transaction *transaction, struct kz_batch *
         uint32_t size = (uint32_t)(row.size - HEADER_SIZE);
         if (i > 0 && batch->size + KZ_ENTRY_PREFIX_SIZE + size > size_max) break;
         if (i > 0 && term < kz_batch_term(batch, i - 1))
-            return damaged(transaction, index, "its term is lower than that of the entry before");
+            return damaged(transaction, index, "its term is lower than that of the previous entry");
         kz_batch_put(batch, term, row.bytes + HEADER_SIZE, size);
     }
     return KZ_OK;
 }
 
-/* Compares the terms of BATCH with `runs`. A dropped entry has a right checksum too: if the disk
- * lost a later page, only the term tells. */
+/* Compares the terms of BATCH with the table `runs`. If the disk lost a page write, the page can
+ * still hold an entry that was dropped. Such an entry has a valid checksum, so only its term
+ * reveals it. */
 static enum kz_status check_terms(struct kz_transaction *transaction, const struct kz_batch *batch)
 {
     for (uint32_t left = batch->count; left > 0;) {
@@ -245,11 +255,11 @@ static enum kz_status check_terms(struct kz_transaction *transaction, const stru
         enum kz_status status =
             kz_store_table_find_up_to(transaction, KZ_STORE_TABLE_RUNS, index, &run);
         if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
-        if (status == KZ_NOT_FOUND || !is_summed(&run, TERM_SIZE))
-            return damaged(transaction, index, "its row in the table of runs");
+        if (status == KZ_NOT_FOUND || !has_valid_checksum(&run, TERM_SIZE))
+            return damaged(transaction, index, "its row in the table of runs is invalid");
         for (; left > 0 && index >= run.key; left--, index--) {
             if (kz_batch_term(batch, left - 1) != kz_get_u64(run.bytes))
-                return damaged(transaction, index, "its term is not the ledger's");
+                return damaged(transaction, index, "its term does not match the table of runs");
         }
     }
     return KZ_OK;
@@ -266,8 +276,8 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
     size_t capacity = size_max > ENTRY_SIZE_MAX ? size_max : ENTRY_SIZE_MAX;
     if (count > capacity / ENTRY_SIZE_MIN) count = (uint32_t)(capacity / ENTRY_SIZE_MIN);
 
-    /* The size is not known before the rows are read. A batch may be kept for long, so one that is
-     * mostly empty is copied into a smaller one. */
+    /* The size is not known before the rows are read. A batch may be kept for a long time, so one
+     * that is less than half full is copied into a smaller one. */
     struct kz_batch *batch = kz_batch_create(first, count, capacity);
     enum kz_status status = fill(transaction, batch, size_max);
     if (status == KZ_OK) status = check_terms(transaction, batch);
@@ -280,14 +290,14 @@ enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct 
 }
 
 enum kz_status kz_entries_find(struct kz_transaction *transaction,
-                               const struct kz_term_index *history, uint64_t index)
+                               const struct kz_term_index *term_index, uint64_t index)
 {
     struct kz_row row;
     enum kz_status status = kz_store_table_find(transaction, KZ_STORE_TABLE_ENTRIES, index, &row);
     if (status != KZ_OK) return status;
     if (find_fault(&row, index) != NULL) return KZ_NOT_FOUND;
     uint64_t term = kz_get_u64(row.bytes + CHECKSUM_SIZE);
-    return term == kz_term_index_term(history, index) ? KZ_OK : KZ_NOT_FOUND;
+    return term == kz_term_index_term(term_index, index) ? KZ_OK : KZ_NOT_FOUND;
 }
 
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry)
@@ -302,7 +312,7 @@ enum kz_status kz_entries_restore(struct kz_transaction *transaction, const stru
     bool fits =
         status == KZ_NOT_FOUND || (row.key == index && row.size == HEADER_SIZE + (size_t)size);
     if (!fits && find_fault(&row, index) != NULL)
-        return damaged(transaction, index, "the size of its row");
+        return damaged(transaction, index, "its row has the wrong size");
     return write_row(transaction, entry, 0, kz_store_table_replace);
 }
 
@@ -327,18 +337,18 @@ enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_he
     KZ_ASSERT(count <= head->last_index - head->applied_index);
     while (count > 0) {
         uint32_t have = (uint32_t)(head->applied_index % KZ_RESULTS_PER_BLOCK);
-        uint32_t room = KZ_RESULTS_PER_BLOCK - have;
-        uint32_t added = count < room ? count : room;
+        uint32_t space = KZ_RESULTS_PER_BLOCK - have;
+        uint32_t added = count < space ? count : space;
         memcpy(head->results + have, results, added);
         head->applied_index += added;
         results += added;
         count -= added;
-        if (added < room) return KZ_OK;
+        if (added < space) return KZ_OK;
 
         uint64_t first = head->applied_index - KZ_RESULTS_PER_BLOCK + 1;
         enum kz_status status =
-            write_summed(transaction, KZ_STORE_TABLE_RESULTS, first, head->results,
-                         KZ_RESULTS_PER_BLOCK, kz_store_table_append);
+            write_with_checksum(transaction, KZ_STORE_TABLE_RESULTS, first, head->results,
+                                KZ_RESULTS_PER_BLOCK, kz_store_table_append);
         if (status != KZ_OK) return status;
     }
     return KZ_OK;
@@ -350,8 +360,9 @@ enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first
     enum kz_status status =
         kz_store_table_find(transaction, KZ_STORE_TABLE_RESULTS, first_index, out_row);
     if (status != KZ_OK) return status;
-    bool is_whole = out_row->key == first_index && is_summed(out_row, KZ_RESULTS_PER_BLOCK);
-    return is_whole ? KZ_OK : KZ_NOT_FOUND;
+    bool is_intact =
+        out_row->key == first_index && has_valid_checksum(out_row, KZ_RESULTS_PER_BLOCK);
+    return is_intact ? KZ_OK : KZ_NOT_FOUND;
 }
 
 enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
@@ -389,7 +400,7 @@ enum kz_status kz_blocks_restore(struct kz_transaction *transaction, uint64_t fi
     if (status == KZ_OK &&
         (row.key != first_index || row.size != KZ_RESULTS_PER_BLOCK + CHECKSUM_SIZE))
         return damaged_block(transaction, first_index);
-    if (status == KZ_OK && is_summed(&row, KZ_RESULTS_PER_BLOCK)) return KZ_OK;
-    return write_summed(transaction, KZ_STORE_TABLE_RESULTS, first_index, results,
-                        KZ_RESULTS_PER_BLOCK, kz_store_table_replace);
+    if (status == KZ_OK && has_valid_checksum(&row, KZ_RESULTS_PER_BLOCK)) return KZ_OK;
+    return write_with_checksum(transaction, KZ_STORE_TABLE_RESULTS, first_index, results,
+                               KZ_RESULTS_PER_BLOCK, kz_store_table_replace);
 }

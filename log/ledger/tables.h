@@ -1,77 +1,86 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The four tables of a ledger. Each row has an XXH3-64, seeded with its key.
+/* The four tables of a ledger. Each row has an XXH3-64 checksum that is seeded with the row's key.
  *
- *   TABLE         KEY                        VALUE
- *   entries       the index                  XXH3-64 of what follows (8), term (8), the record
- *   results       1 + a multiple of 1,024    1,024 results from there on, their XXH3-64 (8)
- *   runs          first index of a term      the term (8), its XXH3-64 (8)
- *   memberships   index of the entry         XXH3-64 of no bytes (8)
+ *   TABLE         KEY                      VALUE
+ *   entries       the index                checksum of the rest (8), term (8), the record
+ *   results       1 + a multiple of 1,024  1,024 results from that index on, checksum (8)
+ *   runs          first index of a term    the term (8), checksum (8)
+ *   memberships   index of the entry       checksum of no bytes (8)
  *
- * A result is a byte. The last ones, fewer than 1,024, stand in the head, which each transaction
- * writes anyway. As soon as there are 1,024 they become a block, a row of `results`.
+ * A result is one byte. The latest results, fewer than 1,024, are stored in the head, which each
+ * transaction writes anyway. As soon as there are 1,024 of them, they become a *block*, which is a
+ * row of `results`.
  *
- * Invariant: what adds or drops rows changes HEAD to fit. The caller writes it.
+ * Invariant: a function that adds or drops rows updates HEAD accordingly. The caller writes the
+ * head.
  *
- * Errors of all: KZ_CORRUPT (LMDB's own pages, or a row that ERROR names), KZ_IO; of those that
- * write KZ_NO_SPACE too. */
+ * Errors: every function can return KZ_CORRUPT (LMDB's own pages are corrupted, or a row that the
+ * transaction's error names) and KZ_IO. Those that write can also return KZ_NO_SPACE.
+ */
 #ifndef KZ_LEDGER_TABLES_H
 #define KZ_LEDGER_TABLES_H
 
 #include "log/ledger/head.h"
 #include "log/ledger/term_index.h"
 
-/* Reads the terms and memberships into HISTORY, which is all zero. */
+/* Reads the tables `runs` and `memberships` into TERM_INDEX, which must be zero-initialized. */
 enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
-                                      struct kz_term_index *history);
+                                      struct kz_term_index *term_index);
 
-/* Compares HEAD with the ends of all tables, whose HISTORY was read. */
+/* Checks that the tables end where HEAD says they do. TERM_INDEX must have been read from the same
+ * tables. */
 enum kz_status kz_tables_check(struct kz_transaction *transaction, const struct kz_head *head,
-                               const struct kz_term_index *history);
+                               const struct kz_term_index *term_index);
 
 /* ---- Entries ---- */
 
-/* Adds BATCH after the last entry, with its runs and memberships. */
+/* Appends the entries of BATCH, and their rows in `runs` and `memberships`. */
 enum kz_status kz_entries_append(struct kz_transaction *transaction, struct kz_head *head,
                                  const struct kz_batch *batch);
 
-/* Drops the entries from INDEX on, with their runs and memberships. HISTORY: of all entries, and
- * not changed. */
+/* Drops the entries from INDEX on, and their rows in `runs` and `memberships`. TERM_INDEX must
+ * cover all entries, and is not changed. */
 enum kz_status kz_entries_drop_from(struct kz_transaction *transaction, struct kz_head *head,
-                                    const struct kz_term_index *history, uint64_t index);
+                                    const struct kz_term_index *term_index, uint64_t index);
 
-/* Reads up to COUNT entries from FIRST on, as kz_log_read() does. Errors: KZ_NOT_FOUND. */
+/* Reads up to COUNT entries from FIRST on, as kz_log_read() does. Errors: KZ_NOT_FOUND (FIRST is
+ * after the last entry). */
 enum kz_status kz_entries_read(struct kz_transaction *transaction, const struct kz_head *head,
                                uint64_t first, uint32_t count, size_t size_max,
                                struct kz_batch **out_batch);
 
-/* Looks for a whole row of INDEX, with the term that HISTORY says. Errors: KZ_NOT_FOUND. */
+/* Checks that entry INDEX has an intact row with the term that TERM_INDEX specifies.
+ * Errors: KZ_NOT_FOUND (there is no such row). */
 enum kz_status kz_entries_find(struct kz_transaction *transaction,
-                               const struct kz_term_index *history, uint64_t index);
+                               const struct kz_term_index *term_index, uint64_t index);
 
-/* Writes ENTRY, which is one alone, over its damaged row, over a whole one of another term, or
- * where it is missing. Errors: KZ_CORRUPT when a damaged row has another size: then LMDB's own
- * pages are damaged, and must not be written. */
+/* Writes the single entry in the batch ENTRY. Its existing row may be corrupted, missing, or intact
+ * but from another term.
+ * Errors: KZ_CORRUPT if a corrupted row has a different size. LMDB's own pages are then corrupted,
+ * and must not be written to. */
 enum kz_status kz_entries_restore(struct kz_transaction *transaction, const struct kz_batch *entry);
 
 /* ---- Results ---- */
 
-/* Adds COUNT results after the last one. */
+/* Appends COUNT results after the last stored result. */
 enum kz_status kz_blocks_append(struct kz_transaction *transaction, struct kz_head *head,
                                 const uint8_t *results, uint32_t count);
 
-/* Copies COUNT results from FIRST_INDEX on to OUT. Errors: KZ_NOT_FOUND (HEAD has fewer). */
+/* Copies COUNT results from FIRST_INDEX on to OUT. Errors: KZ_NOT_FOUND (the range extends beyond
+ * the applied index). */
 enum kz_status kz_blocks_read(struct kz_transaction *transaction, const struct kz_head *head,
                               uint64_t first_index, uint32_t count, uint8_t *out);
 
-/* Returns: the first index of INDEX's block. */
+/* Returns the first index of the block that contains the result of entry INDEX. */
 uint64_t kz_blocks_first(uint64_t index);
 
-/* Looks for a whole block that begins at FIRST_INDEX. Errors: KZ_NOT_FOUND. */
+/* Finds the block that begins at FIRST_INDEX. Errors: KZ_NOT_FOUND (it is missing or corrupted). */
 enum kz_status kz_blocks_find(struct kz_transaction *transaction, uint64_t first_index,
                               struct kz_row *out_row);
 
-/* Writes the block with its RESULTS, unless it is whole. Errors: KZ_CORRUPT when its row has
- * another size: then LMDB's own pages are damaged, and must not be written. */
+/* Rewrites the block at FIRST_INDEX with RESULTS, unless it is intact.
+ * Errors: KZ_CORRUPT if its row has a different size. LMDB's own pages are then corrupted, and must
+ * not be written to. */
 enum kz_status kz_blocks_restore(struct kz_transaction *transaction, uint64_t first_index,
                                  const uint8_t results[static KZ_RESULTS_PER_BLOCK]);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The term index, implemented as two sorted arrays. A term is found by binary search. */
 #include "log/ledger/term_index.h"
 
 #include "statemachine/base/memory.h"
@@ -8,7 +9,8 @@
 
 uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t index)
 {
-    uint32_t low = 0; /* runs before LOW begin at or before INDEX, those from HIGH on after it */
+    /* The runs before LOW begin at or before INDEX, and the runs from HIGH on begin after it. */
+    uint32_t low = 0;
     uint32_t high = count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
@@ -21,54 +23,55 @@ uint64_t kz_terms_find(const struct kz_term_run *runs, uint32_t count, uint64_t 
     return low == 0 ? 0 : runs[low - 1].term;
 }
 
-void kz_term_index_finish(struct kz_term_index *history)
+void kz_term_index_finish(struct kz_term_index *term_index)
 {
-    free(history->runs);
-    free(history->memberships);
-    *history = (struct kz_term_index){0};
+    free(term_index->runs);
+    free(term_index->memberships);
+    *term_index = (struct kz_term_index){0};
 }
 
-uint64_t kz_term_index_term(const struct kz_term_index *history, uint64_t index)
+uint64_t kz_term_index_term(const struct kz_term_index *term_index, uint64_t index)
 {
-    return kz_terms_find(history->runs, history->run_count, index);
+    return kz_terms_find(term_index->runs, term_index->run_count, index);
 }
 
-void kz_term_index_add_run(struct kz_term_index *history, uint64_t first_index, uint64_t term)
+void kz_term_index_add_run(struct kz_term_index *term_index, uint64_t first_index, uint64_t term)
 {
-    KZ_ASSERT(term > kz_term_index_term(history, first_index));
-    history->runs = kz_memory_room(history->runs, history->run_count, &history->run_capacity,
-                                   sizeof *history->runs);
-    history->runs[history->run_count++] = (struct kz_term_run){first_index, term};
+    KZ_ASSERT(term > kz_term_index_term(term_index, first_index));
+    term_index->runs = kz_memory_room(term_index->runs, term_index->run_count,
+                                      &term_index->run_capacity, sizeof *term_index->runs);
+    term_index->runs[term_index->run_count++] = (struct kz_term_run){first_index, term};
 }
 
-void kz_term_index_add_membership(struct kz_term_index *history, uint64_t index)
+void kz_term_index_add_membership(struct kz_term_index *term_index, uint64_t index)
 {
-    history->memberships =
-        kz_memory_room(history->memberships, history->membership_count,
-                       &history->membership_capacity, sizeof *history->memberships);
-    history->memberships[history->membership_count++] = index;
+    term_index->memberships =
+        kz_memory_room(term_index->memberships, term_index->membership_count,
+                       &term_index->membership_capacity, sizeof *term_index->memberships);
+    term_index->memberships[term_index->membership_count++] = index;
 }
 
-void kz_term_index_add(struct kz_term_index *history, const struct kz_batch *batch)
+void kz_term_index_add(struct kz_term_index *term_index, const struct kz_batch *batch)
 {
-    uint64_t last_term = kz_term_index_term(history, batch->first_index);
+    uint64_t last_term = kz_term_index_term(term_index, batch->first_index);
     for (uint32_t i = 0; i < batch->count; i++) {
         uint32_t size = 0;
         uint64_t term = kz_batch_term(batch, i);
-        if (term != last_term) kz_term_index_add_run(history, batch->first_index + i, term);
+        if (term != last_term) kz_term_index_add_run(term_index, batch->first_index + i, term);
         if (kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP)
-            kz_term_index_add_membership(history, batch->first_index + i);
+            kz_term_index_add_membership(term_index, batch->first_index + i);
         last_term = term;
     }
 }
 
-void kz_term_index_drop_from(struct kz_term_index *history, uint64_t index)
+void kz_term_index_drop_from(struct kz_term_index *term_index, uint64_t index)
 {
-    while (history->run_count > 0 && history->runs[history->run_count - 1].first_index >= index) {
-        history->run_count--;
+    while (term_index->run_count > 0 &&
+           term_index->runs[term_index->run_count - 1].first_index >= index) {
+        term_index->run_count--;
     }
-    while (history->membership_count > 0 &&
-           history->memberships[history->membership_count - 1] >= index) {
-        history->membership_count--;
+    while (term_index->membership_count > 0 &&
+           term_index->memberships[term_index->membership_count - 1] >= index) {
+        term_index->membership_count--;
     }
 }

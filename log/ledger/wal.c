@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes and decodes the records of the write-ahead log, and distinguishes a torn write from
+ * corruption. */
 #include "log/ledger/wal.h"
 
 #include "statemachine/base/assert.h"
@@ -7,35 +9,35 @@
 
 #include <string.h>
 
-#define STEP          ((size_t)4096)
+#define ALIGNMENT     ((size_t)4096)
 #define HEADER_SIZE   ((size_t)32)
 #define CHECKSUM_SIZE 8
 
-enum kz_status kz_wal_open(const char *directory, bool to_write,
-                           struct kz_logger_write *out_journal, struct kz_error *error)
+enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_logger_write *out_wal,
+                           struct kz_error *error)
 {
-    kz_wal_begin(out_journal);
-    out_journal->file.descriptor = -1;
-    return kz_wal_file_open(&out_journal->file, directory, to_write, error);
+    kz_wal_begin(out_wal);
+    out_wal->file.descriptor = -1;
+    return kz_wal_file_open(&out_wal->file, directory, to_write, error);
 }
 
-void kz_wal_close(struct kz_logger_write *journal)
+void kz_wal_close(struct kz_logger_write *wal)
 {
-    kz_append_close(&journal->file);
+    kz_append_close(&wal->file);
 }
 
-void kz_wal_begin(struct kz_logger_write *journal)
+void kz_wal_begin(struct kz_logger_write *wal)
 {
-    journal->end = 0;
-    journal->count = 0;
+    wal->end = 0;
+    wal->count = 0;
 }
 
 static size_t round_up(size_t size)
 {
-    return (size + STEP - 1) & ~(STEP - 1);
+    return (size + ALIGNMENT - 1) & ~(ALIGNMENT - 1);
 }
 
-enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
+enum kz_status kz_wal_append(struct kz_logger_write *wal, uint64_t head,
                              const struct kz_log_write *write, struct kz_error *error)
 {
     uint32_t count = 0;
@@ -44,13 +46,13 @@ enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
         count += write->batches[i]->count;
         size += write->batches[i]->size;
     }
-    size_t room = round_up(size);
-    if (size > KZ_WAL_RECORD_MAX || room > journal->file.size - journal->end) return KZ_TOO_LARGE;
+    size_t padded_size = round_up(size);
+    if (size > KZ_WAL_RECORD_MAX || padded_size > wal->file.size - wal->end) return KZ_TOO_LARGE;
 
-    uint8_t *buffer = journal->buffer;
+    uint8_t *buffer = wal->buffer;
     struct kz_writer writer = kz_writer_init(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE);
     kz_write_u32(&writer, (uint32_t)size);
-    kz_write_u32(&writer, journal->count);
+    kz_write_u32(&writer, wal->count);
     kz_write_u64(&writer, count == 0 ? 0 : write->batches[0]->first_index);
     kz_write_u32(&writer, count);
     kz_write_u32(&writer, write->result_count);
@@ -59,31 +61,32 @@ enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
     kz_write_bytes(&writer, write->results, write->result_count);
     KZ_ASSERT(!writer.failed);
     kz_put_u64(buffer, kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head));
-    memset(buffer + size, 0, room - size);
-    enum kz_status status = kz_wal_file_write(&journal->file, journal->end, buffer, room, error);
-    if (status == KZ_OK) status = kz_wal_file_sync(&journal->file, error);
+    memset(buffer + size, 0, padded_size - size);
+    enum kz_status status = kz_wal_file_write(&wal->file, wal->end, buffer, padded_size, error);
+    if (status == KZ_OK) status = kz_wal_file_sync(&wal->file, error);
     if (status != KZ_OK) return status;
-    journal->end += room;
-    journal->count++;
+    wal->end += padded_size;
+    wal->count++;
     return KZ_OK;
 }
 
-/* Reads the record at OFFSET into the buffer. Errors: KZ_NOT_FOUND (the bytes there are not a valid
- * record that follows HEAD), KZ_IO. */
-static enum kz_status read_at(struct kz_logger_write *journal, uint64_t head, size_t offset,
+/* Reads the record at OFFSET into the WAL's buffer. Errors: KZ_NOT_FOUND (the bytes there are not a
+ * valid record for the head checksum HEAD), KZ_IO. */
+static enum kz_status read_at(struct kz_logger_write *wal, uint64_t head, size_t offset,
                               size_t *out_size, struct kz_error *error)
 {
-    const struct kz_append_file *file = &journal->file;
-    uint8_t *buffer = journal->buffer;
-    if (offset + STEP > file->size) return KZ_NOT_FOUND;
-    enum kz_status status = kz_wal_file_read(file, offset, STEP, buffer, error);
+    const struct kz_append_file *file = &wal->file;
+    uint8_t *buffer = wal->buffer;
+    if (offset + ALIGNMENT > file->size) return KZ_NOT_FOUND;
+    enum kz_status status = kz_wal_file_read(file, offset, ALIGNMENT, buffer, error);
     if (status != KZ_OK) return status;
 
     size_t size = kz_get_u32(buffer + CHECKSUM_SIZE);
     if (size < HEADER_SIZE || size > KZ_WAL_RECORD_MAX || size > file->size - offset)
         return KZ_NOT_FOUND;
-    if (size > STEP)
-        status = kz_wal_file_read(file, offset + STEP, size - STEP, buffer + STEP, error);
+    if (size > ALIGNMENT)
+        status =
+            kz_wal_file_read(file, offset + ALIGNMENT, size - ALIGNMENT, buffer + ALIGNMENT, error);
     if (status != KZ_OK) return status;
     if (kz_hash64(buffer + CHECKSUM_SIZE, size - CHECKSUM_SIZE, head) != kz_get_u64(buffer))
         return KZ_NOT_FOUND;
@@ -91,20 +94,20 @@ static enum kz_status read_at(struct kz_logger_write *journal, uint64_t head, si
     return KZ_OK;
 }
 
-/* Decides what the bad record at the journal's end means, by reading the rest of the file. Returns:
- * KZ_NOT_FOUND if it is the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
-static enum kz_status check_end(struct kz_logger_write *journal, uint64_t head,
-                                struct kz_error *error)
+/* Classifies the invalid record after the last valid one, by reading the rest of the file. Returns
+ * KZ_NOT_FOUND if it marks the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
+static enum kz_status check_end(struct kz_logger_write *wal, uint64_t head, struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = KZ_NOT_FOUND;
-    for (size_t at = journal->end + STEP; at < journal->file.size && status == KZ_NOT_FOUND;
-         at += STEP)
-        status = read_at(journal, head, at, &size, error);
+    for (size_t at = wal->end + ALIGNMENT; at < wal->file.size && status == KZ_NOT_FOUND;
+         at += ALIGNMENT)
+        status = read_at(wal, head, at, &size, error);
     return status == KZ_OK ? KZ_CORRUPT : status;
 }
 
-/* Reads the SIZE bytes of a whole record. */
+/* Decodes a RECORD of SIZE bytes whose checksum is correct. NUMBER is the expected sequence
+ * number. */
 static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number,
                              struct kz_wal_record *out_record)
 {
@@ -123,23 +126,25 @@ static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number
                           &out_record->entries);
 }
 
-enum kz_status kz_wal_next(struct kz_logger_write *journal, uint64_t head,
+enum kz_status kz_wal_next(struct kz_logger_write *wal, uint64_t head,
                            struct kz_wal_record *out_record, struct kz_error *error)
 {
     size_t size = 0;
-    enum kz_status status = read_at(journal, head, journal->end, &size, error);
+    enum kz_status status = read_at(wal, head, wal->end, &size, error);
     if (status == KZ_OK)
-        status = decode(journal->buffer, size, journal->count, out_record);
+        status = decode(wal->buffer, size, wal->count, out_record);
     else if (status == KZ_NOT_FOUND)
-        status = check_end(journal, head, error);
+        status = check_end(wal, head, error);
     if (status == KZ_NOT_FOUND || status == KZ_IO) return status;
     if (status == KZ_NEWER)
         return kz_error_set(error, status,
-                            "the journal has entries of a later version: start that one again");
+                            "the write-ahead log has entries of a later version of Kezek: start "
+                            "that version again");
     if (status != KZ_OK)
-        return kz_error_set(error, KZ_CORRUPT, "record %u of the journal is damaged",
-                            journal->count);
-    journal->end += round_up(size);
-    journal->count++;
+        return kz_error_set(error, KZ_CORRUPT,
+                            "record %u of the write-ahead log (the file `journal`) is damaged",
+                            wal->count);
+    wal->end += round_up(size);
+    wal->count++;
     return KZ_OK;
 }

@@ -1,25 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Small writes that LMDB does not have yet. A commit of LMDB writes nine pages and syncs twice. A
- * record of the journal takes one write and one sync, and LMDB gets many of them at once, later.
+/* The write-ahead log (WAL), which holds small writes until the next LMDB commit. An LMDB commit
+ * writes nine pages and syncs twice. A WAL record needs one write and one sync, and many records
+ * later move to LMDB in one commit.
  *
- * The records stand in DIR/journal, from its beginning on, each at a multiple of 4096 bytes. They
- * follow the head that LMDB had when they were written. The next commit has what they say, and
- * another head; so it ends them all, and the next record is the first one again.
+ * The records are stored in DIR/journal from offset 0 on, each at a multiple of 4096 bytes. Their
+ * checksums are seeded with the checksum of the ledger's head at the time of writing. The next
+ * commit stores their content and changes the head, which invalidates them all. The WAL then starts
+ * again at offset 0.
  *
  *   OFFSET SIZE FIELD
- *        0    8 XXH3-64 of what follows, seeded with the checksum of the ledger's head
+ *        0    8 XXH3-64 of the rest, seeded with the checksum of the ledger's head
  *        8    4 size of the record
- *       12    4 its number, from 0 on
- *       16    8 index of its first entry, 0: it has none
+ *       12    4 sequence number of the record, starting at 0
+ *       16    8 index of the first entry, or 0 if there are no entries
  *       24    4 number of entries
  *       28    4 number of results
- *       32    … the entries (log/batch.h), then the results: a byte each, for the next entries
- *               without one
+ *       32    … the entries (log/batch.h), then the results: one byte each, for the entries
+ *               after the applied index
  *
- * A bad record is a torn write, which was never acknowledged, and marks the end. A bad record that
- * is followed by a valid one means corruption. A corrupted last record looks like a torn write;
- * only the count in DIR/reached reveals it (log/files/append_files.h). A failed read is an error,
- * and never the end. */
+ * An invalid record is a torn write, which was never acknowledged, and marks the end. An invalid
+ * record that is followed by a valid one means corruption. A corrupted last record looks like a
+ * torn write; only the count in DIR/reached reveals it (log/files/append_files.h). A failed read is
+ * an error, and never the end.
+ */
 #ifndef KZ_LEDGER_WAL_H
 #define KZ_LEDGER_WAL_H
 
@@ -30,36 +33,41 @@
 
 struct kz_logger_write {
     struct kz_append_file file;
-    size_t end;     /* of the records that count */
-    uint32_t count; /* of these records */
+    size_t end;     /* The file offset after the last valid record. */
+    uint32_t count; /* The number of valid records. */
     uint8_t buffer[KZ_WAL_RECORD_MAX];
 };
 
-/* Opens DIRECTORY's journal: to read, when kz_wal_next() finds the records; or to write an
- * empty one. Errors: KZ_NOT_FOUND (only to read), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_wal_open(const char *directory, bool to_write,
-                           struct kz_logger_write *out_journal, struct kz_error *error);
-void kz_wal_close(struct kz_logger_write *journal); /* a closed one is fine */
+/* Opens the WAL in DIRECTORY for reading with kz_wal_next(). With TO_WRITE, creates an empty WAL
+ * for writing instead.
+ * Errors: KZ_NOT_FOUND (only when reading), KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_logger_write *out_wal,
+                           struct kz_error *error);
+void kz_wal_close(struct kz_logger_write *wal); /* WAL may already be closed. */
 
-/* The next record begins at the file's beginning. */
-void kz_wal_begin(struct kz_logger_write *journal);
+/* Rewinds the WAL, so that the next record is at the beginning of the file. */
+void kz_wal_begin(struct kz_logger_write *wal);
 
-/* Appends WRITE, which drops nothing, behind the HEAD with that checksum, and syncs it. Errors:
- * KZ_TOO_LARGE (it does not fit; ERROR is untouched), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_wal_append(struct kz_logger_write *journal, uint64_t head,
+/* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
+ * the ledger's current head.
+ * Errors: KZ_TOO_LARGE (the record does not fit; ERROR is not set), KZ_IO, KZ_NO_SPACE. */
+enum kz_status kz_wal_append(struct kz_logger_write *wal, uint64_t head,
                              const struct kz_log_write *write, struct kz_error *error);
 
-/* A record, as read. */
+/* A decoded WAL record. */
 struct kz_wal_record {
-    struct kz_batch *entries; /* to be released; NULL: none */
-    const uint8_t *results;   /* valid until the next call */
+    /* The entries, which the caller must release, or NULL if there are none. */
+    struct kz_batch *entries;
+    /* The results, which are valid until the next call of kz_wal_next(). */
+    const uint8_t *results;
     uint32_t result_count;
 };
 
-/* Reads the next record behind the HEAD with that checksum. Errors: KZ_NOT_FOUND (there is none),
- * KZ_CORRUPT (it is damaged, and another one is behind it), KZ_NEWER (only a later version can read
- * its entries), KZ_IO. */
-enum kz_status kz_wal_next(struct kz_logger_write *journal, uint64_t head,
+/* Reads the next record. HEAD is the checksum of the ledger's current head.
+ * Errors: KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is
+ * invalid and a valid one follows it), KZ_NEWER (only a newer version can read its entries),
+ * KZ_IO. */
+enum kz_status kz_wal_next(struct kz_logger_write *wal, uint64_t head,
                            struct kz_wal_record *out_record, struct kz_error *error);
 
 #endif

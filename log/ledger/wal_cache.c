@@ -1,59 +1,61 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The WAL cache, implemented as one batch and one array of results that a mutex protects. */
 #include "log/ledger/wal_cache.h"
 
 #include "statemachine/base/assert.h"
 
 #include <string.h>
 
-#define ENTRIES_SIZE ((size_t)4 << 20) /* untouched, and so free, unless there is a journal */
+/* The cache's capacity for entries, in bytes. It uses no physical memory until the WAL is used. */
+#define ENTRIES_SIZE ((size_t)4 << 20)
 
-void kz_wal_cache_init(struct kz_wal_cache *tail)
+void kz_wal_cache_init(struct kz_wal_cache *cache)
 {
-    int failed = pthread_mutex_init(&tail->mutex, NULL);
+    int failed = pthread_mutex_init(&cache->mutex, NULL);
     KZ_ASSERT(failed == 0);
-    tail->entries = kz_batch_create(1, KZ_WAL_CACHE_ITEMS_MAX, ENTRIES_SIZE);
+    cache->entries = kz_batch_create(1, KZ_WAL_CACHE_ITEMS_MAX, ENTRIES_SIZE);
 }
 
-void kz_wal_cache_finish(struct kz_wal_cache *tail)
+void kz_wal_cache_finish(struct kz_wal_cache *cache)
 {
-    (void)pthread_mutex_destroy(&tail->mutex);
-    kz_batch_release(tail->entries);
+    (void)pthread_mutex_destroy(&cache->mutex);
+    kz_batch_release(cache->entries);
 }
 
-void kz_wal_cache_begin(struct kz_wal_cache *tail, const struct kz_head *head)
+void kz_wal_cache_begin(struct kz_wal_cache *cache, const struct kz_head *head)
 {
-    (void)pthread_mutex_lock(&tail->mutex);
-    tail->entries->first_index = head->last_index + 1;
-    tail->entries->count = 0;
-    tail->entries->size = 0;
-    tail->result_first = head->applied_index + 1;
-    tail->result_count = 0;
-    (void)pthread_mutex_unlock(&tail->mutex);
+    (void)pthread_mutex_lock(&cache->mutex);
+    cache->entries->first_index = head->last_index + 1;
+    cache->entries->count = 0;
+    cache->entries->size = 0;
+    cache->result_first = head->applied_index + 1;
+    cache->result_count = 0;
+    (void)pthread_mutex_unlock(&cache->mutex);
 }
 
-void kz_wal_cache_add(struct kz_wal_cache *tail, const struct kz_log_write *write)
+void kz_wal_cache_add(struct kz_wal_cache *cache, const struct kz_log_write *write)
 {
-    (void)pthread_mutex_lock(&tail->mutex);
+    (void)pthread_mutex_lock(&cache->mutex);
     for (uint32_t i = 0; i < write->batch_count; i++) {
         const struct kz_batch *batch = write->batches[i];
-        KZ_ASSERT(batch->count == 0 || batch->first_index == kz_batch_end(tail->entries));
-        kz_batch_copy(tail->entries, batch, 0, batch->count);
+        KZ_ASSERT(batch->count == 0 || batch->first_index == kz_batch_end(cache->entries));
+        kz_batch_copy(cache->entries, batch, 0, batch->count);
     }
     if (write->result_count > 0) {
-        KZ_ASSERT(write->result_first == tail->result_first + tail->result_count);
-        memcpy(tail->results + tail->result_count, write->results, write->result_count);
-        tail->result_count += write->result_count;
+        KZ_ASSERT(write->result_first == cache->result_first + cache->result_count);
+        memcpy(cache->results + cache->result_count, write->results, write->result_count);
+        cache->result_count += write->result_count;
     }
-    (void)pthread_mutex_unlock(&tail->mutex);
+    (void)pthread_mutex_unlock(&cache->mutex);
 }
 
-bool kz_wal_cache_is_empty(const struct kz_wal_cache *tail)
+bool kz_wal_cache_is_empty(const struct kz_wal_cache *cache)
 {
-    return tail->entries->count == 0 && tail->result_count == 0;
+    return cache->entries->count == 0 && cache->result_count == 0;
 }
 
-/* Returns: the end of the entries from FIRST on that fit into COUNT_MAX and SIZE_MAX, FIRST at
- * least. */
+/* Returns the index after the longest run of entries from FIRST on that fits into COUNT_MAX entries
+ * and SIZE_MAX bytes. The run always includes FIRST. */
 static uint64_t end_of(const struct kz_batch *entries, uint64_t first, uint32_t count_max,
                        size_t size_max)
 {
@@ -65,29 +67,29 @@ static uint64_t end_of(const struct kz_batch *entries, uint64_t first, uint32_t 
     return entries->first_index + end;
 }
 
-struct kz_batch *kz_wal_cache_read(struct kz_wal_cache *tail, uint64_t first, uint32_t count_max,
+struct kz_batch *kz_wal_cache_read(struct kz_wal_cache *cache, uint64_t first, uint32_t count_max,
                                    size_t size_max)
 {
-    const struct kz_batch *entries = tail->entries;
+    const struct kz_batch *entries = cache->entries;
     struct kz_batch *batch = NULL;
-    (void)pthread_mutex_lock(&tail->mutex);
+    (void)pthread_mutex_lock(&cache->mutex);
     if (first >= entries->first_index && first < kz_batch_end(entries))
         batch = kz_batch_slice(entries, first, end_of(entries, first, count_max, size_max));
-    (void)pthread_mutex_unlock(&tail->mutex);
+    (void)pthread_mutex_unlock(&cache->mutex);
     return batch;
 }
 
-uint32_t kz_wal_cache_read_results(struct kz_wal_cache *tail, uint64_t first, uint32_t count,
+uint32_t kz_wal_cache_read_results(struct kz_wal_cache *cache, uint64_t first, uint32_t count,
                                    uint8_t *out)
 {
     uint32_t copied = 0;
-    (void)pthread_mutex_lock(&tail->mutex);
+    (void)pthread_mutex_lock(&cache->mutex);
     uint64_t end = first + count;
-    uint64_t begin = first > tail->result_first ? first : tail->result_first;
-    if (begin < end && end <= tail->result_first + tail->result_count) {
+    uint64_t begin = first > cache->result_first ? first : cache->result_first;
+    if (begin < end && end <= cache->result_first + cache->result_count) {
         copied = (uint32_t)(end - begin);
-        memcpy(out + (begin - first), tail->results + (begin - tail->result_first), copied);
+        memcpy(out + (begin - first), cache->results + (begin - cache->result_first), copied);
     }
-    (void)pthread_mutex_unlock(&tail->mutex);
+    (void)pthread_mutex_unlock(&cache->mutex);
     return copied;
 }

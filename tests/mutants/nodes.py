@@ -29,7 +29,7 @@ MUTANTS = [
      "if (status == KZ_NOT_FOUND || status == KZ_IO) return status;",
      "if (status == KZ_NOT_FOUND || status == KZ_IO) return KZ_NOT_FOUND;"),
     ("record-not-synced: a record of the write-ahead log is acknowledged without a sync",
-     "    if (status == KZ_OK) status = kz_wal_file_sync(&journal->file, error);\n", ""),
+     "    if (status == KZ_OK) status = kz_wal_file_sync(&wal->file, error);\n", ""),
     ("two-transactions: entries and head are committed one after the other",
      "    return kz_blocks_append(transaction, head, write->results, write->result_count);\n",
      """    status = kz_blocks_append(transaction, head, write->results, write->result_count);
@@ -76,6 +76,6 @@ ON_FILES = ("ack-before-sync", "two-transactions")
 
 FILES = [
     ("record-forgotten: a damaged last record of the journal is taken for an interrupted one",
-     "if (log->journal.count < reached) return", "if (false) return"),
+     "if (log->journal.count < durable_count)", "if (false)"),
 ]
 """These are found there alone: the simulation has files of its own."""

@@ -280,7 +280,7 @@ class Reading(audit.Case):
         found = self.run_read_only("found", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", "1=h:1")
         self.assertIn("Read-only file system", found.error)
         found = self.run_read_only("import", "--from", self.place / "lines.jsonl", "--data", self.place / "other")
-        self.assertIn("cannot make", found.error)
+        self.assertIn("cannot create", found.error)
 
     def run_as_a_stranger(self, *arguments):
         """Runs kezek-audit as somebody who may read everything here and write nothing."""
