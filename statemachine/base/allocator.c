@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The system allocator, which wraps calloc() and free(). */
 #include "statemachine/base/allocator.h"
 
 #include <stdio.h>

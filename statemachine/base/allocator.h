@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The allocator that the state machine is given.
+/* The allocator interface through which the state machine gets its memory.
  *
- * An allocation never fails: a state machine that can not apply a committed entry can not go on,
- * so an allocator without memory ends the process with a sentence (nothing is lost: the ledger is
- * durable, and a restart replays it). Rules therefore have no failure paths of their own. */
+ * An allocation never returns a failure. A state machine that cannot apply a committed entry cannot
+ * continue, so an allocator that runs out of memory prints an error message and aborts the process.
+ * No data is lost, because the ledger is durable and a restart replays it. The rules therefore need
+ * no error paths.
+ */
 #ifndef KZ_BASE_ALLOCATOR_H
 #define KZ_BASE_ALLOCATOR_H
 
@@ -11,13 +13,15 @@
 
 struct kz_allocator {
     void *context;
-    /* Returns SIZE > 0 zeroed bytes, aligned for any type; never NULL. */
+    /* Returns SIZE zeroed bytes, aligned for any type. SIZE must be positive. The result is never
+     * NULL. */
     void *(*allocate)(void *context, size_t size);
-    /* Takes back MEMORY (or NULL) of SIZE bytes. */
+    /* Frees MEMORY, which was allocated with the same SIZE. MEMORY may be NULL. */
     void (*release)(void *context, void *memory, size_t size);
 };
 
-/* calloc() and free(); without memory it prints how much was asked for and aborts. */
+/* An allocator that uses calloc() and free(). When memory runs out, it prints the requested size
+ * and aborts. */
 extern const struct kz_allocator kz_allocator_system;
 
 #endif

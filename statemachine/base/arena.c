@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The arena allocator, implemented with mmap() and a free list for each size class. */
 #include "statemachine/base/arena.h"
 
 #include "statemachine/base/memory.h"
@@ -8,11 +9,11 @@
 #include <sys/mman.h>
 
 #define HUGE_SIZE  ((size_t)2 << 20)
-#define PIECE_SIZE ((size_t)32 << 20)
+#define CHUNK_SIZE ((size_t)32 << 20)
 #define BLOCK_MIN  ((size_t)512)
 
 #ifndef MADV_POPULATE_WRITE
-#define MADV_POPULATE_WRITE 23 /* Linux 5.14 */
+#define MADV_POPULATE_WRITE 23 /* Available since Linux 5.14. */
 #endif
 
 static size_t round_up(size_t size, size_t step)
@@ -20,7 +21,8 @@ static size_t round_up(size_t size, size_t step)
     return (size + step - 1) & ~(step - 1);
 }
 
-/* Maps SIZE bytes, a multiple of HUGE_SIZE, at a multiple of it. */
+/* Maps SIZE bytes at an address that is aligned to HUGE_SIZE. SIZE must be a multiple of
+ * HUGE_SIZE. */
 static uint8_t *map_aligned(size_t size)
 {
     uint8_t *all =
@@ -30,19 +32,20 @@ static uint8_t *map_aligned(size_t size)
     size_t before = -(uintptr_t)all % HUGE_SIZE;
     if (before > 0) (void)munmap(all, before);
     (void)munmap(all + before + size, HUGE_SIZE - before);
-    (void)madvise(all + before, size, MADV_HUGEPAGE); /* else small pages: slower, not wrong */
+    /* If this call fails, the chunk uses normal pages, which is slower but still correct. */
+    (void)madvise(all + before, size, MADV_HUGEPAGE);
     return all + before;
 }
 
 void *kz_arena_map(struct kz_arena *arena, size_t size)
 {
     unsigned count = atomic_load(&arena->piece_count);
-    size_t whole = round_up(size, HUGE_SIZE);
+    size_t mapped_size = round_up(size, HUGE_SIZE);
 
     if (count == KZ_ARENA_PIECES_MAX) return NULL;
-    uint8_t *bytes = map_aligned(whole);
+    uint8_t *bytes = map_aligned(mapped_size);
     if (bytes == NULL) return NULL;
-    arena->pieces[count] = (struct kz_arena_piece){bytes, whole};
+    arena->pieces[count] = (struct kz_arena_piece){bytes, mapped_size};
     atomic_store(&arena->piece_count, count + 1);
     return bytes;
 }
@@ -63,32 +66,35 @@ bool kz_arena_touch(struct kz_arena *arena, struct kz_arena_touched *touched)
 {
     if (touched->pieces == atomic_load(&arena->piece_count)) return false;
 
-    const struct kz_arena_piece *piece = &arena->pieces[touched->pieces];
-    (void)madvise(piece->bytes + touched->size, HUGE_SIZE, MADV_POPULATE_WRITE);
+    const struct kz_arena_piece *chunk = &arena->pieces[touched->pieces];
+    (void)madvise(chunk->bytes + touched->size, HUGE_SIZE, MADV_POPULATE_WRITE);
     touched->size += HUGE_SIZE;
-    if (touched->size == piece->size) *touched = (struct kz_arena_touched){touched->pieces + 1, 0};
+    if (touched->size == chunk->size) *touched = (struct kz_arena_touched){touched->pieces + 1, 0};
     return true;
 }
 
-/* Finds the rounded size of a block of SIZE bytes. Returns: the number of its list. */
+/* Returns the size class of a block of SIZE bytes, and stores the block's rounded size in
+ * OUT_ROUNDED. */
 static unsigned class_of(size_t size, size_t *out_rounded)
 {
     if (size < BLOCK_MIN) size = BLOCK_MIN;
-    unsigned shift = 60 - (unsigned)__builtin_clzll(size - 1); /* 8 steps up to the next power */
+    /* There are eight size classes between one power of two and the next. */
+    unsigned shift = 60 - (unsigned)__builtin_clzll(size - 1);
     size_t rounded = round_up(size, (size_t)1 << shift);
 
     *out_rounded = rounded;
     return 8 * shift + (unsigned)(rounded >> shift) - 8;
 }
 
-/* Returns: NULL without memory; the arena may not be used again then. */
-static uint8_t *cut_block(struct kz_arena *arena, size_t size)
+/* Takes a new block of SIZE bytes from a chunk. Returns NULL if there is not enough memory, and the
+ * arena must not be used after that. */
+static uint8_t *take_block(struct kz_arena *arena, size_t size)
 {
     if ((size_t)(arena->end - arena->next) < size) {
-        if (size > PIECE_SIZE / 4) return kz_arena_map(arena, size);
-        arena->next = kz_arena_map(arena, PIECE_SIZE);
+        if (size > CHUNK_SIZE / 4) return kz_arena_map(arena, size);
+        arena->next = kz_arena_map(arena, CHUNK_SIZE);
         if (arena->next == NULL) return NULL;
-        arena->end = arena->next + PIECE_SIZE;
+        arena->end = arena->next + CHUNK_SIZE;
     }
     uint8_t *block = arena->next;
     arena->next += size;
@@ -106,7 +112,7 @@ static void *allocate(void *context, size_t size)
         arena->free[number] = freed->next;
         return memset(freed, 0, rounded);
     }
-    void *block = cut_block(arena, rounded);
+    void *block = take_block(arena, rounded);
     if (block == NULL) kz_panic(__FILE__, __LINE__, "no memory is left for the state machine");
     return block;
 }

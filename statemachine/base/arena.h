@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Memory for a state machine of any size, in huge pages where the system has them. The machine is
- * faster there, since the processor finds each page's address in its cache.
+/* An arena allocator for the state machine, which uses huge pages where the system provides them.
+ * Huge pages make a large state machine faster, because they cause fewer TLB misses.
  *
- *   a piece:   [ block | block | …      not used yet ]      2 MiB aligned
- *   a block:   its size is rounded up to eighths of a power of two; released blocks of one
- *              size form a list and are used again
+ * The arena maps large chunks of memory, aligned to 2 MiB, and divides them into blocks:
+ *
+ *   a chunk:   [ block | block | …      not used yet ]
+ *
+ * A block's size is rounded up to a size class, with eight classes between one power of two and the
+ * next. Each class has a free list of released blocks, which are reused.
  *
  * Invariants:
- * 1. A new block is 64-byte aligned and zero.
- * 2. All pieces are unmapped together.
+ * 1. A new block is aligned to 64 bytes and filled with zeros.
+ * 2. All chunks are unmapped together.
  *
- * Only one thread may use an arena. kz_arena_touch() may run beside it. */
+ * Only one thread may use an arena, except that another thread may call kz_arena_touch().
+ */
 #ifndef KZ_BASE_ARENA_H
 #define KZ_BASE_ARENA_H
 
@@ -29,37 +33,40 @@ struct kz_arena_piece {
     size_t size;
 };
 
-/* A released block. */
+/* A released block in a free list. */
 struct kz_arena_block {
     struct kz_arena_block *next;
 };
 
 struct kz_arena {
-    struct kz_allocator allocator; /* of blocks; without memory it ends the process */
+    /* The allocator of blocks. It aborts the process when memory runs out. */
+    struct kz_allocator allocator;
     struct kz_arena_piece pieces[KZ_ARENA_PIECES_MAX];
     atomic_uint piece_count;
-    uint8_t *next; /* in the piece that blocks are cut from */
+    uint8_t *next; /* The start of the unused part of the current chunk. */
     uint8_t *end;
     struct kz_arena_block *free[KZ_ARENA_CLASSES];
 };
 
 struct kz_arena *kz_arena_create(void);
-void kz_arena_destroy(struct kz_arena *arena); /* NULL is fine */
+void kz_arena_destroy(struct kz_arena *arena); /* ARENA may be NULL. */
 
-/* Returns: a piece of its own with room for SIZE > 0 bytes, all zero; NULL without memory. */
+/* Maps a separate, zero-filled chunk of at least SIZE bytes. SIZE must be positive. Returns the
+ * chunk, or NULL if there is not enough memory. */
 void *kz_arena_map(struct kz_arena *arena, size_t size);
 
-/* Releases all blocks and pieces. None may be used any more. */
+/* Releases all blocks and chunks. The caller must not use any of them afterwards. */
 void kz_arena_reset(struct kz_arena *arena);
 
-/* How far the pieces were touched. All zero: not at all. */
+/* The progress of kz_arena_touch() through the chunks. Initialize it with zeros. */
 struct kz_arena_touched {
-    unsigned pieces; /* whole ones */
-    size_t size;     /* of the next one */
+    unsigned pieces; /* The number of chunks that have been touched completely. */
+    size_t size;     /* The number of bytes touched in the following chunk. */
 };
 
-/* Touches the next huge page, so that whoever uses it does not wait for the system to clear it. Any
- * thread may call it. Returns: false if all are touched. */
+/* Pre-faults the next huge page, so that the thread that uses the page later does not have to wait
+ * for the kernel to zero it. Any thread may call this function. Returns false if all pages have
+ * already been touched. */
 bool kz_arena_touch(struct kz_arena *arena, struct kz_arena_touched *touched);
 
 #endif

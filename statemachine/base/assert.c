@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The handler for failed assertions and other fatal errors. */
 #include "statemachine/base/assert.h"
 
 #include <stdio.h>

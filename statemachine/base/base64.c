@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A base64 encoder, and a strict decoder that accepts only the canonical encoding. */
 #include "statemachine/base/base64.h"
 
 #include <string.h>
@@ -29,7 +30,7 @@ bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity
     if (size % 4 != 0 || size / 4 * 3 - padding > capacity) return false;
 
     size_t written = 0;
-    uint32_t bits = 0; /* its lowest COUNT were read, and not written yet */
+    uint32_t bits = 0; /* The lowest COUNT bits have been decoded but not yet written. */
     unsigned count = 0;
     for (size_t i = 0; i < size - padding; i++) {
         const char *digit = memchr(digits, text[i], sizeof digits - 1);
@@ -39,7 +40,8 @@ bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity
         if (count >= 8) out[written++] = (uint8_t)(bits >> (count - 8));
         count %= 8;
     }
-    if (bits % (1U << count) != 0) return false; /* bits that no byte has */
+    /* In the canonical encoding, the bits that are left over after the last byte are zero. */
+    if (bits % (1U << count) != 0) return false;
     *out_size = written;
     return true;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bytes as base64 (RFC 4648, section 4): with padding, without line breaks. */
+/* Base64 encoding and decoding (RFC 4648, section 4), with padding and without line breaks. */
 #ifndef KZ_BASE_BASE64_H
 #define KZ_BASE_BASE64_H
 
@@ -7,16 +7,16 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The size of SIZE bytes in base64, without a closing zero. */
+/* The number of characters in the base64 encoding of SIZE bytes, excluding the terminating NUL. */
 #define KZ_BASE64_SIZE(size) (((size) + 2) / 3 * 4)
 
-/* Writes SIZE bytes as KZ_BASE64_SIZE(SIZE) characters, and a zero byte behind them.
- * Returns: the place of that zero. */
+/* Encodes SIZE bytes into OUT as KZ_BASE64_SIZE(SIZE) characters and a terminating NUL. Returns a
+ * pointer to the NUL. */
 char *kz_base64_write(const uint8_t *bytes, size_t size, char *out);
 
-/* Reads the SIZE characters at TEXT, which make at most CAPACITY bytes. Each sequence of bytes has
- * one spelling, and no other is accepted.
- * Returns: false when TEXT is anything else; OUT may have changed then. */
+/* Decodes the SIZE characters at TEXT into OUT. Only the canonical encoding is accepted. Returns
+ * false if TEXT is invalid or decodes to more than CAPACITY bytes; OUT may have been modified in
+ * that case. */
 bool kz_base64_read(const char *text, size_t size, uint8_t *out, size_t capacity, size_t *out_size);
 
 #endif

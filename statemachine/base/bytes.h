@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One bounded reader and one bounded writer of little-endian fields.
+/* A bounds-checked reader and writer of little-endian binary fields.
  *
  * Invariants:
- * 1. A reader never reads, and a writer never writes, outside its bounds.
- * 2. Failure is sticky: after it every read returns 0 or NULL, and every write does nothing. So a
- *    decoder checks only once, at its end. */
+ * 1. A reader never reads outside its buffer, and a writer never writes outside its buffer.
+ * 2. Failure is sticky: after a failure, every read returns 0 or NULL and every write does nothing.
+ *    A decoder therefore has to check for failure only once, at the end.
+ */
 #ifndef KZ_BASE_BYTES_H
 #define KZ_BASE_BYTES_H
 
@@ -37,7 +38,8 @@ static inline void kz_put_u16(uint8_t *bytes, uint16_t value)
 
 static inline void kz_put_u32(uint8_t *bytes, uint32_t value)
 {
-    bytes[0] = (uint8_t)value; /* compilers make one store of these four, but not of a loop */
+    /* Compilers merge these four stores into one, which they would not do for a loop. */
+    bytes[0] = (uint8_t)value;
     bytes[1] = (uint8_t)(value >> 8);
     bytes[2] = (uint8_t)(value >> 16);
     bytes[3] = (uint8_t)(value >> 24);
@@ -66,7 +68,8 @@ static inline size_t kz_reader_left(const struct kz_reader *reader)
     return (size_t)(reader->end - reader->next);
 }
 
-/* Returns: the next SIZE bytes, inside the reader's buffer; NULL if fewer are left. */
+/* Consumes the next SIZE bytes and returns a pointer to them in the reader's buffer. Returns NULL
+ * if fewer than SIZE bytes are left. */
 static inline const uint8_t *kz_read_bytes(struct kz_reader *reader, size_t size)
 {
     if (reader->failed || kz_reader_left(reader) < size) {
@@ -78,8 +81,8 @@ static inline const uint8_t *kz_read_bytes(struct kz_reader *reader, size_t size
     return bytes;
 }
 
-/* Copies the next SIZE bytes to OUT, if so many are left. Where the compiler knows a small SIZE, it
- * calls nothing. */
+/* Copies the next SIZE bytes to OUT, or fails the reader if fewer are left. If SIZE is a small
+ * constant, the compiler inlines the copy. */
 static inline void kz_read_array(struct kz_reader *reader, void *out, size_t size)
 {
     const uint8_t *bytes = kz_read_bytes(reader, size);
@@ -110,7 +113,8 @@ static inline uint64_t kz_read_u64(struct kz_reader *reader)
     return bytes == NULL ? 0 : kz_get_u64(bytes);
 }
 
-/* Returns: whether nothing failed and nothing is left. A decoder checks this at its end. */
+/* Returns true if no read has failed and all bytes have been consumed. A decoder calls this after
+ * its last read. */
 static inline bool kz_reader_done(const struct kz_reader *reader)
 {
     return !reader->failed && reader->next == reader->end;
@@ -134,7 +138,8 @@ static inline size_t kz_writer_size(const struct kz_writer *writer)
     return (size_t)(writer->next - writer->first);
 }
 
-/* Returns: room for SIZE bytes, which the caller fills; NULL if there is not enough. */
+/* Reserves the next SIZE bytes of the buffer and returns a pointer to them, for the caller to fill.
+ * Returns NULL if there is not enough space. */
 static inline uint8_t *kz_write_room(struct kz_writer *writer, size_t size)
 {
     if (writer->failed || (size_t)(writer->end - writer->next) < size) {
@@ -148,32 +153,32 @@ static inline uint8_t *kz_write_room(struct kz_writer *writer, size_t size)
 
 static inline void kz_write_bytes(struct kz_writer *writer, const void *bytes, size_t size)
 {
-    uint8_t *room = kz_write_room(writer, size);
-    if (room != NULL && size > 0) memcpy(room, bytes, size);
+    uint8_t *destination = kz_write_room(writer, size);
+    if (destination != NULL && size > 0) memcpy(destination, bytes, size);
 }
 
 static inline void kz_write_u8(struct kz_writer *writer, uint8_t value)
 {
-    uint8_t *room = kz_write_room(writer, 1);
-    if (room != NULL) room[0] = value;
+    uint8_t *destination = kz_write_room(writer, 1);
+    if (destination != NULL) destination[0] = value;
 }
 
 static inline void kz_write_u16(struct kz_writer *writer, uint16_t value)
 {
-    uint8_t *room = kz_write_room(writer, 2);
-    if (room != NULL) kz_put_u16(room, value);
+    uint8_t *destination = kz_write_room(writer, 2);
+    if (destination != NULL) kz_put_u16(destination, value);
 }
 
 static inline void kz_write_u32(struct kz_writer *writer, uint32_t value)
 {
-    uint8_t *room = kz_write_room(writer, 4);
-    if (room != NULL) kz_put_u32(room, value);
+    uint8_t *destination = kz_write_room(writer, 4);
+    if (destination != NULL) kz_put_u32(destination, value);
 }
 
 static inline void kz_write_u64(struct kz_writer *writer, uint64_t value)
 {
-    uint8_t *room = kz_write_room(writer, 8);
-    if (room != NULL) kz_put_u64(room, value);
+    uint8_t *destination = kz_write_room(writer, 8);
+    if (destination != NULL) kz_put_u64(destination, value);
 }
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Wrappers around the xxHash library. No other file includes xxhash.h. */
 #include "statemachine/base/checksum.h"
 
 #define XXH_INLINE_ALL

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The hexadecimal encoder and decoder. */
 #include "statemachine/base/hex.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Ids and hashes as hexadecimal digits. */
+/* Hexadecimal encoding and decoding, for ids and hashes. */
 #ifndef KZ_BASE_HEX_H
 #define KZ_BASE_HEX_H
 
@@ -7,11 +7,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Writes SIZE bytes as 2 × SIZE lower-case digits, and a zero byte behind them. Returns: OUT. */
+/* Encodes SIZE bytes into OUT as 2 × SIZE lower-case digits and a terminating NUL. Returns OUT. */
 char *kz_hex_write(const uint8_t *bytes, size_t size, char *out);
 
-/* Reads exactly 2 × SIZE digits of either case. Returns: false when TEXT is anything else; OUT may
- * have changed then. */
+/* Decodes TEXT into the SIZE bytes at OUT. Returns false unless TEXT consists of exactly 2 × SIZE
+ * hexadecimal digits, in upper or lower case. OUT may have been modified after a failure. */
 bool kz_hex_read(const char *text, uint8_t *out, size_t size);
 
 #endif

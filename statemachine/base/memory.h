@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Memory that never fails. Without any the process ends with a sentence, and a restart loses
- * nothing. It is for programs: libkezek tells its caller instead. */
+/* Allocation functions that never return a failure. When memory runs out, they print an error
+ * message and abort the process, which can be restarted without losing data. Only programs may use
+ * them: libkezek returns an error to its caller instead. */
 #ifndef KZ_BASE_MEMORY_H
 #define KZ_BASE_MEMORY_H
 
@@ -10,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns: MEMORY (or NULL for none) grown or shrunk to SIZE > 0 bytes; never NULL. New bytes have
- * no defined content. */
+/* Resizes MEMORY to SIZE bytes, like realloc(), but never returns NULL. MEMORY may be NULL, and
+ * SIZE must be positive. Added bytes are not initialized. */
 static inline void *kz_memory_resize(void *memory, size_t size)
 {
     KZ_ASSERT(size > 0);
@@ -20,7 +21,7 @@ static inline void *kz_memory_resize(void *memory, size_t size)
     return resized;
 }
 
-/* Returns: SIZE > 0 bytes that are all zero; never NULL. */
+/* Allocates SIZE zeroed bytes, and never returns NULL. SIZE must be positive. */
 static inline void *kz_memory_zeroed(size_t size)
 {
     void *memory = calloc(1, size);
@@ -28,8 +29,9 @@ static inline void *kz_memory_zeroed(size_t size)
     return memory;
 }
 
-/* Returns: ITEMS, an array of COUNT items of SIZE bytes, with room for one more. CAPACITY says for
- * how many there is room. */
+/* Ensures that the array ITEMS, which holds COUNT items of SIZE bytes each, has space for one more
+ * item. CAPACITY is the allocated number of items, and is updated if the array grows. Returns the
+ * array, which may have moved. */
 static inline void *kz_memory_room(void *items, uint32_t count, uint32_t *capacity, size_t size)
 {
     if (count < *capacity) return items;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The names of the status codes, and the formatting of error messages. */
 #include "statemachine/base/status.h"
 
 #include <stdarg.h>

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The UTF-8 validator, which decodes and checks one character at a time. */
 #include "statemachine/base/utf8.h"
 
 #include <stdint.h>
 
-/* Reads one character of the SIZE > 0 bytes at TEXT.
- * Returns: its size, with its code point in OUT_CODE; 0 when it is not UTF-8. */
+/* Decodes the first character of the SIZE bytes at TEXT and stores its code point in OUT_CODE. SIZE
+ * must be positive. Returns the character's size in bytes, or 0 if it is not valid UTF-8. */
 static size_t read_character(const uint8_t *text, size_t size, uint32_t *out_code)
 {
-    /* The smallest code point that a character of so many bytes may have. */
+    /* The smallest valid code point for each encoded size. A smaller one is an overlong
+     * encoding. */
     static const uint32_t smallest[] = {0, 0, 0x80, 0x800, 0x10000};
 
     uint8_t first = text[0];

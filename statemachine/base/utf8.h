@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* UTF-8 as RFC 3629 has it: no overlong forms, no surrogates, nothing past U+10FFFF. */
+/* UTF-8 validation according to RFC 3629. Overlong encodings, surrogates and code points above
+ * U+10FFFF are rejected. */
 #ifndef KZ_BASE_UTF8_H
 #define KZ_BASE_UTF8_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Returns: whether the SIZE bytes at TEXT are UTF-8 without a zero byte. */
+/* Returns true if the SIZE bytes at TEXT are valid UTF-8 and contain no NUL. */
 bool kz_utf8_is_text(const char *text, size_t size);
 
-/* Returns: whether they are that and without control characters (C0, DEL, C1). */
+/* Returns true if the SIZE bytes at TEXT are valid UTF-8 and contain no control characters (C0, DEL
+ * or C1). */
 bool kz_utf8_is_printable(const char *text, size_t size);
 
 #endif

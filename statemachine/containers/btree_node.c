@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The nodes of ranked sets and their pool (btree_node.h). */
+/* Allocation, splitting and merging of B+ tree nodes, and the node pool of ranked sets. */
 #include "statemachine/containers/btree_node.h"
 
 #include "statemachine/base/assert.h"
@@ -18,7 +18,7 @@ uint32_t kz_btree_node_sum(const uint32_t *weights, uint32_t count)
 
 /* ---- Leaves ---- */
 
-static uint32_t room_of(uint32_t leaf_class)
+static uint32_t capacity_of(uint32_t leaf_class)
 {
     return UINT32_C(4) << leaf_class;
 }
@@ -26,7 +26,7 @@ static uint32_t room_of(uint32_t leaf_class)
 uint32_t kz_btree_node_class_for(uint32_t count)
 {
     uint32_t leaf_class = 0;
-    while (room_of(leaf_class) < count)
+    while (capacity_of(leaf_class) < count)
         leaf_class++;
     return leaf_class;
 }
@@ -43,26 +43,27 @@ void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf)
     kz_table_remove(&pool->leaves[kz_btree_node_leaf_class(leaf)], leaf >> KZ_CLASS_BITS);
 }
 
-/* ---- Entries move between neighbours ---- */
+/* ---- Moving entries between siblings ---- */
 
-static void open_entry(struct kz_inner *node, uint32_t at)
+static void insert_entry(struct kz_inner *node, uint32_t at)
 {
     KZ_ASSERT(node->count < KZ_BTREE_NODE_MAX);
-    uint32_t behind = node->count++ - at;
-    memmove(&node->entries[at + 1], &node->entries[at], behind * sizeof *node->entries);
-    memmove(&node->weights[at + 1], &node->weights[at], behind * sizeof *node->weights);
+    uint32_t following = node->count++ - at;
+    memmove(&node->entries[at + 1], &node->entries[at], following * sizeof *node->entries);
+    memmove(&node->weights[at + 1], &node->weights[at], following * sizeof *node->weights);
 }
 
-static void close_entry(struct kz_inner *node, uint32_t at)
+static void remove_entry(struct kz_inner *node, uint32_t at)
 {
-    uint32_t behind = --node->count - at;
-    memmove(&node->entries[at], &node->entries[at + 1], behind * sizeof *node->entries);
-    memmove(&node->weights[at], &node->weights[at + 1], behind * sizeof *node->weights);
+    uint32_t following = --node->count - at;
+    memmove(&node->entries[at], &node->entries[at + 1], following * sizeof *node->entries);
+    memmove(&node->weights[at], &node->weights[at + 1], following * sizeof *node->weights);
 }
 
-/* Moves items of SIZE bytes between two arrays, so that LEFT has the first KEPT of them all. */
-static void deal(void *left, uint32_t left_count, void *right, uint32_t right_count, uint32_t kept,
-                 size_t size)
+/* Redistributes the items of the arrays LEFT and RIGHT, keeping their order, so that LEFT holds the
+ * first KEPT items and RIGHT holds the rest. Each item has SIZE bytes. */
+static void redistribute(void *left, uint32_t left_count, void *right, uint32_t right_count,
+                         uint32_t kept, size_t size)
 {
     uint8_t all[2 * KZ_BTREE_NODE_MAX * sizeof(struct kz_rank_key)];
 
@@ -72,9 +73,9 @@ static void deal(void *left, uint32_t left_count, void *right, uint32_t right_co
     memcpy(right, all + kept * size, (left_count + right_count - kept) * size);
 }
 
-/* Moves entries between the children AT and AT + 1 of PARENT, so that the first one has KEPT. */
-static void share(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent, uint32_t at,
-                  uint32_t kept)
+/* Moves entries between children AT and AT + 1 of PARENT, so that child AT has KEPT entries. */
+static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+                      uint32_t at, uint32_t kept)
 {
     uint32_t *weights = &parent->weights[at];
     struct kz_rank_key *bound = &parent->entries[at];
@@ -84,14 +85,16 @@ static void share(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *
     if (level == 0) {
         struct kz_rank_key *left = kz_btree_node_leaf(pool, bound[0].slot);
         struct kz_rank_key *right = kz_btree_node_leaf(pool, bound[1].slot);
-        deal(left, weights[0], right, weights[1], kept, sizeof *left);
+        redistribute(left, weights[0], right, weights[1], kept, sizeof *left);
         weights[0] = kept;
         last = &left[kept - 1];
     } else {
         struct kz_inner *left = kz_btree_node_inner(pool, bound[0].slot);
         struct kz_inner *right = kz_btree_node_inner(pool, bound[1].slot);
-        deal(left->entries, left->count, right->entries, right->count, kept, sizeof *left->entries);
-        deal(left->weights, left->count, right->weights, right->count, kept, sizeof *left->weights);
+        redistribute(left->entries, left->count, right->entries, right->count, kept,
+                     sizeof *left->entries);
+        redistribute(left->weights, left->count, right->weights, right->count, kept,
+                     sizeof *left->weights);
         right->count += left->count - kept;
         left->count = kept;
         weights[0] = kz_btree_node_sum(left->weights, kept);
@@ -109,11 +112,11 @@ uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct
     uint32_t right =
         level == 0 ? kz_btree_node_create_leaf(pool, KZ_LEAF_LARGEST) : kz_table_add(&pool->inners);
 
-    open_entry(parent, at + 1);
+    insert_entry(parent, at + 1);
     parent->entries[at + 1] = parent->entries[at];
     parent->entries[at + 1].slot = right;
     parent->weights[at + 1] = 0;
-    share(pool, level, parent, at, comes_last ? KZ_BTREE_NODE_MAX - 1 : KZ_BTREE_NODE_MAX / 2);
+    rebalance(pool, level, parent, at, comes_last ? KZ_BTREE_NODE_MAX - 1 : KZ_BTREE_NODE_MAX / 2);
     return at + kz_btree_node_is_before(&parent->entries[at], key);
 }
 
@@ -121,20 +124,21 @@ uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struc
                               uint32_t at, const struct kz_rank_key *key)
 {
     KZ_ASSERT(parent->count > 1);
-    if (at > 0) at--; /* the left one of the two */
+    if (at > 0) at--; /* From here on, AT is the left one of the two siblings. */
     uint32_t total = kz_btree_node_child_count(pool, level, parent, at) +
                      kz_btree_node_child_count(pool, level, parent, at + 1);
     if (total > KZ_BTREE_NODE_MAX) {
-        share(pool, level, parent, at, total / 2);
+        rebalance(pool, level, parent, at, total / 2);
         return at + kz_btree_node_is_before(&parent->entries[at], key);
     }
 
     uint32_t left = parent->entries[at].slot;
     uint32_t right = parent->entries[at + 1].slot;
-    share(pool, level, parent, at, total);
+    rebalance(pool, level, parent, at, total);
     parent->weights[at + 1] = parent->weights[at];
-    parent->entries[at + 1].slot = left; /* under the right one's bound, which holds for both */
-    close_entry(parent, at);
+    /* The merged node takes the right sibling's bound, which covers the keys of both. */
+    parent->entries[at + 1].slot = left;
+    remove_entry(parent, at);
     if (level == 0)
         kz_btree_node_release_leaf(pool, right);
     else
@@ -142,7 +146,7 @@ uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struc
     return at;
 }
 
-/* ---- The pool ---- */
+/* ---- The node pool ---- */
 
 static void init_table(struct kz_table *table, const struct kz_allocator *allocator, size_t size)
 {
@@ -158,7 +162,7 @@ struct kz_ranked_pool *kz_ranked_pool_create(const struct kz_allocator *allocato
 
     pool->allocator = allocator;
     for (uint32_t i = 0; i < KZ_LEAF_CLASSES; i++)
-        init_table(&pool->leaves[i], allocator, room_of(i) * sizeof(struct kz_rank_key));
+        init_table(&pool->leaves[i], allocator, capacity_of(i) * sizeof(struct kz_rank_key));
     init_table(&pool->inners, allocator, sizeof(struct kz_inner));
     return pool;
 }

@@ -1,17 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The nodes of ranked sets (ranked_set.h), and the pool that holds them. Internal to this folder.
+/* The B+ tree nodes of ranked sets (ranked_set.h), and the pool that stores them. This header is
+ * private to statemachine/containers.
  *
- * A leaf is an array of keys. An inner node has an entry and a weight for each child. The entry is
- * the child's bound and name; the weight is the number of keys below the child.
+ * A leaf is an array of keys. An inner node has an entry and a weight for each child. The entry
+ * holds an upper bound for the child's keys and the child's node id. The weight is the number of
+ * keys in the child's subtree.
  *
  * Invariants:
- * 1. The entries of a node ascend. No key below a child is after the child's bound, and all keys
- *    below the next child are. The last bound of an inner node is also its parent's bound for it.
- * 2. A node has at most KZ_BTREE_NODE_MAX entries and at least KZ_BTREE_NODE_MIN. The last node of
- * a level may have fewer, but not none. A root above the leaves has at least two.
- * 3. A leaf does not store its count: its weight in the parent tells it, or the set's count.
- * 4. A leaf with a parent has room for KZ_BTREE_NODE_MAX keys. A leaf that is a whole set lies in
- * the smallest size class with room for it. */
+ * 1. The entries of a node are in ascending order. All keys in a child's subtree are less than or
+ *    equal to the child's bound, and all keys in the next child's subtree are greater. The last
+ *    bound in an inner node equals the bound that the parent stores for that node.
+ * 2. A node has between KZ_BTREE_NODE_MIN and KZ_BTREE_NODE_MAX entries. The last node of a level
+ *    may have fewer, but is never empty. A root that is an inner node has at least two entries.
+ * 3. A leaf does not store its number of keys. That number is the leaf's weight in its parent, or
+ *    the set's count if the leaf is the root.
+ * 4. A leaf that has a parent has capacity for KZ_BTREE_NODE_MAX keys. A leaf that is the root uses
+ *    the smallest size class that can hold its keys.
+ */
 #ifndef KZ_CONTAINERS_BTREE_NODE_H
 #define KZ_CONTAINERS_BTREE_NODE_H
 
@@ -23,14 +28,15 @@
 
 #define KZ_BTREE_NODE_MAX 64
 #define KZ_BTREE_NODE_MIN 16
-#define KZ_LEAF_CLASSES   5 /* room for 4, 8, 16, 32 and 64 keys */
+#define KZ_LEAF_CLASSES   5 /* The size classes hold 4, 8, 16, 32 and 64 keys. */
 #define KZ_LEAF_LARGEST   (KZ_LEAF_CLASSES - 1)
-#define KZ_CLASS_BITS     3 /* a leaf's name is its slot and, in the lowest bits, its class */
+#define KZ_CLASS_BITS     3 /* A leaf's id is its slot, followed by this many bits of class. */
 
 struct kz_inner {
     uint32_t count;
     uint32_t weights[KZ_BTREE_NODE_MAX];
-    struct kz_rank_key entries[KZ_BTREE_NODE_MAX]; /* `slot` is the child's name */
+    /* The `slot` of each entry is the child's node id. */
+    struct kz_rank_key entries[KZ_BTREE_NODE_MAX];
 };
 
 struct kz_ranked_pool {
@@ -45,8 +51,9 @@ static inline bool kz_btree_node_is_before(const struct kz_rank_key *a, const st
            ((a->applied_at == b->applied_at) & (a->number < b->number));
 }
 
-/* Returns: how many of COUNT ascending keys are before KEY. Mostly all are, since applications come
- * in the order of their dates. Else no branch depends on a key. */
+/* Returns how many of the COUNT sorted KEYS are less than KEY. There is a fast path for the common
+ * case that all of them are, because applications mostly arrive in date order. Otherwise the
+ * function does a branchless binary search. */
 static inline uint32_t kz_btree_node_seek(const struct kz_rank_key *keys, uint32_t count,
                                           const struct kz_rank_key *key)
 {
@@ -78,14 +85,15 @@ static inline struct kz_inner *kz_btree_node_inner(const struct kz_ranked_pool *
     return kz_table_at(&pool->inners, inner);
 }
 
-/* Returns: the child below which KEY is, or would be. */
+/* Returns the index of the child of PARENT whose subtree contains KEY, or would contain it. */
 static inline uint32_t kz_btree_node_child(const struct kz_inner *parent,
                                            const struct kz_rank_key *key)
 {
     return kz_btree_node_seek(parent->entries, parent->count - 1, key);
 }
 
-/* Returns: how many entries the child AT of PARENT has. The child is on LEVEL; leaves are on 0. */
+/* Returns the number of entries in child AT of PARENT. LEVEL is the child's level, where leaves are
+ * at level 0. */
 static inline uint32_t kz_btree_node_child_count(const struct kz_ranked_pool *pool, unsigned level,
                                                  const struct kz_inner *parent, uint32_t at)
 {
@@ -93,24 +101,25 @@ static inline uint32_t kz_btree_node_child_count(const struct kz_ranked_pool *po
                       : kz_btree_node_inner(pool, parent->entries[at].slot)->count;
 }
 
-/* Returns: the sum of COUNT weights. */
+/* Returns the sum of the first COUNT weights. */
 uint32_t kz_btree_node_sum(const uint32_t *weights, uint32_t count);
 
-/* Returns: the smallest class of leaves with room for COUNT keys. */
+/* Returns the smallest size class whose leaves can hold COUNT keys. */
 uint32_t kz_btree_node_class_for(uint32_t count);
 
-/* Returns: the name of a new leaf. */
+/* Allocates a leaf of the given size class and returns its node id. */
 uint32_t kz_btree_node_create_leaf(struct kz_ranked_pool *pool, uint32_t leaf_class);
 void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf);
 
-/* Splits the full child AT of PARENT, which is not full itself. If KEY comes after all keys of the
- * set, the left half stays nearly full: applications mostly come in the order of their dates.
- * Returns: the child to which KEY belongs then. */
+/* Splits child AT of PARENT into two nodes. The child must be full, and PARENT must not be full. If
+ * KEY is greater than all keys in the set, the left node stays nearly full, because applications
+ * mostly arrive in date order. Returns the index of the child into which KEY must be inserted. */
 uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
                              uint32_t at, const struct kz_rank_key *key);
 
-/* Gives the child AT of PARENT some entries of a neighbour, or joins the two if one node has room
- * for all. PARENT has at least two children. Returns: the child below which KEY is then. */
+/* Refills child AT of PARENT with entries from a sibling, or merges the two if all their entries
+ * fit into one node. PARENT must have at least two children. Returns the index of the child whose
+ * subtree contains KEY afterwards. */
 uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
                               uint32_t at, const struct kz_rank_key *key);
 

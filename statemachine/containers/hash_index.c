@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Linear hashing over pages of lines (hash_index.h).
+/* The hash index, implemented as linear hashing with linear probing inside each page.
  *
- *   a cell:  tag in the upper 32 bits, slot + 1 in the lower; 0 is empty
+ * A cell holds the tag in its upper 32 bits and slot + 1 in its lower 32 bits. An empty cell is 0.
  *
  * Invariants:
- * 1. There are 2^level + split pages, split < 2^level, and at most PAGE_SHARE cells for each.
- *    Pages are never joined again.
- * 2. The empty cells of a line come last. A cell is in its home line or behind it, and no cell
- *    between the two is empty.
- * 3. A page's last line is empty, so every search ends.
- * 4. A page has at most LINE_SHARE cells for each of its homes. */
+ * 1. There are 2^level + split pages, where split < 2^level. On average, a page holds at most
+ *    PAGE_LOAD_MAX cells. Pages are never merged.
+ * 2. The empty cells of a line are at its end. A cell is in its home line or in a later line, and
+ *    there is no empty cell between the start of the home line and that cell.
+ * 3. The last line of a page is empty, so every search terminates.
+ * 4. A page holds at most LINE_LOAD_MAX cells per home line.
+ */
 #include "statemachine/containers/hash_index.h"
 
 #include "statemachine/base/assert.h"
@@ -17,18 +18,19 @@
 #include <stdbool.h>
 
 #define PAGES_SEGMENT_SHIFT 6
-#define PAGE_SHARE          3072 /* a page has 28 to 84 KiB, which is quickly copied */
-#define LINE                8    /* cells: one line of the cache */
-#define LINE_SHARE          7
+#define PAGE_LOAD_MAX       3072 /* This keeps pages at 28 to 84 KiB, so copies are fast. */
+#define LINE                8    /* The number of cells in one cache line. */
+#define LINE_LOAD_MAX       7
 #define INDEX_TAG           UINT32_C(0x58444e49) /* "INDX" */
 #define PAGE_TAG            UINT32_C(0x45474150) /* "PAGE" */
 #define CELLS_TAG           UINT32_C(0x4c4c4543) /* "CELL" */
 
 struct page {
     uint64_t *cells;
-    uint32_t homes; /* lines; some more follow, for cells that found the last homes full */
+    /* The number of home lines. A few more lines follow for cells that overflow the last ones. */
+    uint32_t homes;
     uint32_t count;
-    bool is_mapped; /* part of an image: not released */
+    bool is_mapped; /* True if the cells are part of a state image, and must not be released. */
 };
 
 static uint64_t cell_of(uint32_t tag, uint32_t slot)
@@ -48,7 +50,7 @@ static uint32_t slot_of(uint64_t cell)
 
 /* ---- Lines ---- */
 
-/* Returns: how many cells of LINE are in use. No branch depends on a cell. */
+/* Returns the number of used cells in LINE. The code is branchless. */
 static uint32_t used_of(const uint64_t *line)
 {
     uint32_t used = 0;
@@ -58,8 +60,8 @@ static uint32_t used_of(const uint64_t *line)
     return used;
 }
 
-/* Returns: a bit for each cell of LINE that has TAG. An empty cell has tag 0, and gives KZ_NO_SLOT.
- * No branch depends on a cell. */
+/* Returns a bit mask of the cells in LINE that have TAG. The code is branchless. Empty cells match
+ * tag 0, which is harmless because their slot decodes to KZ_NO_SLOT. */
 static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 {
     uint32_t matches = 0;
@@ -71,7 +73,7 @@ static uint32_t matches_of(const uint64_t *line, uint32_t tag)
 
 /* ---- Pages ---- */
 
-/* Returns: how many lines a page with HOMES has. */
+/* Returns the total number of lines in a page that has HOMES home lines. */
 static uint32_t lines_of(uint32_t homes)
 {
     return homes + homes / 64 + 3;
@@ -92,7 +94,7 @@ static uint64_t *home_of(const struct page *page, uint32_t tag)
     return page->cells + ((uint64_t)tag * page->homes >> 32) * LINE;
 }
 
-/* Returns: the line in which CELL is. */
+/* Returns the line that contains CELL. */
 static uint64_t *line_of(const struct page *page, const uint64_t *cell)
 {
     return page->cells + (size_t)(cell - page->cells) / LINE * LINE;
@@ -134,8 +136,8 @@ static void add_page(struct kz_index *index, struct page page)
     *page_at(index, kz_table_add(&index->pages)) = page;
 }
 
-/* Returns: the line, from the home of TAG on, that has room. */
-static uint64_t *find_room(const struct page *page, uint32_t tag)
+/* Returns the first line with an empty cell, searching from the home line of TAG. */
+static uint64_t *find_free_line(const struct page *page, uint32_t tag)
 {
     uint64_t *line = home_of(page, tag);
 
@@ -144,32 +146,33 @@ static uint64_t *find_room(const struct page *page, uint32_t tag)
     return line;
 }
 
-/* Puts the cells of FROM into TO[0], and those whose tag has BIT into TO[1]. Both are new and have
- * as many lines. USED has a byte for each of them: how many cells it has. Returns: false if one of
- * the two is too short. */
-static bool deal_cells(const struct page *from, uint32_t bit, struct page to[2], uint8_t *used)
+/* Copies the cells of FROM whose tag has BIT set into TO[1], and all other cells into TO[0]. The
+ * target pages must be empty and of equal size. USED is a zeroed array that counts the cells in
+ * each line of the target pages. Returns false if a target page is too small. */
+static bool rehash_cells(const struct page *from, uint32_t bit, struct page to[2], uint8_t *used)
 {
     const uint64_t *end = last_line(from);
     uint32_t last = lines_of(to->homes) - 1;
 
     for (const uint64_t *cell = from->cells; cell < end; cell++) {
         if (*cell == 0) continue;
-        uint32_t place = (tag_of(*cell) & bit) != 0;
-        uint8_t *of_page = used + (size_t)place * (last + 1);
+        uint32_t target = (tag_of(*cell) & bit) != 0;
+        uint8_t *line_counts = used + (size_t)target * (last + 1);
         uint32_t line = (uint32_t)((uint64_t)tag_of(*cell) * to->homes >> 32);
-        while (of_page[line] == LINE)
+        while (line_counts[line] == LINE)
             line++;
         if (line == last) return false;
-        to[place].cells[(size_t)line * LINE + of_page[line]++] = *cell;
-        to[place].count++;
+        to[target].cells[(size_t)line * LINE + line_counts[line]++] = *cell;
+        to[target].count++;
     }
     return true;
 }
 
-/* Makes one page of at least HOMES lines with the cells of FROM, or two if there is a BIT. FROM
- * is released. */
-static void deal_page(struct kz_index *index, const struct page *from, uint32_t bit, uint32_t homes,
-                      struct page out_pages[2])
+/* Rehashes the cells of FROM into new pages of at least HOMES home lines, and releases FROM. If BIT
+ * is 0, one page is created. Otherwise two pages are created, and that bit of the tag selects the
+ * page. */
+static void rehash_page(struct kz_index *index, const struct page *from, uint32_t bit,
+                        uint32_t homes, struct page out_pages[2])
 {
     const struct kz_allocator *allocator = index->pages.allocator;
     unsigned count = bit == 0 ? 1 : 2;
@@ -179,7 +182,7 @@ static void deal_page(struct kz_index *index, const struct page *from, uint32_t 
         uint8_t *used = allocator->allocate(allocator->context, used_size);
         for (unsigned i = 0; i < count; i++)
             out_pages[i] = create_page(index, homes);
-        done = deal_cells(from, bit, out_pages, used);
+        done = rehash_cells(from, bit, out_pages, used);
         for (unsigned i = 0; i < count && !done; i++)
             release_page(index, &out_pages[i]);
         allocator->release(allocator->context, used, used_size);
@@ -187,10 +190,11 @@ static void deal_page(struct kz_index *index, const struct page *from, uint32_t 
     release_page(index, from);
 }
 
-/* Returns: the homes of a page that grows again when its COUNT cells are ROOM sixteenths more. */
-static uint32_t homes_for(uint32_t count, uint32_t room)
+/* Returns the number of home lines for a page that holds COUNT cells and can take SPARE sixteenths
+ * of that number more before it must grow. */
+static uint32_t homes_for(uint32_t count, uint32_t spare)
 {
-    return (uint32_t)((uint64_t)count * (16 + room) / (16 * LINE_SHARE)) + 1;
+    return (uint32_t)((uint64_t)count * (16 + spare) / (16 * LINE_LOAD_MAX)) + 1;
 }
 
 static void grow_page(struct kz_index *index, struct page *page)
@@ -199,19 +203,20 @@ static void grow_page(struct kz_index *index, struct page *page)
     uint32_t longer = page->homes + page->homes / 8 + 1;
     struct page pages[2];
 
-    deal_page(index, page, 0, usual > longer ? usual : longer, pages);
+    rehash_page(index, page, 0, usual > longer ? usual : longer, pages);
     *page = pages[0];
 }
 
-/* Splits the page at `split` into two by one more bit of the tag. Pages get different room, so that
- * they do not all grow at a time: the memory that one leaves serves another. */
+/* Splits the next page into two, using one more bit of the tag. Successive pages get different
+ * amounts of spare capacity, so that they do not all grow at the same time. The memory that one
+ * page releases can then be reused by another. */
 static void split_page(struct kz_index *index)
 {
     uint32_t bit = UINT32_C(1) << index->level;
     struct page *page = page_at(index, index->split);
     struct page pages[2];
 
-    deal_page(index, page, bit, homes_for(page->count / 2, 1 + index->split % 8), pages);
+    rehash_page(index, page, bit, homes_for(page->count / 2, 1 + index->split % 8), pages);
     *page = pages[0];
     add_page(index, pages[1]);
     index->split++;
@@ -221,8 +226,9 @@ static void split_page(struct kz_index *index)
     }
 }
 
-/* Returns: the next cell that found LINE full, and so stands behind it; NULL if there is none. */
-static uint64_t *find_pushed(const struct page *page, uint64_t *line)
+/* Returns the first cell after LINE that was displaced because LINE was full, or NULL if there is
+ * none. */
+static uint64_t *find_displaced(const struct page *page, uint64_t *line)
 {
     uint64_t *cell = line + LINE;
 
@@ -232,16 +238,17 @@ static uint64_t *find_pushed(const struct page *page, uint64_t *line)
     return *cell == 0 ? NULL : cell;
 }
 
-/* Takes the cell at HOLE out. A cell that was pushed on fills the hole, and leaves one itself. In
- * the end the last cell of a line does. */
-static void take_out(const struct page *page, uint64_t *hole)
+/* Removes the cell at HOLE. A displaced cell moves back into the hole and leaves a new hole, and
+ * this repeats. When no displaced cell remains, the last used cell of the hole's line fills the
+ * hole. */
+static void remove_cell(const struct page *page, uint64_t *hole)
 {
     uint64_t *line = line_of(page, hole);
-    uint64_t *pushed;
+    uint64_t *displaced;
 
-    while ((pushed = find_pushed(page, line)) != NULL) {
-        *hole = *pushed;
-        hole = pushed;
+    while ((displaced = find_displaced(page, line)) != NULL) {
+        *hole = *displaced;
+        hole = displaced;
         line = line_of(page, hole);
     }
     uint64_t *last = &line[used_of(line) - 1];
@@ -249,7 +256,7 @@ static void take_out(const struct page *page, uint64_t *hole)
     *last = 0;
 }
 
-/* ---- The index ---- */
+/* ---- Index operations ---- */
 
 void kz_index_init(struct kz_index *index, const struct kz_allocator *allocator)
 {
@@ -270,7 +277,7 @@ void kz_index_finish(struct kz_index *index)
 void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot)
 {
     uint32_t tag = (uint32_t)hash;
-    const struct kz_index_search search = {find_room(page_of(index, tag), tag), tag, 0};
+    const struct kz_index_search search = {find_free_line(page_of(index, tag), tag), tag, 0};
     kz_index_add_at(index, &search, slot);
 }
 
@@ -279,14 +286,14 @@ void kz_index_add_at(struct kz_index *index, const struct kz_index_search *searc
     struct page *page = page_of(index, search->tag);
     uint64_t *line = line_of(page, search->line);
 
-    while (page->count >= (uint64_t)page->homes * LINE_SHARE || line == last_line(page)) {
+    while (page->count >= (uint64_t)page->homes * LINE_LOAD_MAX || line == last_line(page)) {
         grow_page(index, page);
-        line = find_room(page, search->tag);
+        line = find_free_line(page, search->tag);
     }
     line[used_of(line)] = cell_of(search->tag, slot);
     page->count++;
     index->count++;
-    if (index->count > (uint64_t)index->pages.used * PAGE_SHARE) split_page(index);
+    if (index->count > (uint64_t)index->pages.used * PAGE_LOAD_MAX) split_page(index);
 }
 
 void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot)
@@ -297,7 +304,7 @@ void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot)
 
     for (; *at != cell; at++)
         KZ_ASSERT(*at != 0);
-    take_out(page, at);
+    remove_cell(page, at);
     KZ_ASSERT(page->count > 0 && page->count <= index->count);
     page->count--;
     index->count--;
@@ -335,37 +342,37 @@ uint64_t kz_index_bytes(const struct kz_index *index)
     return kz_table_bytes(&index->pages) + index->cell_bytes;
 }
 
-/* ---- Images ---- */
+/* ---- State images ---- */
 
 void kz_index_save(const struct kz_index *index, struct kz_image_writer *writer)
 {
-    const uint32_t measures[] = {index->level, index->split, index->count};
+    const uint32_t header[] = {index->level, index->split, index->count};
 
-    kz_image_write(writer, INDEX_TAG, measures, sizeof measures);
+    kz_image_write(writer, INDEX_TAG, header, sizeof header);
     for (uint32_t i = 0; i < index->pages.used; i++) {
         const struct page *page = page_at(index, i);
-        const uint32_t page_measures[] = {page->homes, page->count};
-        kz_image_write(writer, PAGE_TAG, page_measures, sizeof page_measures);
+        const uint32_t page_header[] = {page->homes, page->count};
+        kz_image_write(writer, PAGE_TAG, page_header, sizeof page_header);
         kz_image_write(writer, CELLS_TAG, page->cells, cells_size(page->homes));
     }
 }
 
 enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *reader)
 {
-    const uint32_t *measures = kz_image_read(reader, INDEX_TAG, 3 * sizeof *measures);
-    if (measures == NULL) return reader->status;
+    const uint32_t *header = kz_image_read(reader, INDEX_TAG, 3 * sizeof *header);
+    if (header == NULL) return reader->status;
 
-    kz_index_finish(index); /* its first page */
-    index->level = measures[0];
-    index->split = measures[1];
-    index->count = measures[2];
+    kz_index_finish(index); /* Release the empty page that kz_index_init() created. */
+    index->level = header[0];
+    index->split = header[1];
+    index->count = header[2];
     uint32_t pages = (UINT32_C(1) << index->level) + index->split;
     while (index->pages.used < pages) {
-        measures = kz_image_read(reader, PAGE_TAG, 2 * sizeof *measures);
-        if (measures == NULL) return reader->status;
-        uint64_t *cells = kz_image_read(reader, CELLS_TAG, cells_size(measures[0]));
+        header = kz_image_read(reader, PAGE_TAG, 2 * sizeof *header);
+        if (header == NULL) return reader->status;
+        uint64_t *cells = kz_image_read(reader, CELLS_TAG, cells_size(header[0]));
         if (cells == NULL) return reader->status;
-        add_page(index, (struct page){cells, measures[0], measures[1], .is_mapped = true});
+        add_page(index, (struct page){cells, header[0], header[1], .is_mapped = true});
     }
     return KZ_OK;
 }

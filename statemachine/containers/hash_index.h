@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A hash index finds the slots that belong to a hash. Beside each slot it keeps 32 bits of the
- * hash, the tag. So it needs no record to grow, or to see that a hash is not there.
+/* A hash index, which maps a hash to the slots of the table records that may have that hash. With
+ * each slot the index stores 32 bits of the hash, called the tag. The index can therefore grow, and
+ * can detect that a hash is absent, without reading any record.
  *
- *   pages:  [0][1][2][3] | [4]        linear hashing (Litwin, 1980) by the tag's lowest bits: the
- *                                     next page to be split is 1, into 1 and 5
- *   a page: [a b c ·] [d · · ·] [e f · ·]  lines of eight cells (here of four). A tag's home is the
- *                                     line at which it would stand if all were spread evenly; its
- *                                     cell is there, or behind it if that line was full
+ * The index is divided into pages by the lowest bits of the tag, using linear hashing (Litwin,
+ * 1980). A page is an array of lines, and a line is one CPU cache line of eight cells:
  *
- * So most searches read one line of the processor's cache. A page is copied into a longer one, or
- * into two. No operation costs more than that. */
+ *   pages:  [0][1][2][3] | [4]               page 1 will be split next, into pages 1 and 5
+ *   a page: [a b c ·] [d · · ·] [e f · ·]    lines, drawn here with only four cells
+ *
+ * The range of tags is spread evenly over a page's lines, which gives each tag a home line. A tag's
+ * cell is in its home line, or in a later line if the home line was full. Most searches therefore
+ * read a single cache line.
+ *
+ * The most expensive step of any operation is to copy one page, either into a larger page or into
+ * two pages.
+ */
 #ifndef KZ_CONTAINERS_HASH_INDEX_H
 #define KZ_CONTAINERS_HASH_INDEX_H
 
@@ -19,60 +25,61 @@
 
 struct kz_index {
     struct kz_table pages;
-    uint64_t cell_bytes; /* allocated for cells */
-    uint32_t level;      /* 2^level pages before this round of splits */
-    uint32_t split;      /* the next page to split */
+    uint64_t cell_bytes; /* The number of bytes allocated for cells. */
+    uint32_t level;      /* The current round of splits began with 2^level pages. */
+    uint32_t split;      /* The number of the next page to split. */
     uint32_t count;
 };
 
-/* A search. kz_index_next() returns the slots that may have the hash, one after the other. */
+/* The state of a search. Each call of kz_index_next() returns another candidate slot. */
 struct kz_index_search {
     const uint64_t *line;
     uint32_t tag;
-    uint32_t matches; /* bits of the line's cells that were not returned yet */
+    /* A bit mask of the matching cells in LINE that have not been returned yet. */
+    uint32_t matches;
 };
 
 void kz_index_init(struct kz_index *index, const struct kz_allocator *allocator);
 void kz_index_finish(struct kz_index *index);
 
-/* Adds SLOT, which is not in the index, with HASH. O(1). One call in some hundreds copies a page,
- * which takes some ten microseconds. */
+/* Adds SLOT under HASH. SLOT must not be in the index already. Takes O(1) time. One call in several
+ * hundred copies a page, which takes on the order of ten microseconds. */
 void kz_index_add(struct kz_index *index, uint64_t hash, uint32_t slot);
 
-/* Adds SLOT, as kz_index_add() does, where SEARCH ended: it found no more slots, and the index did
- * not change since. */
+/* Adds SLOT like kz_index_add(), but reuses a finished SEARCH for the same hash. kz_index_next()
+ * must have returned KZ_NO_SLOT for SEARCH, and the index must not have changed since then. */
 void kz_index_add_at(struct kz_index *index, const struct kz_index_search *search, uint32_t slot);
 
-/* Removes SLOT, which was added with HASH. */
+/* Removes SLOT, which must have been added under HASH. */
 void kz_index_remove(struct kz_index *index, uint64_t hash, uint32_t slot);
 
-/* Asks the memory for ADDRESS. The empty statement keeps GCC from dropping the calls of functions
- * that do nothing but this. */
+/* Prefetches ADDRESS into the CPU cache. The empty asm statement prevents GCC from optimizing away
+ * calls to functions that only prefetch. */
 static inline void kz_prefetch(const void *address)
 {
     __builtin_prefetch(address);
     __asm__ volatile("" : : "r"(address));
 }
 
-/* Asks the memory for what a search for HASH will read. */
+/* Prefetches the cache lines that a search for HASH will read. */
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash);
 
-/* Begins a search for HASH. It is valid until the index changes. */
+/* Starts a search for HASH. The search is valid until the index is modified. */
 struct kz_index_search kz_index_look(const struct kz_index *index, uint64_t hash);
 
-/* Returns: the next slot with the tag of the hash, or KZ_NO_SLOT. Another hash may have the same
- * tag, so the caller compares the keys. */
+/* Returns the next slot whose tag matches, or KZ_NO_SLOT if there are no more. Different keys can
+ * have the same tag, so the caller must compare the keys. */
 uint32_t kz_index_next(struct kz_index_search *search);
 
-/* Writes the index to an image. O(count). */
+/* Writes the index to a state image. Takes O(count) time. */
 void kz_index_save(const struct kz_index *index, struct kz_image_writer *writer);
 
-/* Reads a saved index into INDEX, which was just initialised. Its pages are used in the image's
- * area, which must outlive it. Returns: the reader's status; INDEX may only be finished unless it
- * is KZ_OK. */
+/* Loads a saved index into INDEX, which must be newly initialized. The pages are used in place, so
+ * the image's memory must outlive the index. Returns the reader's status. After a failure, the only
+ * valid operation on INDEX is kz_index_finish(). */
 enum kz_status kz_index_open(struct kz_index *index, struct kz_image_reader *reader);
 
-/* Returns: bytes allocated (pages in an image do not count). */
+/* Returns the number of bytes allocated, excluding pages that are part of a state image. */
 uint64_t kz_index_bytes(const struct kz_index *index);
 
 #endif

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counted B+ trees (ranked_set.h); btree_node.h has their invariants.
+/* Ranked sets, implemented as counted B+ trees. btree_node.h lists the invariants of the trees.
  *
- * Insertion and removal go down once. Before they enter a child they make sure that it can take, or
- * lose, one entry. So nothing is left to mend on a way back up. */
+ * Insertion and removal make a single pass from the root to a leaf. Before they descend into a
+ * child, they ensure that it can gain or lose one entry, so no rebalancing is needed afterwards.
+ */
 #include "statemachine/containers/ranked_set.h"
 
 #include "statemachine/base/assert.h"
@@ -12,7 +13,8 @@
 
 /* ---- The root ---- */
 
-/* Moves the keys of a set that is one leaf to the class that has room for COUNT. */
+/* Moves the keys of a set that has at most one leaf into a leaf of the smallest size class that can
+ * hold COUNT keys. */
 static void fit_leaf(struct kz_ranked_pool *pool, struct kz_ranked *set, uint32_t count)
 {
     uint32_t leaf_class = kz_btree_node_class_for(count);
@@ -26,32 +28,33 @@ static void fit_leaf(struct kz_ranked_pool *pool, struct kz_ranked *set, uint32_
     kz_btree_node_release_leaf(pool, old);
 }
 
-/* Puts a new root above one that is full. */
+/* Adds a new root above the current root, which is full. */
 static void grow(struct kz_ranked_pool *pool, struct kz_ranked *set)
 {
     const struct kz_rank_key *entries = set->height == 0
                                             ? kz_btree_node_leaf(pool, set->root)
                                             : kz_btree_node_inner(pool, set->root)->entries;
-    uint32_t name = kz_table_add(&pool->inners);
-    struct kz_inner *root = kz_btree_node_inner(pool, name);
+    uint32_t node_id = kz_table_add(&pool->inners);
+    struct kz_inner *root = kz_btree_node_inner(pool, node_id);
 
     root->count = 1;
     root->weights[0] = set->count;
     root->entries[0] = entries[KZ_BTREE_NODE_MAX - 1];
     root->entries[0].slot = set->root;
-    set->root = name;
+    set->root = node_id;
     set->height++;
 }
 
-/* Gives back what a removal left unused: a root with one child, an empty leaf, half of a leaf. */
+/* Frees the space that a removal left unused. It removes a root that has only one child, releases
+ * an empty leaf, or moves a half-empty root leaf to a smaller size class. */
 static void shrink(struct kz_ranked_pool *pool, struct kz_ranked *set)
 {
     if (set->height > 0) {
-        uint32_t name = set->root;
-        if (kz_btree_node_inner(pool, name)->count > 1) return;
-        set->root = kz_btree_node_inner(pool, name)->entries[0].slot;
+        uint32_t node_id = set->root;
+        if (kz_btree_node_inner(pool, node_id)->count > 1) return;
+        set->root = kz_btree_node_inner(pool, node_id)->entries[0].slot;
         set->height--;
-        kz_table_remove(&pool->inners, name);
+        kz_table_remove(&pool->inners, node_id);
     }
     if (set->height > 0) return;
     if (set->count > 0) {
@@ -62,7 +65,7 @@ static void shrink(struct kz_ranked_pool *pool, struct kz_ranked *set)
     }
 }
 
-/* ---- Changes ---- */
+/* ---- Insertion and removal ---- */
 
 void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key)
 {
@@ -73,22 +76,22 @@ void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
         grow(pool, set);
     }
 
-    uint32_t name = set->root;
+    uint32_t node_id = set->root;
     uint32_t count = set->count++;
     for (unsigned level = set->height; level > 0; level--) {
-        struct kz_inner *node = kz_btree_node_inner(pool, name);
+        struct kz_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         if (kz_btree_node_child_count(pool, level - 1, node, at) == KZ_BTREE_NODE_MAX)
             at = kz_btree_node_split(pool, level - 1, node, at, &key);
 
         struct kz_rank_key *entry = &node->entries[at];
-        name = entry->slot;
+        node_id = entry->slot;
         count = node->weights[at]++;
         if (kz_btree_node_is_before(entry, &key))
-            *entry = (struct kz_rank_key){key.applied_at, key.number, name};
+            *entry = (struct kz_rank_key){key.applied_at, key.number, node_id};
     }
 
-    struct kz_rank_key *leaf = kz_btree_node_leaf(pool, name);
+    struct kz_rank_key *leaf = kz_btree_node_leaf(pool, node_id);
     uint32_t at = kz_btree_node_seek(leaf, count, &key);
     KZ_ASSERT(count < KZ_BTREE_NODE_MAX);
     KZ_ASSERT(at == count || kz_btree_node_is_before(&key, &leaf[at]));
@@ -99,64 +102,65 @@ void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
 void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key)
 {
     KZ_ASSERT(set->count > 0);
-    uint32_t name = set->root;
+    uint32_t node_id = set->root;
     uint32_t count = set->count--;
 
     for (unsigned level = set->height; level > 0; level--) {
-        struct kz_inner *node = kz_btree_node_inner(pool, name);
+        struct kz_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         if (kz_btree_node_child_count(pool, level - 1, node, at) <= KZ_BTREE_NODE_MIN)
             at = kz_btree_node_refill(pool, level - 1, node, at, &key);
-        name = node->entries[at].slot;
+        node_id = node->entries[at].slot;
         count = node->weights[at]--;
     }
 
-    struct kz_rank_key *leaf = kz_btree_node_leaf(pool, name);
+    struct kz_rank_key *leaf = kz_btree_node_leaf(pool, node_id);
     uint32_t at = kz_btree_node_seek(leaf, count, &key);
     KZ_ASSERT(at < count && !kz_btree_node_is_before(&key, &leaf[at]));
     memmove(&leaf[at], &leaf[at + 1], (count - at - 1) * sizeof *leaf);
     shrink(pool, set);
 }
 
-/* ---- Questions ---- */
+/* ---- Queries ---- */
 
 uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         struct kz_rank_key key)
 {
-    uint32_t name = set->root;
+    uint32_t node_id = set->root;
     uint32_t count = set->count;
     uint32_t rank = 0;
 
     if (count == 0) return 0;
     for (unsigned level = set->height; level > 0; level--) {
-        const struct kz_inner *node = kz_btree_node_inner(pool, name);
+        const struct kz_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         rank += kz_btree_node_sum(node->weights, at);
-        name = node->entries[at].slot;
+        node_id = node->entries[at].slot;
         count = node->weights[at];
     }
-    return rank + kz_btree_node_seek(kz_btree_node_leaf(pool, name), count, &key);
+    return rank + kz_btree_node_seek(kz_btree_node_leaf(pool, node_id), count, &key);
 }
 
-/* Finds the key at RANK < count in its leaf. OUT_COUNT: how many keys the leaf has from there. */
+/* Returns a pointer to the key at RANK, which must be less than the set's count. Stores in
+ * OUT_COUNT the number of keys from that key to the end of its leaf. */
 static const struct kz_rank_key *find_rank(const struct kz_ranked_pool *pool,
                                            const struct kz_ranked *set, uint32_t rank,
                                            uint32_t *out_count)
 {
-    uint32_t name = set->root;
+    uint32_t node_id = set->root;
     uint32_t count = set->count;
 
     KZ_ASSERT(rank < count);
     for (unsigned level = set->height; level > 0; level--) {
-        const struct kz_inner *node = kz_btree_node_inner(pool, name);
+        const struct kz_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = 0;
         while (rank >= node->weights[at])
             rank -= node->weights[at++];
-        name = node->entries[at].slot;
+        node_id = node->entries[at].slot;
         count = node->weights[at];
     }
     *out_count = count - rank;
-    return kz_btree_node_leaf(pool, name) + rank;
+    return kz_btree_node_leaf(pool, node_id) + rank;
 }
 
 struct kz_rank_key kz_ranked_at(const struct kz_ranked_pool *pool, const struct kz_ranked *set,

@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sets of keys in the order of (applied_at, number). A set tells the rank of a key, and the key at
- * a rank, in O(log n).
+/* Ranked sets (order-statistic trees) of keys that are sorted by (applied_at, number). A set finds
+ * the rank of a key, or the key at a rank, in O(log n) time. Ranks count from 0.
  *
- * A set is a B+ tree whose inner nodes also count the keys below each child:
+ * A set is a B+ tree whose inner nodes also count the keys in each child's subtree:
  *
- *   inner nodes                  [ 3 | 3 | 2 ]           how many keys there are below each child
+ *   inner node                   [ 3 | 3 | 2 ]           the number of keys in each subtree
  *                               /      |      \
  *   leaves                [k k k]   [k k k]   [k k]      the keys
  *
- * Many sets share one pool of nodes. An empty set takes no node, a set of five keys 128 bytes. */
+ * Many sets share one pool of nodes. An empty set uses no node, and a set of five keys uses 128
+ * bytes.
+ *
+ * The key's members are named after their main use, the order of applications in a queue. Other
+ * sets store other sort keys in them.
+ */
 #ifndef KZ_CONTAINERS_RANKED_SET_H
 #define KZ_CONTAINERS_RANKED_SET_H
 
@@ -18,50 +23,56 @@
 #include <stdint.h>
 
 struct kz_rank_key {
-    int64_t applied_at; /* milliseconds since 1970 UTC */
-    uint32_t number;    /* the application's number (ledger index) */
-    uint32_t slot;      /* the application's slot; carried along, not compared */
+    /* The primary sort key. In a queue, the application's time in milliseconds since 1970 UTC. */
+    int64_t applied_at;
+    /* The secondary sort key. In a queue, the application's number (its ledger index). */
+    uint32_t number;
+    /* The slot of the key's record. It is stored with the key but never compared. */
+    uint32_t slot;
 };
 
 struct kz_ranked_pool;
 
-/* All zero is an empty set. Caller's memory; it may be moved. */
+/* A ranked set. The caller owns this struct and may move it. All zeros is an empty set. */
 struct kz_ranked {
-    uint32_t root; /* the implementation's */
+    uint32_t root; /* The id of the root node. It is private to the implementation. */
     uint32_t count;
-    uint32_t height; /* levels above the leaves */
+    uint32_t height; /* The number of tree levels above the leaves. */
 };
 
 struct kz_ranked_pool *kz_ranked_pool_create(const struct kz_allocator *allocator);
 void kz_ranked_pool_destroy(struct kz_ranked_pool *pool);
 
-/* Inserts KEY, which is not in SET. O(log n). */
+/* Inserts KEY, which must not be in SET already. Takes O(log n) time. */
 void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key);
 
-/* Removes KEY, which is in SET. O(log n). */
+/* Removes KEY, which must be in SET. Takes O(log n) time. */
 void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct kz_rank_key key);
 
-/* Returns: how many keys of SET come before KEY. KEY need not be in SET. O(log n). */
+/* Returns the number of keys in SET that are less than KEY. KEY does not have to be in SET. Takes
+ * O(log n) time. */
 uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         struct kz_rank_key key);
 
-/* Reads the key at RANK < count. O(log n). */
+/* Returns the key at RANK, which must be less than the set's count. Takes O(log n) time. */
 struct kz_rank_key kz_ranked_at(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                                 uint32_t rank);
 
-/* Copies up to CAPACITY keys from RANK on into OUT. Returns: how many. O(log n + copied). */
+/* Copies up to CAPACITY consecutive keys into OUT, starting at RANK. Returns the number of keys
+ * copied. Takes O(log n + keys copied) time. */
 uint32_t kz_ranked_read(const struct kz_ranked_pool *pool, const struct kz_ranked *set,
                         uint32_t rank, struct kz_rank_key *out, uint32_t capacity);
 
-/* Writes the pool to an image. The caller saves the sets themselves. O(keys). */
+/* Writes the pool's nodes to a state image, in time linear in the number of keys. The caller must
+ * save each struct kz_ranked itself. */
 void kz_ranked_pool_save(const struct kz_ranked_pool *pool, struct kz_image_writer *writer);
 
-/* Reads a saved pool into POOL, which was just created. Its nodes are used in the image's area,
- * which must outlive the pool. Returns: the reader's status; POOL may only be destroyed unless it
- * is KZ_OK. */
+/* Loads a saved pool into POOL, which must be newly created. The nodes are used in place, so the
+ * image's memory must outlive the pool. Returns the reader's status. After a failure, the only
+ * valid operation on POOL is kz_ranked_pool_destroy(). */
 enum kz_status kz_ranked_pool_open(struct kz_ranked_pool *pool, struct kz_image_reader *reader);
 
-/* Returns: bytes allocated (nodes that lie in an image do not count). */
+/* Returns the number of bytes allocated, excluding nodes that are part of a state image. */
 uint64_t kz_ranked_pool_bytes(const struct kz_ranked_pool *pool);
 
 #endif

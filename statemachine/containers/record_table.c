@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tables that grow by whole segments (record_table.h). */
+/* Tables of fixed-size records: segment allocation, the free list, and saving to state images. */
 #include "statemachine/containers/record_table.h"
 
 #include "statemachine/base/assert.h"
 
 #include <string.h>
 
-#define MEASURES_TAG UINT32_C(0x4c424154) /* "TABL" */
-#define SEGMENT_TAG  UINT32_C(0x4d474553) /* "SEGM" */
+#define HEADER_TAG  UINT32_C(0x4c424154) /* "TABL" */
+#define SEGMENT_TAG UINT32_C(0x4d474553) /* "SEGM" */
 
 static uint64_t segment_size(const struct kz_table *table)
 {
@@ -39,7 +39,8 @@ void kz_table_finish(struct kz_table *table)
     kz_table_init(table, allocator, table->record_size, table->segment_shift);
 }
 
-/* Appends SEGMENT. Only the pointers to segments move when they need more room. */
+/* Appends SEGMENT to the table. This may reallocate the array of segment pointers, but it never
+ * moves a segment. */
 static void push_segment(struct kz_table *table, uint8_t *segment)
 {
     const struct kz_allocator *allocator = table->allocator;
@@ -96,19 +97,19 @@ uint64_t kz_table_bytes(const struct kz_table *table)
            table->segment_capacity * sizeof *table->segments;
 }
 
-/* Returns: how many bytes of segment I were ever used. */
+/* Returns the number of bytes in segment I that have ever been used. */
 static uint64_t filled_size(const struct kz_table *table, uint32_t i)
 {
     uint64_t first = (uint64_t)i << table->segment_shift;
     uint64_t records = table->used - first;
-    uint64_t whole = UINT64_C(1) << table->segment_shift;
-    return (records < whole ? records : whole) * table->record_size;
+    uint64_t per_segment = UINT64_C(1) << table->segment_shift;
+    return (records < per_segment ? records : per_segment) * table->record_size;
 }
 
 void kz_table_save(const struct kz_table *table, struct kz_image_writer *writer)
 {
-    const uint32_t measures[] = {table->used, table->count, table->free_slot};
-    kz_image_write(writer, MEASURES_TAG, measures, sizeof measures);
+    const uint32_t header[] = {table->used, table->count, table->free_slot};
+    kz_image_write(writer, HEADER_TAG, header, sizeof header);
     for (uint32_t i = 0; i < table->segment_count; i++) {
         kz_image_write(writer, SEGMENT_TAG, table->segments[i], filled_size(table, i));
     }
@@ -117,12 +118,12 @@ void kz_table_save(const struct kz_table *table, struct kz_image_writer *writer)
 enum kz_status kz_table_open(struct kz_table *table, struct kz_image_reader *reader)
 {
     KZ_ASSERT(table->segment_count == 0);
-    const uint32_t *measures = kz_image_read(reader, MEASURES_TAG, 3 * sizeof *measures);
-    if (measures == NULL) return reader->status;
+    const uint32_t *header = kz_image_read(reader, HEADER_TAG, 3 * sizeof *header);
+    if (header == NULL) return reader->status;
 
-    table->used = measures[0];
-    table->count = measures[1];
-    table->free_slot = measures[2];
+    table->used = header[0];
+    table->count = header[1];
+    table->free_slot = header[2];
     while ((uint64_t)table->segment_count << table->segment_shift < table->used) {
         uint64_t size = filled_size(table, table->segment_count);
         void *segment = kz_image_read(reader, SEGMENT_TAG, size);

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A flat array of records of one size. A record's number in it is its slot. The array grows by
- * whole segments, so records never move, and no entry has to wait while a large array is copied.
+/* An in-memory table of fixed-size records. The index of a record in the table is called its slot.
+ * The table grows by adding segments of n records, so records never move, and applying a ledger
+ * entry never has to wait for a large array to be copied.
  *
  *   segments:  [ 0 … n−1 ][ n … 2n−1 ][ … ]      record(slot) = segments[slot / n] + slot % n
- *   free list: a removed record's first four bytes hold the next free slot
+ *
+ * Removed records form a free list: the first four bytes of each hold the next free slot.
  *
  * Invariants:
- * 1. A new record takes the slot that was freed last; if none is free, the lowest that was never
- *    used. So nodes with the same history use the same slots.
- * 2. Slots that were never used are zero.
- * 3. Records refer to each other by slot, never by pointer. KZ_NO_SLOT means none. */
+ * 1. A new record takes the most recently freed slot or, if there is none, the lowest slot that has
+ *    never been used. Nodes with the same history therefore use the same slots.
+ * 2. Slots that have never been used are filled with zeros.
+ * 3. Records refer to each other by slot, never by pointer. KZ_NO_SLOT is the null reference.
+ */
 #ifndef KZ_CONTAINERS_RECORD_TABLE_H
 #define KZ_CONTAINERS_RECORD_TABLE_H
 
@@ -23,39 +26,42 @@
 struct kz_table {
     const struct kz_allocator *allocator;
     uint8_t **segments;
-    uint32_t segment_count;    /* segments that exist */
-    uint32_t segment_capacity; /* pointers that `segments` has room for */
-    uint32_t mapped_count;     /* the first segments, which are part of an image: not released */
-    uint32_t record_size;      /* bytes, a multiple of 4, at least 4 */
-    uint8_t segment_shift;     /* 2^shift records a segment */
-    uint32_t used;             /* slots ever given out */
-    uint32_t count;            /* records now */
-    uint32_t free_slot;        /* head of the free list, or KZ_NO_SLOT */
+    uint32_t segment_count;    /* The number of segments in the table. */
+    uint32_t segment_capacity; /* The number of pointers that `segments` can hold. */
+    /* The number of leading segments that are part of a state image, and must not be released. */
+    uint32_t mapped_count;
+    uint32_t record_size;  /* The size of a record in bytes, a positive multiple of 4. */
+    uint8_t segment_shift; /* Each segment holds 2^segment_shift records. */
+    uint32_t used;         /* The number of slots that have ever been used. */
+    uint32_t count;        /* The current number of records. */
+    uint32_t free_slot;    /* The head of the free list, or KZ_NO_SLOT if it is empty. */
 };
 
 void kz_table_init(struct kz_table *table, const struct kz_allocator *allocator,
                    uint32_t record_size, uint8_t segment_shift);
 void kz_table_finish(struct kz_table *table);
 
-/* Returns: the slot of a new record, all zero bytes. */
+/* Adds a record that is filled with zeros, and returns its slot. */
 uint32_t kz_table_add(struct kz_table *table);
 
-/* Removes the record at SLOT, which may be used again. */
+/* Removes the record at SLOT. A later record may reuse the slot. */
 void kz_table_remove(struct kz_table *table, uint32_t slot);
 
-/* Returns: bytes allocated (segments in an image do not count). */
+/* Returns the number of bytes allocated, excluding segments that are part of a state image. */
 uint64_t kz_table_bytes(const struct kz_table *table);
 
-/* Writes the table to an image: used, count and free slot, then each segment. O(used). */
+/* Writes the table to a state image: one block with `used`, `count` and `free_slot`, followed by
+ * one block for each segment. Takes O(used) time. */
 void kz_table_save(const struct kz_table *table, struct kz_image_writer *writer);
 
-/* Reads a saved table into TABLE, which was just initialised with the same record size and shift.
- * Full segments are used where they are in the image's area, which must outlive the table. A last
- * segment that is not full is copied. O(used) for the checksums.
- * Returns: the reader's status; TABLE is still empty unless it is KZ_OK. */
+/* Loads a saved table into TABLE, which must be newly initialized with the same record size and
+ * segment shift. Full segments are used in place, so the image's memory must outlive the table. A
+ * partly filled last segment is copied. Verifying the checksums takes O(used) time. Returns the
+ * reader's status. After a failure, TABLE is still empty. */
 enum kz_status kz_table_open(struct kz_table *table, struct kz_image_reader *reader);
 
-/* Returns: the record at SLOT < used. It does not move until the table is finished. */
+/* Returns the record at SLOT, which must be less than `used`. The pointer stays valid until
+ * kz_table_finish() is called. */
 static inline void *kz_table_at(const struct kz_table *table, uint32_t slot)
 {
     uint32_t mask = (UINT32_C(1) << table->segment_shift) - 1;

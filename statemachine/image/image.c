@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writing and reading of images (image.h). */
+/* The writer and the reader of state images. image.h describes the format. */
 #include "statemachine/image/image.h"
 
 #include "statemachine/base/assert.h"

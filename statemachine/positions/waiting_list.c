@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Copying of the waiting applications. A first pass over the queues counts them, and a second pass
+ * copies them. */
 #include "statemachine/positions/waiting_list.h"
 
 #include "statemachine/base/assert.h"
@@ -15,7 +17,7 @@ void kz_waiting_take(const struct kz_machine *machine, const struct kz_allocator
     struct kz_queue_view view;
     uint64_t written = 0;
 
-    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &view); place++)
+    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &view); ordinal++)
         copy.queues_size += count_waiting(&view) > 0;
     if (copy.queues_size > 0) {
         copy.queues =
@@ -23,7 +25,7 @@ void kz_waiting_take(const struct kz_machine *machine, const struct kz_allocator
         copy.applications = allocator->allocate(allocator->context, copy.applications_count *
                                                                         sizeof *copy.applications);
     }
-    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &view); place++) {
+    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &view); ordinal++) {
         uint32_t waiting = count_waiting(&view);
         if (waiting == 0) continue;
         uint64_t *numbers = copy.applications + written;

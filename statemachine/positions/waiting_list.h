@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The waiting applications of all queues, copied out of a state machine. */
+/* A copy of the waiting applications of all queues, in calling order. Another thread can hash the
+ * copy for a checkpoint while the state machine continues. */
 #ifndef KZ_POSITIONS_WAITING_LIST_H
 #define KZ_POSITIONS_WAITING_LIST_H
 
@@ -7,14 +8,17 @@
 #include "statemachine/rules/machine.h"
 
 struct kz_waiting_copy {
-    struct kz_positions_queue *queues; /* as kz_positions_root() takes them; NULL: there is none */
+    /* The non-empty queues, in the order that kz_positions_root() expects, or NULL if there are
+     * none. */
+    struct kz_positions_queue *queues;
     uint32_t count;
-    uint32_t queues_size; /* of the memory, in queues */
+    uint32_t queues_size; /* The allocated length of QUEUES, as a number of queues. */
     uint64_t *applications;
     uint64_t applications_count;
 };
 
-/* Copies what MACHINE has now. ALLOCATOR's memory is kept until kz_waiting_release(). O(n). */
+/* Copies the applications that are currently waiting in MACHINE, in O(n) time. The copy uses memory
+ * from ALLOCATOR until kz_waiting_release() is called. */
 void kz_waiting_take(const struct kz_machine *machine, const struct kz_allocator *allocator,
                      struct kz_waiting_copy *out_copy);
 void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator *allocator);

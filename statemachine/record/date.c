@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The conversions count days from 1 March of the year 0. So a leap day is the last day of its year.
- * All eras of 400 years have the same length. (Howard Hinnant, "chrono-Compatible Low-Level Date
- * Algorithms") */
+/* Gregorian calendar arithmetic, and the text formats of dates and hours.
+ *
+ * The conversions follow Howard Hinnant's "chrono-Compatible Low-Level Date Algorithms". They count
+ * days from 1 March of the year 0, so that a leap day is the last day of its year. They divide time
+ * into eras of 400 years, which all have the same length.
+ */
 #include "statemachine/record/date.h"
 
 #define MINUTE_MS   60000
 #define DAY_MINUTES 1440
 
 #define ERA_DAYS   146097
-#define EPOCH_DAYS 719468 /* from 0000-03-01 to 1970-01-01 */
+#define EPOCH_DAYS 719468 /* The number of days from 0000-03-01 to 1970-01-01. */
 
 int32_t kz_date_from_civil(int year, int month, int day)
 {
@@ -50,7 +53,8 @@ int kz_date_weekday(int32_t date)
     return weekday < 0 ? weekday + 7 : weekday;
 }
 
-/* Reads exactly COUNT digits. Returns: -1 if one of them is no digit. */
+/* Returns the value of the COUNT decimal digits at TEXT, or -1 if one of the characters is not a
+ * digit. */
 static int read_digits(const char *text, int count)
 {
     int value = 0;
@@ -61,7 +65,8 @@ static int read_digits(const char *text, int count)
     return value;
 }
 
-/* Writes VALUE with at least COUNT digits, and END behind them. Returns: the place behind that. */
+/* Writes VALUE, padded with zeros to at least COUNT digits, followed by the character END. Returns
+ * a pointer to the byte after END. */
 static char *write_digits(char *out, uint32_t value, int count, char end)
 {
     char digits[10];
@@ -74,7 +79,7 @@ static char *write_digits(char *out, uint32_t value, int count, char end)
     return out + 1;
 }
 
-/* Writes a minus sign if VALUE is negative. Returns: its magnitude. */
+/* Writes a minus sign if VALUE is negative, and returns the absolute value. */
 static uint32_t write_sign(char **out, int32_t value)
 {
     if (value >= 0) return (uint32_t)value;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The tables of enum names, and the lookups from value to name and from name to value. */
 #include "statemachine/record/enums.h"
 
 static const char *const entry_types[KZ_ENTRY_TYPE_END] = {
@@ -99,29 +100,29 @@ const struct kz_enum_names kz_access_unit_words = {access_units, KZ_ACCESS_UNIT_
 const struct kz_enum_names kz_role_words = {roles, KZ_ROLE_END};
 const struct kz_enum_names kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_END};
 
-bool kz_enum_name_exists(const struct kz_enum_names *words, unsigned number)
+bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number)
 {
-    return number < words->count && words->words[number] != NULL;
+    return number < names->count && names->words[number] != NULL;
 }
 
-const char *kz_enum_name(const struct kz_enum_names *words, unsigned number)
+const char *kz_enum_name(const struct kz_enum_names *names, unsigned number)
 {
-    return kz_enum_name_exists(words, number) ? words->words[number] : "?";
+    return kz_enum_name_exists(names, number) ? names->words[number] : "?";
 }
 
-static bool is_spelled(const char *word, const char *text, size_t size)
+static bool name_equals(const char *name, const char *text, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
-        if (word[i] == '\0' || word[i] != text[i]) return false;
+        if (name[i] == '\0' || name[i] != text[i]) return false;
     }
-    return word[size] == '\0';
+    return name[size] == '\0';
 }
 
-bool kz_enum_name_find(const struct kz_enum_names *words, const char *text, size_t size,
+bool kz_enum_name_find(const struct kz_enum_names *names, const char *text, size_t size,
                        uint8_t *out_number)
 {
-    for (uint8_t number = 0; number < words->count; number++) {
-        if (words->words[number] != NULL && is_spelled(words->words[number], text, size)) {
+    for (uint8_t number = 0; number < names->count; number++) {
+        if (names->words[number] != NULL && name_equals(names->words[number], text, size)) {
             *out_number = number;
             return true;
         }

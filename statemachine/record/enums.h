@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words of the rules (docs/reference/rules.md) and their numbers. Ledgers and messages contain
- * the numbers, so a number never changes and is never used again. */
+/* The enumerations of the queue rules (docs/reference/rules.md), and the names of their values.
+ * Ledgers and protocol messages contain the numeric values, so a value must never be changed or
+ * reused. */
 #ifndef KZ_RECORD_ENUMS_H
 #define KZ_RECORD_ENUMS_H
 
@@ -43,7 +44,8 @@ enum kz_entry_type {
     KZ_ENTRY_TYPE_END,
 };
 
-/* After `ok` in the order in which the rules check them (docs/reference/rules.md, Results). */
+/* The result of applying an entry. The refusals are listed in the order in which the rules check
+ * them (see "Results" in docs/reference/rules.md). */
 enum kz_result {
     KZ_RESULT_OK = 0,
     KZ_RESULT_REPEATED = 1,
@@ -62,7 +64,7 @@ enum kz_result {
     KZ_RESULT_NOT_DUE = 14,
     KZ_RESULT_NOT_NEXT = 15,
     KZ_RESULT_END,
-    KZ_RESULT_NONE = 255, /* stored beside an entry that is not applied yet */
+    KZ_RESULT_NONE = 255, /* The stored result of an entry that has not been applied yet. */
 };
 
 enum kz_kind { KZ_ORDINARY = 0, KZ_CORRECTIONAL = 1, KZ_KIND_END };
@@ -93,10 +95,11 @@ enum kz_role {
     KZ_ROLE_END,
 };
 
-/* A member's part in the cluster. */
+/* The role of a member in the Raft cluster. */
 enum kz_member_role { KZ_STANDBY = 0, KZ_VOTER = 1, KZ_SPARE = 2, KZ_MEMBER_ROLE_END };
 
-/* words[number] is the spelling of a number, or NULL. */
+/* The names of an enumeration's values. The array is indexed by value, and contains NULL for a
+ * value that is not in use. */
 struct kz_enum_names {
     const char *const *words;
     uint8_t count;
@@ -111,15 +114,15 @@ extern const struct kz_enum_names kz_access_unit_words;
 extern const struct kz_enum_names kz_role_words;
 extern const struct kz_enum_names kz_member_role_words;
 
-/* Returns: whether NUMBER has a spelling. */
-bool kz_enum_name_exists(const struct kz_enum_names *words, unsigned number);
+/* Returns true if NUMBER is a value of the enumeration. */
+bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number);
 
-/* Returns: the spelling of NUMBER, "?" for a number without one. */
-const char *kz_enum_name(const struct kz_enum_names *words, unsigned number);
+/* Returns the name of the value NUMBER, or "?" if there is no such value. */
+const char *kz_enum_name(const struct kz_enum_names *names, unsigned number);
 
-/* Finds the number of the SIZE bytes at TEXT. Returns: false if there is none; OUT_NUMBER is
- * then unchanged. */
-bool kz_enum_name_find(const struct kz_enum_names *words, const char *text, size_t size,
+/* Finds the value whose name is the SIZE bytes at TEXT. Returns false, and leaves OUT_NUMBER
+ * unchanged, if no value has that name. */
+bool kz_enum_name_find(const struct kz_enum_names *names, const char *text, size_t size,
                        uint8_t *out_number);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The forms that values have, in records and in answers: all that depends on a form, but how it is
- * spelled (client/common/json/field_text.h). */
+/* The types of the fields in records and query results, with each type's size, valid range and
+ * binary encoding. The text representation of the types is implemented in
+ * client/common/json/field_text.h. */
 #ifndef KZ_RECORD_FIELD_TYPE_H
 #define KZ_RECORD_FIELD_TYPE_H
 
@@ -13,44 +14,54 @@ enum kz_field_form {
     KZ_FIELD_TYPE_U32,
     KZ_FIELD_TYPE_U64,
     KZ_FIELD_TYPE_I32,
-    KZ_FIELD_TYPE_BOOL,       /* u8: 0 or 1; true or false */
-    KZ_FIELD_TYPE_ENUM,       /* u8: a number of `words`; its spelling */
-    KZ_FIELD_TYPE_DATE,       /* i32: days since 1970; "2026-11-23" */
-    KZ_FIELD_TYPE_HOUR,       /* i32: minutes since midnight; "18:00" */
-    KZ_FIELD_TYPE_TIME,       /* i64: milliseconds since 1970 UTC; a number. Optional: flag bit 0 */
-    KZ_FIELD_TYPE_ID,         /* 16 bytes; 32 hex digits */
-    KZ_FIELD_TYPE_HASH,       /* 32 bytes; 64 hex digits */
-    KZ_FIELD_TYPE_TEXT,       /* u16 size and that many bytes of UTF-8; a string */
-    KZ_FIELD_TYPE_SETTING,    /* u8: enum kz_setting; true, false or left out */
-    KZ_FIELD_TYPE_ADDRESS,    /* u8 size and that many bytes without control characters; a string */
-    KZ_FIELD_TYPE_MEMBERS,    /* u8 count, then each: u64 id, u8 role, peer and client as addresses,
-                           and in    version 2 its key (32); [{id, peer, client, role, key}] */
-    KZ_FIELD_TYPE_SIGNATURES, /* u8 count, then each: u64 node, its key (32), its signature (64);
-                           [{node, key, signature}], the signature in base64 */
+    KZ_FIELD_TYPE_BOOL, /* A u8, 0 or 1. In JSON, false or true. */
+    KZ_FIELD_TYPE_ENUM, /* A u8 that holds an enum value. In JSON, the value's name. */
+    KZ_FIELD_TYPE_DATE, /* An i32 of days since 1970. In JSON, "2026-11-23". */
+    KZ_FIELD_TYPE_HOUR, /* An i32 of minutes since midnight. In JSON, "18:00". */
+    /* An i64 of milliseconds since 1970 UTC. In JSON, a number. If the field is optional, bit 0 of
+     * the record's flags says whether it is present. */
+    KZ_FIELD_TYPE_TIME,
+    KZ_FIELD_TYPE_ID,      /* 16 bytes. In JSON, 32 hexadecimal digits. */
+    KZ_FIELD_TYPE_HASH,    /* 32 bytes. In JSON, 64 hexadecimal digits. */
+    KZ_FIELD_TYPE_TEXT,    /* A u16 size and that many bytes of UTF-8. In JSON, a string. */
+    KZ_FIELD_TYPE_SETTING, /* A u8 (enum kz_setting). In JSON, true, false or omitted. */
+    /* A u8 size and that many bytes of UTF-8 without control characters. In JSON, a string. */
+    KZ_FIELD_TYPE_ADDRESS,
+    /* A list of cluster members, preceded by a u8 count. Each member has a u64 id, a u8 role, a
+     * peer address, a client address and, in a version 2 record, a 32-byte key. In JSON, [{id,
+     * peer, client, role, key}]. */
+    KZ_FIELD_TYPE_MEMBERS,
+    /* A list of node signatures, preceded by a u8 count. Each has a u64 node id, a 32-byte key and
+     * a 64-byte signature. In JSON, [{node, key, signature}], with the signature in base64. */
+    KZ_FIELD_TYPE_SIGNATURES,
     KZ_FIELD_TYPE_END,
 };
 
 struct kz_field_type {
-    const char *name; /* in docs/reference/ledger-format.md and docs/reference/protocol.md */
-    uint8_t size;     /* of a value, as bytes and in memory; 0: not always the same */
-    bool is_number;   /* and is spelled as one */
-    int64_t min;      /* of a value of at most 8 bytes */
+    /* The name used in docs/reference/ledger-format.md and docs/reference/protocol.md. */
+    const char *name;
+    uint8_t size;   /* A value's size in bytes, encoded and in memory, or 0 if it varies. */
+    bool is_number; /* True if values are written as numbers in text and JSON. */
+    int64_t min;    /* MIN and MAX are the range of valid values, for types of at most 8 bytes. */
     int64_t max;
 };
 
 extern const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END];
 
-/* Read and write the value at MEMBER, of a form with a size of at most 8. */
-int64_t kz_field_type_get(enum kz_field_form form, const void *member);
-void kz_field_type_set(enum kz_field_form form, void *member, int64_t value);
+/* These functions get and set the value at MEMBER as an integer. TYPE must have a fixed size of at
+ * most 8 bytes. */
+int64_t kz_field_type_get(enum kz_field_form type, const void *member);
+void kz_field_type_set(enum kz_field_form type, void *member, int64_t value);
 
-/* Returns: whether the value at MEMBER is one of FORM. WORDS: of a word. */
-bool kz_field_type_is_valid(enum kz_field_form form, const struct kz_enum_names *words,
+/* Returns true if the value at MEMBER is valid for TYPE. NAMES lists the valid values of an enum
+ * field, and is ignored for other types. */
+bool kz_field_type_is_valid(enum kz_field_form type, const struct kz_enum_names *names,
                             const void *member);
 
-/* Writes and reads the value at MEMBER as little-endian bytes. A text then points into what was
- * read. Lists (MEMBERS, SIGNATURES) have a codec of their own. */
-void kz_field_type_write(enum kz_field_form form, const void *member, struct kz_writer *writer);
-void kz_field_type_read(enum kz_field_form form, struct kz_reader *reader, void *member);
+/* These functions encode and decode the value at MEMBER in the little-endian binary format. A
+ * decoded text points into the reader's buffer. They do not handle the lists (MEMBERS and
+ * SIGNATURES), which are encoded in record.c. */
+void kz_field_type_write(enum kz_field_form type, const void *member, struct kz_writer *writer);
+void kz_field_type_read(enum kz_field_form type, struct kz_reader *reader, void *member);
 
 #endif

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The codec walks over a type's fields (schema.h) with two cursors. `fixed` stands in the fields of
- * a fixed size, which come first and so have fixed offsets. `tail` stands in the texts and lists
- * behind them. Encoder and decoder use the same checks, so they accept the same entries. */
+/* The encoder and decoder of records.
+ *
+ * Both iterate over the fields of the entry's type (schema.h) with two cursors. The cursor `fixed`
+ * covers the fixed-size fields, which come first and therefore have fixed offsets. The cursor
+ * `tail` covers the variable-size fields that follow. The encoder and the decoder share their
+ * checks, so they accept the same entries.
+ */
 #include "statemachine/record/record.h"
 
 #include "statemachine/base/assert.h"
@@ -25,17 +29,17 @@
 
 static_assert(KZ_APPLICATION_SIZE ==
                   KZ_RECORD_HEADER_SIZE + 4 + 2 + 1 + 1 + 2 * KZ_ID_SIZE + KZ_HASH_SIZE + 8,
-              "an application's record is one 128-byte leaf with its prefix and padding");
+              "an application's record must fit into 128 bytes with its leaf prefix and padding");
 static_assert(KZ_RECORD_HEADER_SIZE + MEMBERSHIP_SIZE_MAX + KZ_TRAILER_SIZE_MAX <=
                   KZ_RECORD_SIZE_MAX,
-              "the largest membership is a record");
+              "the largest membership must fit into a record");
 static_assert(KZ_APPLICATION_SIZE + 2 + KZ_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <=
                   KZ_RECORD_SIZE_MAX,
-              "the largest text is a record");
+              "the largest text must fit into a record");
 
-/* ---- What both sides check ---- */
+/* ---- Checks shared by the encoder and the decoder ---- */
 
-static bool is_member(const struct kz_member *member)
+static bool is_valid_member(const struct kz_member *member)
 {
     return kz_field_type_is_valid(KZ_FIELD_TYPE_U64, NULL, &member->id) &&
            kz_field_type_is_valid(KZ_FIELD_TYPE_ENUM, &kz_member_role_words, &member->role) &&
@@ -43,8 +47,8 @@ static bool is_member(const struct kz_member *member)
            kz_field_type_is_valid(KZ_FIELD_TYPE_ADDRESS, NULL, &member->client);
 }
 
-/* Returns: whether a record can carry the field's value; what is left out is zero. Most forms have
- * no value that is not valid, which saves the calls. */
+/* Returns true if FIELD of ENTRY has a value that can be encoded. An omitted field must be zero.
+ * For many field types every value is valid, so the function skips the checks for those. */
 static inline bool is_valid(const struct kz_field *field, const struct kz_entry *entry)
 {
     const unsigned always_valid = 1U << KZ_FIELD_TYPE_U16 | 1U << KZ_FIELD_TYPE_U32 |
@@ -68,16 +72,17 @@ static bool has_keys(const struct kz_membership_fields *membership)
     return false;
 }
 
-/* Returns: the lowest version of a record that can hold ENTRY. What a later version brought stands
- * last in its type, but for the cluster of a membership. */
+/* Returns the lowest record version that can represent ENTRY. The loop relies on the schema listing
+ * fields that were added in later versions last. The only exception is the cluster id of a
+ * `membership`, which is checked separately. */
 static uint8_t version_of(const struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
     const struct kz_membership_fields *membership = &entry->membership;
-    bool has_second = entry->signature.key_size > 0 ||
-                      (entry->type == KZ_MEMBERSHIP &&
-                       (kz_has_request(membership->cluster) || has_keys(membership)));
-    uint8_t version = schema->version < 2 && has_second ? 2 : schema->version;
+    bool needs_version_2 = entry->signature.key_size > 0 ||
+                           (entry->type == KZ_MEMBERSHIP &&
+                            (kz_has_request(membership->cluster) || has_keys(membership)));
+    uint8_t version = schema->version < 2 && needs_version_2 ? 2 : schema->version;
 
     for (unsigned i = schema->count; i > 0 && schema->fields[i - 1].since > version; i--) {
         if (kz_field_is_given(&schema->fields[i - 1], entry)) version = schema->fields[i - 1].since;
@@ -93,7 +98,7 @@ static bool encode_members(const struct kz_membership_fields *membership, uint8_
     kz_write_u8(tail, membership->count);
     for (unsigned i = 0; i < membership->count; i++) {
         const struct kz_member *member = &membership->members[i];
-        if (!is_member(member)) return false;
+        if (!is_valid_member(member)) return false;
         kz_write_u64(tail, member->id);
         kz_write_u8(tail, member->role);
         kz_field_type_write(KZ_FIELD_TYPE_ADDRESS, &member->peer, tail);
@@ -116,7 +121,7 @@ static bool encode_signatures(const struct kz_checkpoint_fields *checkpoint, str
     return true;
 }
 
-/* Returns: whether the field has a value that a record can carry. */
+/* Encodes one field of ENTRY. Returns false if its value cannot be encoded. */
 static bool encode_field(const struct kz_field *field, const struct kz_entry *entry,
                          uint8_t version, struct kz_writer *fixed, struct kz_writer *tail)
 {
@@ -191,7 +196,7 @@ static bool decode_members(struct kz_reader *tail, uint8_t version,
         kz_field_type_read(KZ_FIELD_TYPE_ADDRESS, tail, &member->peer);
         kz_field_type_read(KZ_FIELD_TYPE_ADDRESS, tail, &member->client);
         if (version > 1) kz_read_array(tail, member->key, KZ_PUBLIC_KEY_SIZE);
-        if (tail->failed || !is_member(member)) return false;
+        if (tail->failed || !is_valid_member(member)) return false;
     }
     return true;
 }
@@ -212,7 +217,7 @@ static bool decode_signatures(struct kz_reader *tail, struct kz_checkpoint_field
     return !tail->failed;
 }
 
-/* Returns: whether the field has a valid form. */
+/* Decodes one field into ENTRY. Returns false if the field is malformed. */
 static bool decode_field(const struct kz_field *field, struct kz_reader *fixed,
                          struct kz_reader *tail, struct kz_entry *entry)
 {
@@ -246,7 +251,7 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
     const struct kz_schema *schema = kz_schema_of(type);
     if (size < schema->record_size) return KZ_MALFORMED;
 
-    /* All fields of a fixed size are there, so from here on only `tail` can fail. */
+    /* The record is long enough for all fixed-size fields, so from here on only `tail` can fail. */
     struct kz_reader fixed =
         kz_reader_init(record + KZ_RECORD_HEADER_SIZE, schema->record_size - KZ_RECORD_HEADER_SIZE);
     struct kz_reader tail =
@@ -315,7 +320,7 @@ size_t kz_record_add_signature(uint8_t *record, size_t size, const struct kz_sig
     return size + kz_writer_size(&tail);
 }
 
-/* ---- The header alone ---- */
+/* ---- Header accessors ---- */
 
 enum kz_entry_type kz_record_type(const uint8_t *record)
 {

@@ -1,33 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An entry of the ledger has two forms. It is decoded (struct kz_entry), or a record: the bytes
- * that are stored, sent, and hashed as a leaf of the Merkle tree. docs/reference/ledger-format.md
- * describes the format.
+/* Ledger entries and their binary encoding.
  *
- * Every record begins with the same 32 bytes:
+ * A decoded entry is a struct kz_entry. An encoded entry is called a record: these are the bytes
+ * that are stored, sent over the network, and hashed as a leaf of the Merkle tree.
+ * docs/reference/ledger-format.md specifies the format.
+ *
+ * Every record begins with a 32-byte header:
  *
  *   OFFSET SIZE FIELD
  *        0    1 version (1 to 3)
  *        1    1 type (enum kz_entry_type)
- *        2    2 flags: bit 0: there is an applied_at; bit 1: there is a signature; else zero
- *        4    8 time, milliseconds since 1970 UTC
- *       12   16 request id; all zero: none
- *       28    4 actor, 0: the clock, the cluster or an import
- *       32    … the type's fields (schema.h): first those of a fixed size, in the order of
- *              docs/reference/rules.md, then its text or list
- *        …    … the signature, if there is one: signed_at (8), the key's size (1), the key, and the
- *              signature's 64 bytes
+ *        2    2 flags: bit 0 if applied_at is present, bit 1 if signed; other bits are zero
+ *        4    8 time, in milliseconds since 1970 UTC
+ *       12   16 request id, or all zeros if there is none
+ *       28    4 actor; 0 for the clock, the cluster or an import
+ *       32    … the fields of the type (schema.h): first the fixed-size fields, in the order
+ *               of docs/reference/rules.md, and then the variable-size fields
+ *        …    … the signature, if the entry is signed: signed_at (8), the key's size (1), the
+ *               key, and the signature itself (64)
  *
  * Invariants:
- * 1. Decoding is strict: each entry has exactly one sequence of bytes. Reserved bits are zero, text
- *    is UTF-8, booleans are 0 or 1, words are known, and nothing follows the last field. The
- *    version is the lowest that can hold the entry. Version 2 is for signed entries, `secret`,
- *    `rest`, `checkpoint`, and a membership with the cluster's id or a member's key. Version 3 is
- *    for `wish`, `twin`, `extend`, `revoke`, `redate`, and a policy with by_wishes or halted.
- * 2. Decoding checks the form only; the rules check ranges (`invalid`). So counts, minutes and days
- *    are i32, wide enough for any import. A valid form is one that a line of JSON can hold
+ * 1. The encoding is canonical, and the decoder is strict. Reserved bits are zero, text is UTF-8,
+ *    booleans are 0 or 1, enum values are known, and nothing follows the last field.
+ * 2. A record has the lowest version that can represent its entry. Version 2 is used for signed
+ *    entries, `secret`, `rest`, `checkpoint`, and a `membership` with a cluster id or a member's
+ *    key. Version 3 is used for `wish`, `twin`, `extend`, `revoke`, `redate`, and a `policy` with
+ *    by_wishes or halted.
+ * 3. The decoder checks only that a record is well formed. The rules check the ranges of values,
+ *    and refuse an entry as `invalid`. Counts, minutes and days are therefore i32, which is wide
+ *    enough for any import. Every well-formed record can be represented in JSON
  *    (client/common/json): a u64 is at most 2^63 − 1, dates are in the years 1 to 9999, hours are
- * from 00:00 to 99:59, and `time` is not negative.
- * 3. Index, term and result are not part of a record. */
+ *    from 00:00 to 99:59, and `time` is not negative.
+ * 4. The index, the term and the result are not part of a record.
+ */
 #ifndef KZ_RECORD_RECORD_H
 #define KZ_RECORD_RECORD_H
 
@@ -38,50 +43,55 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_RECORD_VERSION     3 /* the highest */
+#define KZ_RECORD_VERSION     3 /* The highest record version that this build supports. */
 #define KZ_RECORD_HEADER_SIZE 32
 #define KZ_APPLICATION_SIZE   112
-#define KZ_ID_SIZE            16 /* request ids, children, evidence, digests */
-#define KZ_HASH_SIZE          32 /* SHA-256 */
-#define KZ_PUBLIC_KEY_SIZE    32 /* a node's, Ed25519 */
-#define KZ_SIGNATURE_SIZE     64 /* Ed25519, or P-256 as r and s */
+#define KZ_ID_SIZE            16 /* A request id, a pseudonym, evidence or a state digest. */
+#define KZ_HASH_SIZE          32 /* A SHA-256 hash. */
+#define KZ_PUBLIC_KEY_SIZE    32 /* A node's Ed25519 public key. */
+#define KZ_SIGNATURE_SIZE     64 /* An Ed25519 signature, or r and s of a P-256 signature. */
 #define KZ_BIRTH_YEAR_MIN     2000
 #define KZ_BIRTH_YEAR_MAX     2199
 #define KZ_WISHES_MAX         5
-#define KZ_NAME_SIZE_MAX      120 /* what the rules accept; a record carries up to … */
+#define KZ_NAME_SIZE_MAX      120 /* The rules' limit. Records allow KZ_TEXT_SIZE_MAX bytes. */
 #define KZ_TEXT_SIZE_MAX      1024
 #define KZ_MEMBERS_MAX        16
 #define KZ_ADDRESS_SIZE_MAX   64
 #define KZ_RECORD_SIZE_MAX    4096
 #define KZ_TRAILER_SIZE_MAX   (8 + 1 + 255 + KZ_SIGNATURE_SIZE)
 
-/* What is signed: a line, the cluster's id, and the record without its signature. */
+/* The prefix of a signed message. It is followed by the cluster id and by the record without its
+ * signature. */
 #define KZ_SIGNED_LINE          "kezek command v1\n"
 #define KZ_SIGNED_TEXT_SIZE_MAX (sizeof KZ_SIGNED_LINE - 1 + KZ_ID_SIZE + KZ_RECORD_SIZE_MAX)
 
-/* SIZE bytes of UTF-8 without a closing zero, inside the record (or whoever made the entry). */
+/* A string of SIZE bytes of UTF-8, without a terminating NUL. The bytes belong to the decoded
+ * record, or to the code that built the entry. */
 struct kz_text {
     const char *bytes;
     uint16_t size;
 };
 
-/* Addresses are "HOST:PORT", empty when unknown. */
+/* A member of the cluster. Its addresses have the form "HOST:PORT", or are empty if they are not
+ * known. */
 struct kz_member {
     uint64_t id;
-    uint8_t role; /* enum kz_member_role */
+    uint8_t role; /* An enum kz_member_role. */
     struct kz_text peer;
     struct kz_text client;
-    uint8_t key[KZ_PUBLIC_KEY_SIZE]; /* all zero: not known */
+    uint8_t key[KZ_PUBLIC_KEY_SIZE]; /* The node's public key, or all zeros if it is not known. */
 };
 
-/* The fields of each type. Dates are days since 1970-01-01; hours are minutes since midnight. */
+/* The following structs hold the fields of each entry type. Dates are days since 1970-01-01, and
+ * hours are minutes since midnight. */
 struct kz_territory_fields {
     uint32_t territory;
     struct kz_text name;
     int32_t utc_offset_minutes;
 };
 
-/* A setting that a `policy` may leave out, which leaves what is set. */
+/* An optional boolean in a `policy` entry. If it is omitted, the territory keeps its current
+ * value. */
 enum kz_setting { KZ_SETTING_LEFT = 0, KZ_SETTING_OFF = 1, KZ_SETTING_ON = 2, KZ_SETTING_END };
 
 struct kz_policy_fields {
@@ -96,7 +106,7 @@ struct kz_policy_fields {
     int32_t stop_list_days;
     int32_t unused_limit;
     bool register_closed;
-    uint8_t by_wishes; /* enum kz_setting, as the next */
+    uint8_t by_wishes; /* BY_WISHES and HALTED are each an enum kz_setting. */
     uint8_t halted;
 };
 
@@ -129,7 +139,7 @@ struct kz_application_fields {
     uint8_t child[KZ_ID_SIZE];
     uint8_t secret_hash[KZ_HASH_SIZE];
     bool has_applied_at;
-    int64_t applied_at; /* 0 without has_applied_at */
+    int64_t applied_at; /* In milliseconds since 1970 UTC, or 0 if HAS_APPLIED_AT is false. */
 };
 
 struct kz_reclassify_fields {
@@ -144,7 +154,8 @@ struct kz_correct_fields {
     uint8_t kind;
 };
 
-struct kz_application_only_fields { /* withdraw, reinstate, decline, ready, enrol, rest, revoke */
+/* The fields of `withdraw`, `reinstate`, `decline`, `ready`, `enrol`, `rest` and `revoke`. */
+struct kz_application_only_fields {
     uint64_t application;
 };
 
@@ -153,14 +164,16 @@ struct kz_claim_fields {
     uint32_t kindergarten;
 };
 
-struct kz_places_fields { /* vacancy, retract */
+/* The fields of `vacancy` and `retract`. */
+struct kz_places_fields {
     uint32_t kindergarten;
     uint16_t birth_year;
     uint8_t kind;
     int32_t places;
 };
 
-struct kz_clock_fields { /* publish, morning */
+/* The fields of `publish` and `morning`. */
+struct kz_clock_fields {
     uint32_t territory;
     int32_t date;
 };
@@ -177,12 +190,13 @@ struct kz_secret_fields {
 
 struct kz_wish_fields {
     uint64_t application;
-    uint32_t kindergartens[KZ_WISHES_MAX]; /* the best first; 0: none */
+    /* The wished kindergartens, best first. Unused elements are 0. */
+    uint32_t kindergartens[KZ_WISHES_MAX];
 };
 
 struct kz_twin_fields {
     uint64_t application;
-    uint64_t twin; /* 0: none any more */
+    uint64_t twin; /* The twin's application number, or 0 to remove the link. */
     uint8_t evidence[KZ_ID_SIZE];
 };
 
@@ -198,7 +212,7 @@ struct kz_redate_fields {
 };
 
 struct kz_membership_fields {
-    uint8_t cluster[KZ_ID_SIZE]; /* all zero: not known */
+    uint8_t cluster[KZ_ID_SIZE]; /* The cluster id, or all zeros if it is not known. */
     uint8_t count;
     struct kz_member members[KZ_MEMBERS_MAX];
 };
@@ -210,7 +224,7 @@ struct kz_digest_fields {
     uint8_t results[KZ_HASH_SIZE];
 };
 
-/* A node's signature of a checkpoint's text. */
+/* A node's signature over the text of a checkpoint. */
 struct kz_node_signature {
     uint64_t node;
     uint8_t key[KZ_PUBLIC_KEY_SIZE];
@@ -223,8 +237,10 @@ struct kz_checkpoint_fields {
     uint8_t state[KZ_ID_SIZE];
     uint8_t results[KZ_HASH_SIZE];
     uint8_t root[KZ_HASH_SIZE];
-    uint32_t queues;                 /* 0: the checkpoint has no positions … */
-    uint8_t positions[KZ_HASH_SIZE]; /* … and this is all zero */
+    /* The number of queues in the position tree, or 0 if the checkpoint has no positions. */
+    uint32_t queues;
+    /* The root of the position tree, or all zeros if the checkpoint has no positions. */
+    uint8_t positions[KZ_HASH_SIZE];
     uint8_t count;
     struct kz_node_signature signatures[KZ_MEMBERS_MAX];
 };
@@ -233,12 +249,14 @@ struct kz_version_fields {
     uint32_t rules;
 };
 
-/* Proves who asked for an entry. The pointers are into the record (or whoever made the entry). */
+/* The signature of a command, which proves who submitted it. The pointers refer to the decoded
+ * record, or to memory of the code that built the entry. */
 struct kz_signature {
-    int64_t signed_at;    /* milliseconds since 1970 UTC, not negative */
-    const uint8_t *key;   /* SubjectPublicKeyInfo in DER */
-    uint8_t key_size;     /* 0: the entry is not signed */
-    const uint8_t *bytes; /* KZ_SIGNATURE_SIZE */
+    /* The time of signing, in milliseconds since 1970 UTC. It is never negative. */
+    int64_t signed_at;
+    const uint8_t *key;   /* The public key, as a SubjectPublicKeyInfo in DER. */
+    uint8_t key_size;     /* The size of KEY in bytes, or 0 if the entry is not signed. */
+    const uint8_t *bytes; /* The KZ_SIGNATURE_SIZE bytes of the signature. */
 };
 
 struct kz_entry {
@@ -247,7 +265,9 @@ struct kz_entry {
     uint8_t request[KZ_ID_SIZE];
     uint32_t actor;
     uint32_t record_size;
-    const uint8_t *record; /* the record it was decoded from, or NULL; valid as long as its texts */
+    /* The record that this entry was decoded from, or NULL if the entry was built directly. It has
+     * the same lifetime as the entry's texts. */
+    const uint8_t *record;
     struct kz_signature signature;
     union {
         struct kz_territory_fields territory;
@@ -275,59 +295,68 @@ struct kz_entry {
     };
 };
 
-/* Encodes ENTRY into at most CAPACITY bytes at OUT.
- * Returns: the record's size; 0 if it does not fit, or if ENTRY can not be a record (an unknown
- * type, too many members, a text that is not UTF-8 or longer than KZ_TEXT_SIZE_MAX).
- * KZ_RECORD_SIZE_MAX is always enough.
+/* Encodes ENTRY into the CAPACITY bytes at OUT. A capacity of KZ_RECORD_SIZE_MAX is always
+ * sufficient.
+ *
+ * Returns the size of the record, or 0 if it does not fit or ENTRY cannot be encoded. Examples of
+ * the latter are an unknown type, too many members, and a text that is not UTF-8 or is longer than
+ * KZ_TEXT_SIZE_MAX.
  */
 size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capacity);
 
-/* Decodes the SIZE bytes at RECORD. Texts in OUT_ENTRY point into RECORD.
- * Returns: KZ_OK; KZ_NEWER for a version above KZ_RECORD_VERSION or an unknown type; KZ_MALFORMED
- * for anything else that is not exactly one record. OUT_ENTRY is untouched unless KZ_OK. */
+/* Decodes the SIZE bytes at RECORD. The texts in OUT_ENTRY point into RECORD. OUT_ENTRY is not
+ * modified on failure.
+ *
+ * Errors:
+ *   KZ_NEWER      The version is above KZ_RECORD_VERSION, or the type is unknown.
+ *   KZ_MALFORMED  The bytes are not exactly one well-formed record.
+ */
 enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_entry *out_entry);
 
-/* Returns: how many bytes at the end of ENTRY's record are its signature; 0 without one. */
+/* Returns the size in bytes of the signature fields at the end of ENTRY's record, or 0 if the entry
+ * is not signed. */
 size_t kz_record_signature_size(const struct kz_entry *entry);
 
-/* Writes what a signature made at SIGNED_AT signs: KZ_SIGNED_LINE, the id of the CLUSTER, and the
- * SIZE bytes at RECORD with SIGNED_AT as their time and marked as signed. RECORD has no signature,
- * or SIZE ends before it (kz_record_signature_size).
- * Returns: the text's size. */
+/* Builds the message that a command's signature covers, and returns its size. The message consists
+ * of KZ_SIGNED_LINE, the CLUSTER id, and the SIZE bytes at RECORD, marked as signed and with
+ * SIGNED_AT in place of their time. If RECORD is already signed, SIZE must exclude the signature
+ * (see kz_record_signature_size()). */
 size_t kz_record_signed_text(const uint8_t *record, size_t size,
                              const uint8_t cluster[static KZ_ID_SIZE], int64_t signed_at,
                              uint8_t out[static KZ_SIGNED_TEXT_SIZE_MAX]);
 
-/* Appends SIGNATURE to the SIZE bytes at RECORD, which are not signed yet, and marks them as
- * signed. RECORD has room for KZ_TRAILER_SIZE_MAX more bytes. Returns: the new size. */
+/* Appends SIGNATURE to the unsigned RECORD of SIZE bytes, marks the record as signed, and returns
+ * its new size. The buffer must have space for KZ_TRAILER_SIZE_MAX more bytes. */
 size_t kz_record_add_signature(uint8_t *record, size_t size, const struct kz_signature *signature);
 
-/* Read and write the header of a record without decoding it. RECORD has at least
- * KZ_RECORD_HEADER_SIZE bytes. */
+/* These functions read and write header fields without decoding the record. RECORD must have at
+ * least KZ_RECORD_HEADER_SIZE bytes. */
 enum kz_entry_type kz_record_type(const uint8_t *record);
 int64_t kz_record_time(const uint8_t *record);
 void kz_record_set_time(uint8_t *record, int64_t time);
-const uint8_t *kz_record_request(const uint8_t *record); /* KZ_ID_SIZE bytes */
+const uint8_t *kz_record_request(const uint8_t *record); /* The id has KZ_ID_SIZE bytes. */
 uint32_t kz_record_actor(const uint8_t *record);
 void kz_record_set_actor(uint8_t *record, uint32_t actor);
 bool kz_record_is_signed(const uint8_t *record);
 
-/* Returns: the version of the rules that brought what ENTRY says: 1, or 4 for a record of
- * version 3. A node that does not know these rules can not read the record. */
+/* Returns the version of the rules that a node must support in order to decode ENTRY's record. This
+ * is 4 for a version 3 record, and 1 for any other. */
 uint32_t kz_record_rules(const struct kz_entry *entry);
 
-/* Returns: whether there is a request id: any of the 16 bytes is not zero. */
+/* Returns true if REQUEST holds a request id, which means that it is not all zeros. */
 bool kz_has_request(const uint8_t request[static KZ_ID_SIZE]);
 
-/* Returns: whether ACTOR gets a right and no key, so that nobody could use it. The rules allow
- * this, and it locks everybody out who had the right by this number. */
+/* Returns true if ACTOR has a role but no key, so that nobody can authenticate as that actor. The
+ * rules accept such an entry, but it locks out the previous holder of the actor's number. */
 bool kz_actor_lacks_key(const struct kz_actor_fields *actor);
 
-/* Returns: whether the type is the clock's (publish, morning, grant) or the cluster's. */
+/* These functions return true if TYPE is a clock entry (publish, morning or grant) or a cluster
+ * entry (membership, barrier, digest, version or checkpoint), respectively. */
 bool kz_type_is_clock(enum kz_entry_type type);
 bool kz_type_is_cluster(enum kz_entry_type type);
 
-/* Returns: the number of the application that ENTRY names; 0 for a type that names none. */
+/* Returns the number of the application that ENTRY refers to, or 0 if entries of its type do not
+ * refer to one. */
 uint64_t kz_record_application(const struct kz_entry *entry);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The field tables of all entry types, and the range checks that are based on them. */
 #include "statemachine/record/schema.h"
 
 #include "statemachine/base/assert.h"
@@ -6,20 +7,22 @@
 
 #include <string.h>
 
-/* A field: its name, form and member of struct kz_entry, and what else struct kz_field says. */
-#define WITH(name, form, member, ...)                                              \
-    {                                                                              \
-        name, KZ_FIELD_TYPE_##form, offsetof(struct kz_entry, member), __VA_ARGS__ \
+/* Describes a field by its name, its type and its member in struct kz_entry. The remaining
+ * arguments initialize the other members of struct kz_field. */
+#define FIELD_WITH(name, field_type, member, ...)                                        \
+    {                                                                                    \
+        name, KZ_FIELD_TYPE_##field_type, offsetof(struct kz_entry, member), __VA_ARGS__ \
     }
-#define RANGE(name, form, member, from, to) WITH(name, form, member, .min = (from), .max = (to))
-#define FIELD(name, form, member)           RANGE(name, form, member, 0, 0)
-#define WORD(name, member, list)            WITH(name, ENUM, member, .words = (list))
-#define OPTIONAL(name, form, member, from, to) \
-    WITH(name, form, member, .min = (from), .max = (to), .optional = true)
-/* A field that VERSION of records brought. */
-#define SINCE(version, name, form, member, list) \
-    WITH(name, form, member, .words = (list), .optional = true, .since = (version))
-#define APPLICATION(member)  WITH("application", U64, member, .is_application = true)
+#define RANGE(name, field_type, member, from, to) \
+    FIELD_WITH(name, field_type, member, .min = (from), .max = (to))
+#define FIELD(name, field_type, member) RANGE(name, field_type, member, 0, 0)
+#define ENUM_FIELD(name, member, list)  FIELD_WITH(name, ENUM, member, .words = (list))
+#define OPTIONAL(name, field_type, member, from, to) \
+    FIELD_WITH(name, field_type, member, .min = (from), .max = (to), .optional = true)
+/* Describes a field that was added in record version VERSION. */
+#define SINCE(version, name, field_type, member, list) \
+    FIELD_WITH(name, field_type, member, .words = (list), .optional = true, .since = (version))
+#define APPLICATION(member)  FIELD_WITH("application", U64, member, .is_application = true)
 #define NUMBER(name, member) RANGE(name, U32, member, 1, UINT32_MAX)
 #define NAME(member)         RANGE("name", TEXT, member, 1, KZ_NAME_SIZE_MAX)
 #define YEAR(member)         RANGE("birth_year", U16, member, KZ_BIRTH_YEAR_MIN, KZ_BIRTH_YEAR_MAX)
@@ -39,7 +42,7 @@ static const struct kz_field policy[] = {
     RANGE("first_priority", I32, policy.first_priority, 1, 255),
     RANGE("general", I32, policy.general, 1, 255),
     RANGE("access_days", I32, policy.access_days, 1, 255),
-    WORD("access_unit", policy.access_unit, &kz_access_unit_words),
+    ENUM_FIELD("access_unit", policy.access_unit, &kz_access_unit_words),
     RANGE("referral_days", I32, policy.referral_days, 1, 255),
     RANGE("stop_list_days", I32, policy.stop_list_days, 0, 255),
     RANGE("unused_limit", I32, policy.unused_limit, 0, 255),
@@ -62,7 +65,7 @@ static const struct kz_field kindergarten[] = {
 
 static const struct kz_field actor[] = {
     NUMBER("number", actor_entry.number),
-    WORD("role", actor_entry.role, &kz_role_words),
+    ENUM_FIELD("role", actor_entry.role, &kz_role_words),
     OPTIONAL("territory", U32, actor_entry.territory, 0, UINT32_MAX),
     OPTIONAL("kindergarten", U32, actor_entry.kindergarten, 0, UINT32_MAX),
     OPTIONAL("key_hash", HASH, actor_entry.key_hash, 0, 0),
@@ -71,8 +74,8 @@ static const struct kz_field actor[] = {
 static const struct kz_field application[] = {
     NUMBER("territory", application.territory),
     YEAR(application.birth_year),
-    WORD("kind", application.kind, &kz_kind_words),
-    WORD("category", application.category, &kz_category_words),
+    ENUM_FIELD("kind", application.kind, &kz_kind_words),
+    ENUM_FIELD("category", application.category, &kz_category_words),
     OPTIONAL("evidence", ID, application.evidence, 0, 0),
     FIELD("child", ID, application.child),
     OPTIONAL("secret_hash", HASH, application.secret_hash, 0, 0),
@@ -81,14 +84,14 @@ static const struct kz_field application[] = {
 
 static const struct kz_field reclassify[] = {
     APPLICATION(reclassify.application),
-    WORD("category", reclassify.category, &kz_category_words),
+    ENUM_FIELD("category", reclassify.category, &kz_category_words),
     OPTIONAL("evidence", ID, reclassify.evidence, 0, 0),
 };
 
 static const struct kz_field correct[] = {
     APPLICATION(correct.application),
     YEAR(correct.birth_year),
-    WORD("kind", correct.kind, &kz_kind_words),
+    ENUM_FIELD("kind", correct.kind, &kz_kind_words),
 };
 
 static const struct kz_field application_only[] = {
@@ -103,7 +106,7 @@ static const struct kz_field claim[] = {
 static const struct kz_field places[] = {
     NUMBER("kindergarten", places.kindergarten),
     YEAR(places.birth_year),
-    WORD("kind", places.kind, &kz_kind_words),
+    ENUM_FIELD("kind", places.kind, &kz_kind_words),
     RANGE("places", I32, places.places, 1, 1000),
 };
 
@@ -175,8 +178,8 @@ static const struct kz_field version[] = {
     FIELD("rules", U32, version.rules),
 };
 
-/* FIELD_SIZE is the sum of the fields' sizes in a record, texts and lists not counted; SINCE the
- * version of records which brought the type. */
+/* Describes an entry type. SINCE is the record version that introduced the type. FIELD_SIZE is the
+ * total encoded size of its fixed-size fields. */
 #define SCHEMA(since, table, member, field_size)                                                 \
     {                                                                                            \
         .fields = (table), .count = sizeof(table) / sizeof((table)[0]), .version = (since),      \
@@ -229,8 +232,8 @@ const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 
 uint64_t kz_record_application(const struct kz_entry *entry)
 {
-    const struct kz_schema *schema =
-        &schemas[entry->type]; /* an entry without a type has no fields */
+    /* An entry of type 0 has an empty schema, whereas kz_schema_of() would assert. */
+    const struct kz_schema *schema = &schemas[entry->type];
     if (schema->count == 0 || !schema->fields[0].is_application) return 0;
     return entry->application_only.application;
 }

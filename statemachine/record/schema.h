@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of the fields of every entry type. The record codec, the JSON lines, the options of the
- * command line and the tables of docs/reference/ledger-format.md all use it, so each field is
- * described once. */
+/* The schema, a table that describes the fields of every entry type. The record codec, the JSON
+ * Lines format, the command-line options and the tables in docs/reference/ledger-format.md all
+ * derive from it, so each field is described only once. */
 #ifndef KZ_RECORD_SCHEMA_H
 #define KZ_RECORD_SCHEMA_H
 
@@ -12,38 +12,46 @@
 #include <stdint.h>
 
 struct kz_field {
-    const char *name; /* as in docs/reference/rules.md's braces */
+    const char *name; /* The field's name, as in docs/reference/rules.md. */
     enum kz_field_form form;
-    uint16_t offset; /* of the member in struct kz_entry */
+    uint16_t offset; /* The offset of the field's member in struct kz_entry. */
     const struct kz_enum_names *words;
-    int64_t min;   /* its range in docs/reference/rules.md; for a text, of its size in bytes */
-    int64_t max;   /* 0: any value */
-    bool optional; /* a command may leave it out; it is zero then */
-    uint8_t since; /* the version of records that brought it, when its type was there already. It
-                      stands among the texts, and is left out while it is zero */
-    bool is_application; /* the number of the one that the entry is about; it is the first member */
+    /* The lowest value that the rules accept. For a text, the limits apply to its size in bytes. */
+    int64_t min;
+    int64_t max;   /* The highest value that the rules accept, or 0 if any value is accepted. */
+    bool optional; /* True if a command may omit the field, which is then zero. */
+    /* The record version that added this field to an existing entry type, or 0 for an original
+     * field. An added field is encoded among the variable-size fields, and zero means that it is
+     * omitted. */
+    uint8_t since;
+    /* True if the field is the number of the application that the entry refers to. Such a field is
+     * always the first member. */
+    bool is_application;
 };
 
 struct kz_schema {
-    const struct kz_field *fields; /* in the order of docs/reference/rules.md's braces */
+    /* The fields, in the order in which docs/reference/rules.md lists them. */
+    const struct kz_field *fields;
     uint8_t count;
-    uint8_t version;      /* of records, which brought the type */
-    uint16_t record_size; /* of the header and the fields of a fixed size */
-    uint16_t entry_size;  /* the bytes of struct kz_entry that the type uses */
+    uint8_t version;      /* The record version that introduced the entry type. */
+    uint16_t record_size; /* The encoded size of the header and the fixed-size fields. */
+    uint16_t entry_size;  /* The number of leading bytes of struct kz_entry that the type uses. */
 };
 
-/* Returns: how many bytes a record always has for FIELD; 0 if that is not always the same. */
+/* Returns the encoded size of FIELD in bytes, or 0 if the size varies or the field is absent from
+ * older record versions. */
 uint16_t kz_field_size(const struct kz_field *field);
 
-/* Returns: whether ENTRY has a value for FIELD. An application's applied_at and what a later
- * version brought may be left out. */
+/* Returns true if ENTRY has a value for FIELD. Only an application's applied_at and the fields that
+ * a later record version added can be absent. */
 bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entry);
 
-/* Returns: whether FIELD of ENTRY, or every field of ENTRY, is a known word or in its range. */
+/* These functions return true if one FIELD of ENTRY, or every field of ENTRY, is within the range
+ * that the rules accept. An enum field must have a known value. */
 bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entry);
 bool kz_entry_in_range(const struct kz_entry *entry);
 
-/* Returns: the fields of TYPE, which is one of enum kz_entry_type. */
+/* Returns the schema of TYPE, which must be a valid entry type. */
 const struct kz_schema *kz_schema_of(enum kz_entry_type type);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the rules tell about things in their state (statemachine/rules/machine.h), and nodes to
- * their clients (client/common/protocol/result_fields.h). Territories, kindergartens and actors are
- * told as the fields of their entries. */
+/* Read-only views of the objects in the state machine. The state machine returns them from queries
+ * (statemachine/rules/machine.h), and nodes send them to clients
+ * (client/common/protocol/result_fields.h). Territories, kindergartens and actors are described by
+ * the field structs of their entries. */
 #ifndef KZ_RECORD_STATE_VIEWS_H
 #define KZ_RECORD_STATE_VIEWS_H
 
@@ -20,41 +21,55 @@ struct kz_application_view {
     uint8_t state;
     bool owed;
     int64_t applied_at;
-    uint32_t position; /* R8; 0 when not waiting */
-    uint8_t unused;    /* the count of unused grants, 255 for that many or more */
+    uint32_t position; /* The position in the queue (R8), or 0 if the application is not waiting. */
+    uint8_t unused;    /* The number of unused grants, capped at 255. */
     uint8_t child[KZ_ID_SIZE];
-    uint64_t bulletin;              /* called: the bulletin's index, else 0 */
-    uint64_t referral;              /* referred: the claim's index, else 0 */
-    uint32_t kindergarten;          /* referred: its number, else 0 */
-    bool by_grant;                  /* referred: by its grant */
-    int32_t last_day;               /* called, referred, paused: last day as a date, else 0 */
-    bool extended;                  /* referred: its last day was extended (R36) */
-    uint32_t wishes[KZ_WISHES_MAX]; /* R31: kindergartens, the best first; 0: none */
-    uint64_t twin;                  /* R35: the application that it names, 0: none */
+    /* The index of the bulletin if the application is called, and otherwise 0. */
+    uint64_t bulletin;
+    /* The index of the claim or grant that gave the referral, or 0 if the application is not
+     * referred. */
+    uint64_t referral;
+    /* The number of the kindergarten if the application is referred, and otherwise 0. */
+    uint32_t kindergarten;
+    /* True if the application is referred and obtained its place by a grant. */
+    bool by_grant;
+    /* The last date of the grant, referral or pause, or 0 in any other state. */
+    int32_t last_day;
+    /* True if the application is referred and its last day was extended (R36). */
+    bool extended;
+    /* The wished kindergartens, best first (R31). Unused elements are 0. */
+    uint32_t wishes[KZ_WISHES_MAX];
+    /* The number of the application that this one names as its twin (R35), or 0 if it names
+     * none. */
+    uint64_t twin;
 };
 
 struct kz_queue_view {
     struct kz_queue_id id;
-    uint32_t owed; /* waiting, by how they would be called */
+    /* The number of waiting applications that are owed a call. The next three members count the
+     * other waiting applications by category. */
+    uint32_t owed;
     uint32_t out_of_turn;
     uint32_t first_priority;
     uint32_t general;
-    uint32_t cycle;       /* R7's c */
-    uint32_t calls_due;   /* over all its bulletins */
-    uint32_t open_places; /* of the territory's kindergartens for this year and kind */
+    uint32_t cycle;       /* The queue's position in the ratio cycle, called c in R7. */
+    uint32_t calls_due;   /* The total number of calls due in the queue's bulletins. */
+    uint32_t open_places; /* The number of open places for this queue in all kindergartens. */
 };
 
 struct kz_bulletin_view {
-    uint64_t index; /* of its publish entry */
+    uint64_t index; /* The index of the `publish` entry that created the bulletin. */
     struct kz_queue_id queue;
-    bool in_priority; /* else published */
-    int32_t last_day; /* in priority: a date, else 0 */
+    bool in_priority; /* True if the bulletin is in priority, false if it is only published. */
+    int32_t last_day; /* The last date on which it is in priority, or 0 if it is only published. */
     uint32_t free_places;
     uint32_t calls_due;
     uint32_t grants;
 };
 
-/* Free places of one kindergarten, in a bulletin, open (bulletin 0) or reported (see REPORTED). */
+/* A group of free places in one kindergarten. If BULLETIN is not 0, the places belong to the
+ * bulletin with that index. Otherwise they are reported places if REPORTED is true, and open places
+ * if it is false. */
 struct kz_places_view {
     uint32_t kindergarten;
     uint16_t birth_year;
