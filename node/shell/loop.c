@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The node's event loop on libuv. It starts the shell's components, passes their events to the
+ * core, executes the core's updates, and shuts everything down. */
 #include "node/shell/loop.h"
 
 #include "client/common/process/logger.h"
@@ -22,14 +24,14 @@
 
 enum phase {
     PHASE_RUNNING,
-    PHASE_STOPPING, /* the core drains */
-    PHASE_ENDING,   /* no more steps: connections are being closed */
+    PHASE_STOPPING, /* The core transfers its leadership and completes the pending requests. */
+    PHASE_EXITING,  /* The core runs no more steps, and the connections are being closed. */
 };
 
 struct node {
     const struct kz_options *options;
     struct kz_directory *directory;
-    uv_loop_t loop; /* its data is the node */
+    uv_loop_t loop; /* The libuv loop. Its `data` points to this node. */
     struct kz_core *core;
     struct kz_inbox inbox;
     struct kz_sockets *sockets;
@@ -37,12 +39,15 @@ struct node {
     struct kz_ledger_writer writer;
     struct kz_loader loader;
     struct kz_signature_pool checker;
-    struct kz_node_metrics figures; /* a page completes them */
-    struct kz_arena *arena;         /* of the core's state machine */
-    uv_prepare_t prepare;           /* before the loop waits, and … */
-    uv_check_t check;               /* … after it: a turn when there are events */
+    /* The node's metrics. write_page() fills in those that other components maintain. */
+    struct kz_node_metrics figures;
+    struct kz_arena *arena; /* The memory of the core's state machine. */
+    /* Runs the core before the loop polls for I/O, if there are events. */
+    uv_prepare_t prepare;
+    /* Runs the core after the loop has polled for I/O, if there are events. */
+    uv_check_t check;
     uv_timer_t wake;
-    uv_idle_t idle; /* while the core wants the next step at once */
+    uv_idle_t idle; /* Active while the core wants its next step immediately. */
     uv_signal_t terminate;
     uv_signal_t interrupt;
     bool was_ready;
@@ -51,28 +56,29 @@ struct node {
     enum phase phase;
     enum kz_status status;
     struct kz_error error;
-    uint64_t clock_due_ms; /* when the kernel is asked about the clock again */
+    uint64_t clock_due_ms; /* The monotonic time at which run_periodic_tasks() is next due. */
 };
 
-/* ---- Ending ---- */
+/* ---- Stopping ---- */
 
-static void let_end(uv_handle_t *handle, void *context)
+static void unref_unless_tcp(uv_handle_t *handle, void *context)
 {
     (void)context;
     if (handle->type != UV_TCP) uv_unref(handle);
 }
 
-/* From now on the loop runs until the last connection is closed. */
-static void end(struct node *node, enum kz_status status)
+/* Begins the last phase, in which the loop runs only until the last connection is closed. STATUS
+ * becomes the result of kz_loop_run(). */
+static void begin_exit(struct node *node, enum kz_status status)
 {
-    if (node->phase == PHASE_ENDING) return;
-    node->phase = PHASE_ENDING;
+    if (node->phase == PHASE_EXITING) return;
+    node->phase = PHASE_EXITING;
     node->status = status;
     uv_timer_stop(&node->wake);
     uv_idle_stop(&node->idle);
     kz_sockets_stop(node->sockets);
     kz_admin_stop(&node->admin);
-    uv_walk(&node->loop, let_end, NULL);
+    uv_walk(&node->loop, unref_unless_tcp, NULL);
 }
 
 static void on_signal(uv_signal_t *handle, int number)
@@ -86,10 +92,11 @@ static void on_signal(uv_signal_t *handle, int number)
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
 }
 
-/* ---- A turn ---- */
+/* ---- One loop iteration ---- */
 
-/* Returns: false when identity or vote could not be made durable: nothing else may happen then. */
-static bool keep_promises(struct node *node, const struct kz_update *update)
+/* Makes the identity and the vote of UPDATE durable (Raft thesis, section 3.8). Returns false if
+ * the write failed. The node then exits, and the rest of UPDATE must not be executed. */
+static bool persist_vote(struct node *node, const struct kz_update *update)
 {
     struct kz_directory *directory = node->directory;
 
@@ -104,33 +111,33 @@ static bool keep_promises(struct node *node, const struct kz_update *update)
     kz_disk_metrics_note_sync(&node->figures.disk, "vote", took_ns);
     if (status == KZ_OK) return true;
     kz_failure_marker_create(node->options->data);
-    end(node, status);
+    begin_exit(node, status);
     return false;
 }
 
-static void tell(struct node *node, const struct kz_update *update)
+static void log_events(struct node *node, const struct kz_update *update)
 {
     for (uint32_t i = 0; i < update->notice_count; i++)
         kz_logger_write(update->notices[i].level, "%s", update->notices[i].text);
     if (node->was_ready) return;
 
-    struct kz_core_figures figures;
-    kz_core_figures(node->core, &figures);
-    if (!figures.serves) return;
+    struct kz_core_figures metrics;
+    kz_core_figures(node->core, &metrics);
+    if (!metrics.serves) return;
     node->was_ready = true;
     kz_logger_write(KZ_LEVEL_INFO, "ready applied=%llu leader=%llu",
-                    (unsigned long long)figures.applied_index, (unsigned long long)figures.leader);
+                    (unsigned long long)metrics.applied_index, (unsigned long long)metrics.leader);
 }
 
-static void carry_out(struct node *node, const struct kz_update *update)
+static void execute_update(struct node *node, const struct kz_update *update)
 {
-    tell(node, update);
-    if (!keep_promises(node, update)) return;
+    log_events(node, update);
+    if (!persist_vote(node, update)) return;
     if (update->halted) {
         node->error = update->halt;
         if (node->error.status == KZ_IO || node->error.status == KZ_POISONED)
             kz_failure_marker_create(node->options->data);
-        end(node, update->halt.status == KZ_OK ? KZ_CORRUPT : update->halt.status);
+        begin_exit(node, update->halt.status == KZ_OK ? KZ_CORRUPT : update->halt.status);
         return;
     }
     for (uint32_t i = 0; i < update->write_count; i++)
@@ -146,20 +153,20 @@ static void carry_out(struct node *node, const struct kz_update *update)
         kz_sockets_close(node->sockets, update->closes[i]);
     if (update->dial != NULL)
         kz_sockets_dial(node->sockets, update->dial, node->directory->identity.id);
-    if (update->stopped) end(node, KZ_OK);
+    if (update->stopped) begin_exit(node, KZ_OK);
 }
 
-/* Once a second: the core hears whether the wall clock is synchronized, and systemd how we are.
- * LMDB gets what the journal has. */
-static void tell_regularly(struct node *node, uint64_t now_ms)
+/* Once a second, reports the node's health to systemd, moves the write-ahead log's records to LMDB,
+ * and informs the core whether the wall clock is synchronized. */
+static void run_periodic_tasks(struct node *node, uint64_t now_ms)
 {
-    struct kz_core_figures figures;
+    struct kz_core_figures metrics;
     struct kz_health health;
 
     if (now_ms < node->clock_due_ms) return;
-    kz_core_figures(node->core, &figures);
+    kz_core_figures(node->core, &metrics);
     kz_core_health(node->core, &health);
-    kz_systemd_tell(&node->systemd, &health, figures.applied_index >= figures.replay_target);
+    kz_systemd_tell(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
     kz_ledger_writer_settle(&node->writer);
     node->clock_due_ms = now_ms + CLOCK_PERIOD_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
@@ -171,7 +178,7 @@ static void step(struct node *node, struct kz_update *out_update)
     struct kz_inbox *inbox = &node->inbox;
     kz_signature_pool_take(&node->checker, node->core);
     uint64_t begin_ns = uv_hrtime();
-    tell_regularly(node, begin_ns / 1000000);
+    run_periodic_tasks(node, begin_ns / 1000000);
     int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_system_real_us());
 
     kz_core_step(node->core, begin_ns / 1000000, wall_ms, inbox->events, inbox->count, out_update);
@@ -183,10 +190,11 @@ static void on_wake(uv_timer_t *timer);
 
 static void on_idle(uv_idle_t *idle)
 {
-    (void)idle; /* that it is active keeps the loop from waiting */
+    (void)idle; /* An active idle handle keeps the loop from blocking. */
 }
 
-/* At once means after what is ready to be read: a timer of 0 would starve it. */
+/* Schedules the next step for the monotonic time WAKE_MS. A step that is already due runs after the
+ * next poll for I/O, because a timer of 0 ms would starve the sockets. */
 static void wake_at(struct node *node, uint64_t wake_ms)
 {
     uint64_t now_ms = uv_now(&node->loop);
@@ -200,31 +208,32 @@ static void wake_at(struct node *node, uint64_t wake_ms)
     }
 }
 
-/* Steps until nothing has happened meanwhile (a send can find that its link is gone). */
-static void turn(struct node *node)
+/* Runs steps of the core until the inbox is empty. Executing an update can add events, for example
+ * when a send finds that its connection is closed. */
+static void run_steps(struct node *node)
 {
     struct kz_update update;
 
     KZ_ASSERT(!node->is_in_turn);
     node->is_in_turn = true;
-    while (node->phase != PHASE_ENDING) {
+    while (node->phase != PHASE_EXITING) {
         step(node, &update);
-        carry_out(node, &update);
+        execute_update(node, &update);
         if (node->inbox.count == 0) break;
     }
     node->is_in_turn = false;
-    if (node->phase != PHASE_ENDING) wake_at(node, update.wake_ms);
+    if (node->phase != PHASE_EXITING) wake_at(node, update.wake_ms);
 }
 
 static void on_wake(uv_timer_t *timer)
 {
-    turn(timer->loop->data);
+    run_steps(timer->loop->data);
 }
 
 static void on_events(void *context)
 {
     struct node *node = context;
-    if (node->inbox.count > 0) turn(node);
+    if (node->inbox.count > 0) run_steps(node);
 }
 
 static void on_prepare(uv_prepare_t *prepare)
@@ -235,24 +244,24 @@ static void on_prepare(uv_prepare_t *prepare)
 static void on_check(uv_check_t *check)
 {
     struct node *node = check->loop->data;
-    if (uv_is_active((uv_handle_t *)&node->idle) || node->inbox.count > 0) turn(node);
+    if (uv_is_active((uv_handle_t *)&node->idle) || node->inbox.count > 0) run_steps(node);
 }
 
 static unsigned write_page(void *context, const char *path, FILE *out)
 {
     struct node *node = context;
-    struct kz_node_metrics *figures = &node->figures;
+    struct kz_node_metrics *metrics = &node->figures;
 
-    kz_core_figures(node->core, &figures->core);
-    kz_core_health(node->core, &figures->health);
-    kz_sockets_figures(node->sockets, &figures->sockets);
-    figures->load_failures = node->loader.failures;
-    figures->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
-    figures->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
-    figures->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->checker);
-    figures->hasher_cpu_seconds = kz_worker_cpu_seconds(&node->loader.hasher);
-    figures->id = node->directory->identity.id;
-    return kz_metrics_write_page(figures, path, out);
+    kz_core_figures(node->core, &metrics->core);
+    kz_core_health(node->core, &metrics->health);
+    kz_sockets_figures(node->sockets, &metrics->sockets);
+    metrics->load_failures = node->loader.failures;
+    metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
+    metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
+    metrics->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->checker);
+    metrics->hasher_cpu_seconds = kz_worker_cpu_seconds(&node->loader.hasher);
+    metrics->id = node->directory->identity.id;
+    return kz_metrics_write_page(metrics, path, out);
 }
 
 /* ---- Starting ---- */
@@ -271,8 +280,8 @@ static bool sign(const void *key, const void *text, size_t size,
     return kz_key_sign(key, text, size, out_signature);
 }
 
-static bool is_signed(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const void *text, size_t size,
-                      const uint8_t signature[static KZ_SIGNATURE_SIZE])
+static bool verify_signature(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const void *text,
+                             size_t size, const uint8_t signature[static KZ_SIGNATURE_SIZE])
 {
     uint8_t spki[KZ_KEY_SPKI_SIZE];
     kz_key_spki(key, spki);
@@ -301,7 +310,7 @@ static enum kz_status create_core(struct node *node)
         .state_bytes_max = kz_system_memory() / 100 * options->state_memory,
         .join = options->join,
         .sign = sign,
-        .is_signed = is_signed,
+        .is_signed = verify_signature,
         .sign_key = directory->key,
         .demo_clock = options->clock.demo,
         .demo_rate = options->clock.demo ? options->clock.rate : 1,
@@ -331,7 +340,7 @@ static void start_workers(struct node *node)
 {
     struct kz_log *log = node->directory->log;
     uint32_t cores = uv_available_parallelism();
-    uint32_t spare_cores = cores > 3 ? cores - 2 : 1; /* beside the loop and the ledger's threads */
+    uint32_t spare_cores = cores > 3 ? cores - 2 : 1; /* Two are for the loop and the disk. */
 
     kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->figures.disk);
     kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
@@ -339,7 +348,8 @@ static void start_workers(struct node *node)
                             node->directory->identity.cluster, spare_cores);
 }
 
-/* CONNECTIONS: of clients, that there are descriptors for. */
+/* Starts the node's components. CONNECTIONS is the number of clients that the file descriptor limit
+ * allows. */
 static enum kz_status start(struct node *node, uint32_t connections)
 {
     const struct kz_options *options = node->options;
@@ -387,7 +397,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
     return KZ_OK;
 }
 
-/* ---- Finishing ---- */
+/* ---- Cleanup ---- */
 
 static void close_handle(uv_handle_t *handle, void *context)
 {
@@ -395,10 +405,10 @@ static void close_handle(uv_handle_t *handle, void *context)
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
 }
 
-/* Undoes start(), as far as it came. */
+/* Releases everything that start() created, even if it failed halfway. */
 static void finish(struct node *node)
 {
-    end(node, node->status);
+    begin_exit(node, node->status);
     if (!kz_ledger_writer_finish(&node->writer)) kz_failure_marker_create(node->options->data);
     kz_worker_finish(&node->loader.worker);
     kz_signature_pool_finish(&node->checker);
@@ -407,7 +417,8 @@ static void finish(struct node *node)
     uv_run(&node->loop, UV_RUN_DEFAULT);
     int busy = uv_loop_close(&node->loop);
     KZ_ASSERT(busy == 0);
-    /* Another node leads by now, and every connection is closed: nobody waits for the image. */
+    /* By now another node is the leader and all connections are closed, so saving the state image
+     * delays no client. */
     if (node->status == KZ_OK && node->options->image_every != 0)
         kz_images_save(node->options->data, node->directory->log, node->core, &node->figures.image);
     if (node->core != NULL) kz_core_destroy(node->core);
@@ -416,7 +427,8 @@ static void finish(struct node *node)
     kz_inbox_finish(&node->inbox);
 }
 
-/* Without memory libuv ends the process without a word. Ours says why. */
+/* Allocates memory for libuv. When memory runs out, libuv itself aborts without a message, whereas
+ * this allocator reports the reason. */
 static void *allocate(size_t size)
 {
     return kz_memory_resize(NULL, size);
@@ -441,7 +453,7 @@ enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory
     (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
     int failed = uv_loop_init(&node.loop);
     if (failed != 0)
-        return kz_error_set(error, KZ_IO, "can not make an event loop: %s", uv_strerror(failed));
+        return kz_error_set(error, KZ_IO, "cannot create an event loop: %s", uv_strerror(failed));
 
     node.loop.data = &node;
     node.status = start(&node, connections);

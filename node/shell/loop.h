@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The loop: runs the core with real clocks, sockets and disk.
+/* The node's event loop, which runs the core with real clocks, sockets and disks.
  *
- * Invariants (what node/core/core.h asks of its runner):
- * 1. All events of a turn go into one step. The bytes that they point to stay until it is over.
- * 2. An update is carried out in this order: identity and vote are made durable; then come writes,
- *    sends, loads and closes.
- * 3. The loop's thread waits for the disk only to make identity and vote durable. */
+ * Invariants, as node/core/core.h requires of its host:
+ * 1. All events of one loop iteration go into one step of the core. The bytes that they point to
+ *    remain valid until the step is complete.
+ * 2. An update is executed in this order: the identity and the vote are made durable (Raft thesis,
+ *    section 3.8), and then writes, sends, loads and closes are started.
+ * 3. The loop thread waits for the disk only to make the identity and the vote durable.
+ */
 #ifndef KZ_SHELL_LOOP_H
 #define KZ_SHELL_LOOP_H
 
 #include "node/shell/disk/data_directory.h"
 #include "node/shell/options/options.h"
 
-/* Runs the node until it is told to stop (SIGTERM, SIGINT) or halts. The caller closes DIRECTORY.
- * Returns: KZ_OK after a stop in order; else why it could not start or go on, with a sentence. */
+/* Runs the node until it receives SIGTERM or SIGINT, or until it halts. The caller closes
+ * DIRECTORY. Returns KZ_OK after a clean shutdown. Otherwise, the status and ERROR describe why the
+ * node could not start or continue. */
 enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory *directory,
                            struct kz_error *error);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The signature verification pool. It copies each signed SUBMIT message into a job, and returns the
+ * completed jobs to the inbox in their original order. */
 #include "node/shell/signature_pool.h"
 
 #include "client/common/crypto/signature.h"
@@ -6,14 +8,14 @@
 #include "node/shell/base/system_info.h"
 #include "statemachine/base/memory.h"
 
-/* A SUBMIT in one piece of memory. */
+/* A verification job. One allocation holds this struct, the results and a copy of the SUBMIT. */
 struct check {
     struct kz_job job;
     kz_link link;
-    struct kz_frame frame; /* its body is behind the verdicts */
+    struct kz_frame frame; /* The SUBMIT message. Its body is stored after the results. */
     STAILQ_ENTRY(check) place;
     bool is_done;
-    uint8_t verdicts[]; /* an enum kz_check for each command */
+    uint8_t verdicts[]; /* The verification results: one enum kz_check for each command. */
 };
 
 static uint16_t count_of(const struct kz_frame *frame)
@@ -26,12 +28,12 @@ static uint32_t size_of(const struct kz_frame *frame)
     return (uint32_t)(sizeof(struct check) + count_of(frame) + frame->body_size);
 }
 
-static uint32_t *place_of(struct kz_signature_pool *checker, kz_link link)
+static uint32_t *link_size_of(struct kz_signature_pool *pool, kz_link link)
 {
-    return &checker->sizes[link % KZ_CHECKERS_PLACES];
+    return &pool->sizes[link % KZ_CHECKERS_PLACES];
 }
 
-/* ---- On the threads ---- */
+/* ---- On the worker threads ---- */
 
 enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
                                        const uint8_t cluster[static KZ_ID_SIZE], int64_t now_ms)
@@ -53,42 +55,43 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
     return is_fresh ? KZ_CHECK_RIGHT : KZ_CHECK_STALE;
 }
 
-/* Signing times are real times. The stamping clock may be a demonstration's, so it is not asked. */
-static void work(void *context, struct kz_job *job)
+/* Verifies each command of a job. Signing times are real times, so this uses the system clock and
+ * not the clock that stamps entries, which may be a demonstration clock. */
+static void verify_commands(void *context, struct kz_job *job)
 {
-    const struct kz_signature_pool *checker = context;
+    const struct kz_signature_pool *pool = context;
     struct check *check = (struct check *)job;
-    const _Atomic kz_link *closed = &checker->closed[check->link % KZ_CHECKERS_PLACES];
+    const _Atomic kz_link *closed = &pool->closed[check->link % KZ_CHECKERS_PLACES];
     struct kz_command_reader commands;
     struct kz_command command;
-    uint8_t *verdict = check->verdicts;
+    uint8_t *result = check->verdicts;
 
     enum kz_status status = kz_submit_decode(&check->frame, &commands);
     KZ_ASSERT(status == KZ_OK);
     while (kz_command_next(&commands, &command)) {
-        bool is_heard = atomic_load(closed) != check->link;
-        *verdict++ = is_heard ? (uint8_t)kz_signature_pool_verify(command.record, command.size,
-                                                                  checker->cluster,
-                                                                  kz_system_real_us() / 1000)
-                              : KZ_CHECK_WRONG;
+        bool is_open = atomic_load(closed) != check->link;
+        *result++ =
+            is_open ? (uint8_t)kz_signature_pool_verify(command.record, command.size, pool->cluster,
+                                                        kz_system_real_us() / 1000)
+                    : KZ_CHECK_WRONG;
     }
 }
 
-/* ---- On the loop's thread ---- */
+/* ---- On the loop thread ---- */
 
 static void on_done(void *context, struct kz_job *job)
 {
-    struct kz_signature_pool *checker = context;
+    struct kz_signature_pool *pool = context;
     struct check *check = (struct check *)job;
 
     check->is_done = true;
-    while ((check = STAILQ_FIRST(&checker->given)) != NULL && check->is_done) {
-        STAILQ_REMOVE_HEAD(&checker->given, place);
-        kz_inbox_add(checker->inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
-                                                        .link = check->link,
-                                                        .frame = check->frame,
-                                                        .verdicts = check->verdicts});
-        kz_inbox_keep(checker->inbox, check);
+    while ((check = STAILQ_FIRST(&pool->given)) != NULL && check->is_done) {
+        STAILQ_REMOVE_HEAD(&pool->given, place);
+        kz_inbox_add(pool->inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
+                                                     .link = check->link,
+                                                     .frame = check->frame,
+                                                     .verdicts = check->verdicts});
+        kz_inbox_keep(pool->inbox, check);
     }
 }
 
@@ -102,7 +105,7 @@ static bool has_signature(struct kz_command_reader commands)
     return false;
 }
 
-static void give(struct kz_signature_pool *checker, const struct kz_event *event)
+static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event)
 {
     const struct kz_frame *frame = &event->frame;
     struct check *check = kz_memory_resize(NULL, size_of(frame));
@@ -110,25 +113,26 @@ static void give(struct kz_signature_pool *checker, const struct kz_event *event
 
     *check = (struct check){.link = event->link, .frame = *frame};
     check->frame.body = memcpy(body, frame->body, frame->body_size);
-    checker->size += size_of(frame);
-    *place_of(checker, event->link) += size_of(frame);
-    STAILQ_INSERT_TAIL(&checker->given, check, place);
-    kz_worker_give(&checker->workers[checker->next], &check->job, work, on_done);
-    checker->next = (checker->next + 1) % checker->count;
+    pool->size += size_of(frame);
+    *link_size_of(pool, event->link) += size_of(frame);
+    STAILQ_INSERT_TAIL(&pool->given, check, place);
+    kz_worker_give(&pool->workers[pool->next], &check->job, verify_commands, on_done);
+    pool->next = (pool->next + 1) % pool->count;
 }
 
-/* Returns: whether EVENT is a SUBMIT that is checked first. A malformed one is the core's. */
-static bool is_taken(struct kz_signature_pool *checker, const struct kz_core *core,
-                     struct kz_event *event)
+/* Returns true if EVENT is a SUBMIT that the pool takes for verification. A malformed SUBMIT is
+ * left for the core to reject. If the pool is full, the event's status becomes KZ_UNAVAILABLE. */
+static bool take_event(struct kz_signature_pool *pool, const struct kz_core *core,
+                       struct kz_event *event)
 {
     struct kz_command_reader commands;
-    uint32_t *size = place_of(checker, event->link);
+    uint32_t *size = link_size_of(pool, event->link);
 
     if (event->type == KZ_EVENT_CLOSED)
-        atomic_store(&checker->closed[event->link % KZ_CHECKERS_PLACES], event->link);
+        atomic_store(&pool->closed[event->link % KZ_CHECKERS_PLACES], event->link);
     if (event->type != KZ_EVENT_FRAME) return false;
-    if (event->verdicts != NULL) { /* it is back */
-        checker->size -= size_of(&event->frame);
+    if (event->verdicts != NULL) { /* The SUBMIT has returned from the pool. */
+        pool->size -= size_of(&event->frame);
         *size -= size_of(&event->frame);
         return false;
     }
@@ -136,49 +140,49 @@ static bool is_taken(struct kz_signature_pool *checker, const struct kz_core *co
     if (*size == 0 &&
         !(has_signature(commands) && kz_core_checks_for(core, event->key, event->is_local)))
         return false;
-    if (checker->size >= KZ_CHECKS_SIZE || *size >= KZ_CHECKS_SIZE / 2) {
+    if (pool->size >= KZ_CHECKS_SIZE || *size >= KZ_CHECKS_SIZE / 2) {
         event->status = KZ_UNAVAILABLE;
         return false;
     }
-    give(checker, event);
+    enqueue(pool, event);
     return true;
 }
 
-void kz_signature_pool_take(struct kz_signature_pool *checker, const struct kz_core *core)
+void kz_signature_pool_take(struct kz_signature_pool *pool, const struct kz_core *core)
 {
-    struct kz_inbox *inbox = checker->inbox;
+    struct kz_inbox *inbox = pool->inbox;
     uint32_t left = 0;
 
     for (uint32_t i = 0; i < inbox->count; i++) {
-        if (is_taken(checker, core, &inbox->events[i])) continue;
+        if (take_event(pool, core, &inbox->events[i])) continue;
         if (left < i) inbox->events[left] = inbox->events[i];
         left++;
     }
     inbox->count = left;
 }
 
-void kz_signature_pool_start(struct kz_signature_pool *checker, uv_loop_t *loop,
+void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              struct kz_inbox *inbox, const uint8_t cluster[static KZ_ID_SIZE],
                              uint32_t threads)
 {
-    *checker = (struct kz_signature_pool){
+    *pool = (struct kz_signature_pool){
         .inbox = inbox, .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
-    STAILQ_INIT(&checker->given);
-    memcpy(checker->cluster, cluster, KZ_ID_SIZE);
-    for (uint32_t i = 0; i < checker->count; i++)
-        kz_worker_start(&checker->workers[i], loop, "kezekd-check", checker);
+    STAILQ_INIT(&pool->given);
+    memcpy(pool->cluster, cluster, KZ_ID_SIZE);
+    for (uint32_t i = 0; i < pool->count; i++)
+        kz_worker_start(&pool->workers[i], loop, "kezekd-check", pool);
 }
 
-void kz_signature_pool_finish(struct kz_signature_pool *checker)
+void kz_signature_pool_finish(struct kz_signature_pool *pool)
 {
-    for (uint32_t i = 0; i < checker->count; i++)
-        kz_worker_finish(&checker->workers[i]);
+    for (uint32_t i = 0; i < pool->count; i++)
+        kz_worker_finish(&pool->workers[i]);
 }
 
-double kz_signature_pool_cpu_seconds(const struct kz_signature_pool *checker)
+double kz_signature_pool_cpu_seconds(const struct kz_signature_pool *pool)
 {
     double seconds = 0;
-    for (uint32_t i = 0; i < checker->count; i++)
-        seconds += kz_worker_cpu_seconds(&checker->workers[i]);
+    for (uint32_t i = 0; i < pool->count; i++)
+        seconds += kz_worker_cpu_seconds(&pool->workers[i]);
     return seconds;
 }

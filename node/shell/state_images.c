@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Selects and opens a state image when the node starts, and saves one within a time limit when the
+ * node stops. */
 #include "node/shell/state_images.h"
 
 #include "client/common/process/logger.h"
@@ -12,7 +14,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-/* Lists the images, and reports a failure. Returns how many were found. */
+/* Lists the indexes of the images in DIRECTORY, and returns their number. A failure is logged. */
 static unsigned list_images(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX])
 {
     struct kz_error error = {.status = KZ_OK};
@@ -70,10 +72,11 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
             open_image(directory, indexes[i], log, options, arena, out_opened, &error);
         if (status == KZ_OK) continue;
         if (status == KZ_IO) kz_failure_marker_create(directory);
-        kz_logger_write(KZ_LEVEL_WARNING,
-                        "image_refused index=%" PRIu64 " reason=\"%s\" hint=\"nothing is lost: the "
-                        "ledger is replayed\"",
-                        indexes[i], error.text);
+        kz_logger_write(
+            KZ_LEVEL_WARNING,
+            "image_refused index=%" PRIu64
+            " reason=\"%s\" hint=\"no data is lost: the node replays the ledger instead\"",
+            indexes[i], error.text);
     }
     uint64_t took_ns = uv_hrtime() - begin_ns;
     out_opened->seconds = (double)took_ns / 1e9;
@@ -85,10 +88,11 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 
 /* ---- Saving ---- */
 
-/* systemd ends a node that takes longer to stop (TimeoutStopSec). The ledger is closed only after
- * this, and must be: else the version before can not open it. */
+/* The time limit for saving an image. systemd kills a node that takes too long to stop
+ * (TimeoutStopSec). The ledger is closed only after the image is saved, and the previous version of
+ * Kezek cannot open a ledger that was not closed. */
 #define SAVE_NS   ((uint64_t)60 * 1000000000)
-#define SYNC_SIZE ((size_t)64 << 20) /* is written between two looks at the clock */
+#define SYNC_SIZE ((size_t)64 << 20) /* Bytes between two syncs and deadline checks. */
 
 struct output {
     FILE *file;
@@ -103,19 +107,19 @@ static enum kz_status sync_output(struct output *output)
     if (fflush(output->file) != 0 || fdatasync(fileno(output->file)) != 0)
         return kz_file_fail("write", "state/new", output->error);
     if (uv_hrtime() < output->end_ns) return KZ_OK;
-    return kz_error_set(output->error, KZ_IO, "the disk takes over a minute for it");
+    return kz_error_set(output->error, KZ_IO, "writing the state image takes more than a minute");
 }
 
-static enum kz_status put(void *context, const void *bytes, size_t size)
+static enum kz_status write_bytes(void *context, const void *bytes, size_t size)
 {
     struct output *output = context;
     enum kz_status status = KZ_OK;
 
-    for (size_t done = 0, piece; done < size && status == KZ_OK; done += piece) {
-        piece = size - done < SYNC_SIZE ? size - done : SYNC_SIZE;
-        if (fwrite((const uint8_t *)bytes + done, 1, piece, output->file) != piece)
+    for (size_t done = 0, chunk_size; done < size && status == KZ_OK; done += chunk_size) {
+        chunk_size = size - done < SYNC_SIZE ? size - done : SYNC_SIZE;
+        if (fwrite((const uint8_t *)bytes + done, 1, chunk_size, output->file) != chunk_size)
             return kz_file_fail("write", "state/new", output->error);
-        output->unsynced += piece;
+        output->unsynced += chunk_size;
         if (output->unsynced >= SYNC_SIZE) status = sync_output(output);
     }
     return status;
@@ -135,7 +139,7 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
         (void)close(file);
         return status;
     }
-    status = kz_core_save(core, entry, &output, put);
+    status = kz_core_save(core, entry, &output, write_bytes);
     if (status == KZ_OK) status = sync_output(&output);
     if (fclose(output.file) != 0 && status == KZ_OK)
         return kz_file_fail("close", "state/new", error);
@@ -143,16 +147,16 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
 }
 
 static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                           const struct kz_core_figures *figures, uint64_t *out_bytes,
+                           const struct kz_core_figures *metrics, uint64_t *out_bytes,
                            struct kz_error *error)
 {
-    uint64_t index = figures->applied_index;
+    uint64_t index = metrics->applied_index;
     struct kz_batch *entry;
 
-    if (!kz_state_files_have_room(directory, figures->machine.bytes, KZ_DISK_ROOM))
+    if (!kz_state_files_have_room(directory, metrics->machine.bytes, KZ_DISK_ROOM))
         return kz_error_set(error, KZ_NO_SPACE,
-                            "the disk has less than twice its %" PRIu64 " bytes free",
-                            figures->machine.bytes);
+                            "the free disk space is less than twice the state's %" PRIu64 " bytes",
+                            metrics->machine.bytes);
     enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
     if (status != KZ_OK) return status;
     status = write_new(directory, core, entry, error);
@@ -167,19 +171,19 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
     uint64_t index = kz_log_applied_index(log);
     uint64_t indexes[KZ_STATE_FILES_MAX];
     uint64_t bytes = 0;
-    struct kz_core_figures figures;
+    struct kz_core_figures metrics;
     struct kz_error error;
 
-    kz_core_figures(core, &figures);
-    if (index == opened->index || index != figures.applied_index || index < figures.replay_target)
+    kz_core_figures(core, &metrics);
+    if (index == opened->index || index != metrics.applied_index || index < metrics.replay_target)
         return;
-    if (save(directory, log, core, &figures, &bytes, &error) != KZ_OK) {
+    if (save(directory, log, core, &metrics, &bytes, &error) != KZ_OK) {
         kz_state_files_remove_new(directory);
-        kz_logger_write(KZ_LEVEL_WARNING,
-                        "image_failed index=%" PRIu64
-                        " reason=\"%s\" hint=\"nothing is lost: the next "
-                        "start replays more of the ledger\"",
-                        index, error.text);
+        kz_logger_write(
+            KZ_LEVEL_WARNING,
+            "image_failed index=%" PRIu64
+            " reason=\"%s\" hint=\"no data is lost: the next start replays more of the ledger\"",
+            index, error.text);
         if (error.status != KZ_NO_SPACE) kz_failure_marker_create(directory);
         return;
     }

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The image in a node's directory: saved when the node stops, opened when it starts.
+/* The state image in a node's data directory. The node saves it at shutdown and opens it at
+ * startup.
  *
- *   DIR/state/image-N   the state after entry N, durable; the newest is kept
- *   DIR/state/new       one that is being written; what an earlier process left is removed */
+ *   DIR/state/image-N   The durable state after entry N. Only the newest image is kept.
+ *   DIR/state/new       An image that is being written. The next start removes a leftover one.
+ */
 #ifndef KZ_SHELL_STATE_IMAGES_H
 #define KZ_SHELL_STATE_IMAGES_H
 
@@ -10,23 +12,24 @@
 #include "node/core/ledger/state_image.h"
 #include "statemachine/base/arena.h"
 
-/* What was opened at the start. */
+/* A description of the state image that the node opened at startup. */
 struct kz_images_opened {
-    uint64_t index; /* 0: none */
+    uint64_t index; /* The index of the last entry in the image, or 0 if no image was opened. */
     uint64_t bytes;
-    double seconds;      /* that it took, refused ones included */
-    double time_seconds; /* when it was saved, since 1970 UTC */
+    double seconds;      /* The time spent opening images, including those that were refused. */
+    double time_seconds; /* The time at which the image was saved, in seconds since 1970 UTC. */
 };
 
-/* Removes what is left of an unfinished image, then opens the newest one that belongs to LOG and is
- * whole, in memory of ARENA, as the `image` of OPTIONS. The journal is told of each that is
- * refused, and why. */
+/* Removes any unfinished image, and then opens the newest intact image that belongs to LOG. The
+ * image is read into ARENA and stored as the `image` member of OPTIONS. Each image that is refused
+ * is logged with the reason. */
 void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_options *options,
                     struct kz_arena *arena, struct kz_images_opened *out_opened);
 
-/* Saves the state of CORE, which has stopped, unless it is still the one that was OPENED. A node
- * that did not get LOG applied, or its results stored, in time saves nothing. The journal says what
- * came of it. Nothing depends on it: without an image the next start replays the ledger. */
+/* Saves the state of CORE, which must have stopped, and logs the outcome. It saves nothing if the
+ * state is still that of the image OPENED, or if the node stopped before it had replayed LOG or
+ * stored all results. A failure is harmless, because without an image the next start replays the
+ * ledger. */
 void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
                     const struct kz_images_opened *opened);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses requests to the admin port with llhttp. */
 #include "node/shell/admin/admin_request.h"
 
 #include <string.h>
@@ -6,9 +7,10 @@
 static int on_url(llhttp_t *parser, const char *at, size_t size)
 {
     struct kz_admin_request *request = parser->data;
-    size_t room = KZ_ADMIN_PATH_SIZE_MAX - request->path_size;
+    size_t capacity = KZ_ADMIN_PATH_SIZE_MAX - request->path_size;
 
-    if (size > room) size = room; /* no page has so long a path */
+    if (size > capacity)
+        size = capacity; /* No page has such a long path, so it can be truncated. */
     memcpy(request->path + request->path_size, at, size);
     request->path_size += size;
     return 0;
@@ -17,7 +19,7 @@ static int on_url(llhttp_t *parser, const char *at, size_t size)
 static int on_headers_complete(llhttp_t *parser)
 {
     (void)parser;
-    return HPE_PAUSED; /* a body, if there is one, is not read */
+    return HPE_PAUSED; /* Stop here, because a request body is never read. */
 }
 
 static const llhttp_settings_t settings = {.on_url = on_url,

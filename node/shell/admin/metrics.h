@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pages of the admin port. */
+/* The pages of the admin port: /metrics, /livez and /readyz. */
 #ifndef KZ_ADMIN_METRICS_H
 #define KZ_ADMIN_METRICS_H
 
@@ -14,20 +14,22 @@ struct kz_node_metrics {
     struct kz_health health;
     struct kz_sockets_figures sockets;
     struct kz_disk_figures disk;
-    struct kz_histogram steps;     /* durations of the core's steps */
-    struct kz_images_opened image; /* that the node started from */
+    struct kz_histogram steps;     /* The durations of the core's steps. */
+    struct kz_images_opened image; /* The state image that the node started from. */
     uint64_t load_failures;
     double writer_cpu_seconds;
     double loader_cpu_seconds;
     double checker_cpu_seconds;
     double hasher_cpu_seconds;
-    double start_time_seconds; /* since 1970 UTC */
+    /* The time at which the process started, in seconds since 1970 UTC. */
+    double start_time_seconds;
     uint64_t id;
-    bool has_disk_failed; /* before this start (disk/failure_marker.h) */
+    /* True if a disk failure was recorded before this start (node/shell/disk/failure_marker.h). */
+    bool has_disk_failed;
 };
 
-/* Writes the page at PATH; /metrics in Prometheus text format 0.0.4. Called on the loop's thread.
- * Returns: its HTTP status, 404 when there is none. */
-unsigned kz_metrics_write_page(const struct kz_node_metrics *figures, const char *path, FILE *out);
+/* Writes the page at PATH to OUT. /metrics uses version 0.0.4 of the Prometheus text format.
+ * Returns the HTTP status, which is 404 for an unknown path. Call this only on the loop thread. */
+unsigned kz_metrics_write_page(const struct kz_node_metrics *metrics, const char *path, FILE *out);
 
 #endif

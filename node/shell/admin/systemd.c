@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements the sd_notify(3) protocol with a datagram socket, without libsystemd. */
 #include "node/shell/admin/systemd.h"
 
 #include "client/common/process/logger.h"
@@ -14,8 +15,8 @@
 
 #define WAIT_MAX_S 10
 
-/* Returns false if STATE should be sent again: systemd's queue is full, or the process lacks a
- * descriptor or memory. */
+/* Sends STATE to systemd. Returns false if it should be sent again, because systemd's queue is full
+ * or the process is out of file descriptors or memory. */
 static bool notify(const char *state)
 {
     const char *path = getenv("NOTIFY_SOCKET");

@@ -1,28 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells systemd how the node is (sd_notify(3)), when NOTIFY_SOCKET is set. */
+/* Status notifications to systemd (sd_notify(3)). They are sent only if NOTIFY_SOCKET is set. */
 #ifndef KZ_ADMIN_SYSTEMD_H
 #define KZ_ADMIN_SYSTEMD_H
 
 #include "node/core/core.h"
 
 struct kz_systemd {
-    bool is_new;                        /* the node began without a ledger */
-    unsigned waited_s;                  /* for its health, since it applied its ledger */
-    char told[KZ_HEALTH_SIZE_MAX + 32]; /* the last message */
+    bool is_new; /* True if the node started with an empty ledger. */
+    /* The seconds that the node has not been ready since it finished replaying its ledger. */
+    unsigned waited_s;
+    char told[KZ_HEALTH_SIZE_MAX + 32]; /* The last message that was sent. */
 };
 
-/* Called once a second. Sends the sentence of HEALTH as the status line when it changed, and again
- * a second later if it could not be sent.
+/* Sends the text of HEALTH as the service's status line if it has changed. Call this once a second;
+ * a message that could not be sent is retried by the next call.
  *
- * Says READY=1 too when the node takes writes. So `systemctl restart` returns when the next node
- * may be restarted. A new node, and one that is not healthy some seconds after it HAS_APPLIED its
- * ledger, say it as well: they wait for other machines or for a person, who may be the one that
- * started this node. */
+ * The message includes READY=1 when the node accepts writes, so that `systemctl restart` returns
+ * when it is safe to restart the next node. A new node also reports READY=1, and so does a node
+ * that is still not ready some seconds after it has replayed its ledger (HAS_APPLIED). Such nodes
+ * are waiting for other machines or for an operator, who may in turn be waiting for systemctl.
+ */
 void kz_systemd_tell(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied);
 
 void kz_systemd_tell_stopping(void);
 
-/* Leaves the REASON of the process's end as its status. */
+/* Sets the service's last status line to REASON, which explains why the process exits. */
 void kz_systemd_tell_end(const char *reason);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The event inbox, implemented as two growing arrays that are reused for every step. */
 #include "node/shell/base/event_inbox.h"
 
 #include "statemachine/base/memory.h"
@@ -28,7 +29,7 @@ void kz_inbox_settle(struct kz_inbox *inbox)
 void kz_inbox_finish(struct kz_inbox *inbox)
 {
     for (uint32_t i = 0; i < inbox->count; i++)
-        kz_batch_release(inbox->events[i].batch); /* a step would have taken it over */
+        kz_batch_release(inbox->events[i].batch); /* Normally a step takes ownership of it. */
     kz_inbox_settle(inbox);
     free(inbox->kept);
     free(inbox->events);

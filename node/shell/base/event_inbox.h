@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The events of one loop turn, in the order in which they came, and the memory that they need. */
+/* The inbox that collects events for the core's next step. It keeps them in the order of arrival,
+ * and owns the memory that they point to. */
 #ifndef KZ_BASE_EVENT_INBOX_H
 #define KZ_BASE_EVENT_INBOX_H
 
@@ -9,21 +10,22 @@ struct kz_inbox {
     struct kz_event *events;
     uint32_t count;
     uint32_t capacity;
-    void **kept; /* until the step is over */
+    void **kept; /* The allocations to free after the step. */
     uint32_t kept_count;
     uint32_t kept_capacity;
-    size_t frames_size; /* of the frames that connections brought */
+    size_t frames_size; /* The total size in bytes of the frame bodies received for this step. */
 };
 
 void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event);
 
-/* Takes over MEMORY (malloc'ed) that events point into, and frees it after the step. */
+/* Takes ownership of MEMORY, which events point into, and frees it after the step. MEMORY must have
+ * been allocated with malloc(). */
 void kz_inbox_keep(struct kz_inbox *inbox, void *memory);
 
-/* After a step: all is forgotten. */
+/* Empties the inbox and frees the memory of its events. Call this after each step. */
 void kz_inbox_settle(struct kz_inbox *inbox);
 
-/* Frees all, also what no step has heard of. */
+/* Frees the inbox, including the events that no step has processed. */
 void kz_inbox_finish(struct kz_inbox *inbox);
 
 #endif

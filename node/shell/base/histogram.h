@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A histogram of durations with fixed bounds, as Prometheus wants it: one column a bound and one
- * for what is above the last. */
+/* A histogram of durations for Prometheus. It has one bucket for each fixed upper bound, and one
+ * more for longer durations. */
 #ifndef KZ_BASE_HISTOGRAM_H
 #define KZ_BASE_HISTOGRAM_H
 
@@ -8,7 +8,7 @@
 
 #define KZ_HISTOGRAM_COUNT 14
 
-/* Upper bounds, inclusive, in microseconds. */
+/* The inclusive upper bounds of the buckets, in microseconds. */
 static const uint32_t kz_histogram_bounds_us[KZ_HISTOGRAM_COUNT] = {
     50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000, 50000, 100000, 200000, 500000, 1000000};
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the system's clocks, and the memory limits of Linux control groups. */
 #include "node/shell/base/system_info.h"
 
 #include "client/common/process/logger.h"
@@ -28,12 +29,12 @@ double kz_system_cpu_seconds(clockid_t clock)
 
 bool kz_system_is_synchronized(void)
 {
-    struct timex clock = {.modes = 0}; /* only read */
+    struct timex clock = {.modes = 0}; /* Read the status without changing the clock. */
     return adjtimex(&clock) >= 0 && (clock.status & STA_UNSYNC) == 0;
 }
 
-/* Logs that PATH could not be read, unless it does not exist, which means that there is no limit.
- */
+/* Logs that PATH could not be read. A missing file is not logged, because it means that there is no
+ * limit. */
 static void warn_unreadable(const char *path)
 {
     if (errno == ENOENT) return;
@@ -55,7 +56,7 @@ static uint64_t read_limit(const char *root, const char *group)
         warn_unreadable(path);
         return UINT64_MAX;
     }
-    if (fscanf(file, "%" SCNu64, &limit) != 1) limit = UINT64_MAX; /* "max" */
+    if (fscanf(file, "%" SCNu64, &limit) != 1) limit = UINT64_MAX; /* "max" means no limit. */
     if (ferror(file) != 0) warn_unreadable(path);
     (void)fclose(file);
     return limit;

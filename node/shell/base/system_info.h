@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the operating system tells: its clocks, and how much memory there is. */
+/* Information from the operating system: its clocks and the amount of memory. */
 #ifndef KZ_BASE_SYSTEM_INFO_H
 #define KZ_BASE_SYSTEM_INFO_H
 
@@ -9,20 +9,20 @@
 
 int64_t kz_system_real_us(void);
 
-/* Returns: what CLOCK of a thread or the process has counted. */
+/* Returns the value of CLOCK, which is the CPU-time clock of a thread or process, in seconds. */
 double kz_system_cpu_seconds(clockid_t clock);
 
-/* Returns: whether the machine's wall clock is synchronized, by the word of the kernel. */
+/* Returns true if the kernel reports that the wall clock is synchronized. */
 bool kz_system_is_synchronized(void);
 
-/* Returns: how many bytes this process may use: the machine's, or less when a control group (of a
- * container or a systemd unit) has a limit. */
+/* Returns the number of bytes of memory that this process may use. This is the machine's memory, or
+ * the limit of the control group (of a container or a systemd unit) if that is lower. */
 uint64_t kz_system_memory(void);
 
-/* Finds the smallest limit of a control group (version 2) and of all groups that it is in.
- * MEMBERSHIP: the file that names the group, /proc/self/cgroup. ROOT: where groups are mounted,
- * /sys/fs/cgroup. Returns: bytes; UINT64_MAX: no limit. A file that cannot be read is logged and
- * skipped. */
+/* Returns the lowest memory limit, in bytes, of a control group (version 2) and its ancestors, or
+ * UINT64_MAX if there is no limit. MEMBERSHIP is the file that names the group, normally
+ * /proc/self/cgroup. ROOT is the mount point of the groups, normally /sys/fs/cgroup. A file that
+ * cannot be read is logged and skipped. */
 uint64_t kz_system_memory_limit(const char *membership, const char *root);
 
 #endif

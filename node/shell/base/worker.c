@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The worker thread. A mutex protects its two queues, and a libuv async handle wakes the loop when
+ * jobs are complete. */
 #include "node/shell/base/worker.h"
 
 #include "node/shell/base/system_info.h"
@@ -19,7 +21,7 @@ static void run(void *context)
         STAILQ_CONCAT(&worker->taken, &worker->waiting);
         uv_mutex_unlock(&worker->mutex);
 
-        if (STAILQ_EMPTY(&worker->taken)) return; /* stopping, and nothing is left */
+        if (STAILQ_EMPTY(&worker->taken)) return; /* The worker is stopping, and no job is left. */
         while ((job = STAILQ_FIRST(&worker->taken)) != NULL) {
             STAILQ_REMOVE_HEAD(&worker->taken, place);
             job->work(worker->context, job);
@@ -28,7 +30,7 @@ static void run(void *context)
     }
 }
 
-static void tell(uv_async_t *async)
+static void complete_jobs(uv_async_t *async)
 {
     struct kz_worker *worker = async->data;
     struct kz_jobs done = STAILQ_HEAD_INITIALIZER(done);
@@ -50,9 +52,9 @@ void kz_worker_start(struct kz_worker *worker, uv_loop_t *loop, const char *name
     STAILQ_INIT(&worker->taken);
     STAILQ_INIT(&worker->done);
     if (uv_mutex_init(&worker->mutex) != 0 || uv_cond_init(&worker->wanted) != 0 ||
-        uv_async_init(loop, &worker->async, tell) != 0 ||
+        uv_async_init(loop, &worker->async, complete_jobs) != 0 ||
         uv_thread_create(&worker->thread, run, worker) != 0)
-        kz_panic(__FILE__, __LINE__, "the system has no thread to give");
+        kz_panic(__FILE__, __LINE__, "cannot create a thread");
     worker->async.data = worker;
 }
 
@@ -65,13 +67,14 @@ void kz_worker_finish(struct kz_worker *worker)
 
     int failed = uv_thread_join(&worker->thread);
     KZ_ASSERT(failed == 0);
-    tell(&worker->async);
+    complete_jobs(&worker->async);
     uv_cond_destroy(&worker->wanted);
     uv_mutex_destroy(&worker->mutex);
     uv_close((uv_handle_t *)&worker->async, NULL);
 }
 
-/* Wakes the worker after the lock is free: woken before, it would only wait for the lock. */
+/* The thread is signalled after the mutex is released. If it woke earlier, it would only block on
+ * the mutex. */
 void kz_worker_give(struct kz_worker *worker, struct kz_job *job, kz_job_step *work,
                     kz_job_step *on_done)
 {

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A thread that does what would block the loop, and two queues between it and the loop.
+/* A worker thread for jobs that would block the event loop. One queue carries jobs to the thread,
+ * and another carries them back.
  *
  * Invariants:
- * 1. Jobs are done in the order in which they were given, and come back in that order.
- * 2. A job belongs to the worker's thread from kz_worker_give() to `on_done`. Before and after it
- *    belongs to the loop's thread.
- * 3. Jobs given before kz_worker_finish() are done, unless the work gives up because
- *    `is_stopping` is set. */
+ * 1. Jobs run in the order in which they were submitted, and return in that order.
+ * 2. The worker thread owns a job from its submission until `on_done` is called. Before and after
+ *    that, the loop thread owns it.
+ * 3. All jobs that are submitted before kz_worker_finish() are run, although a job may stop early
+ *    when `is_stopping` is set.
+ */
 #ifndef KZ_BASE_WORKER_H
 #define KZ_BASE_WORKER_H
 
@@ -18,14 +20,14 @@
 
 struct kz_job;
 
-/* CONTEXT is the worker's. */
+/* A job's callback. CONTEXT is the pointer that was passed to kz_worker_start(). */
 typedef void kz_job_step(void *context, struct kz_job *job);
 
-/* The first field of each job. */
+/* The header of a job. It must be the first member of every job struct. */
 struct kz_job {
     STAILQ_ENTRY(kz_job) place;
-    kz_job_step *work;    /* on the worker's thread */
-    kz_job_step *on_done; /* on the loop's thread, whose the job is again */
+    kz_job_step *work;    /* Runs on the worker thread. */
+    kz_job_step *on_done; /* Runs afterwards on the loop thread, which then owns the job again. */
 };
 
 STAILQ_HEAD(kz_jobs, kz_job);
@@ -38,25 +40,28 @@ struct kz_worker {
     uv_cond_t wanted;
     uv_async_t async;
     struct kz_jobs waiting;
-    struct kz_jobs taken; /* the thread's next ones: a work may take some over, and frees them */
+    /* The jobs that the thread runs next. A running job may remove some of them to merge them with
+     * itself, and must then free them. */
+    struct kz_jobs taken;
     struct kz_jobs done;
     atomic_bool is_stopping;
 };
 
-/* Starts the thread. When the system has none to give, it ends the process. */
+/* Starts the worker thread. Aborts the process if the thread cannot be created. */
 void kz_worker_start(struct kz_worker *worker, uv_loop_t *loop, const char *name, void *context);
 
-/* Waits for the thread's end, tells of the last jobs, and closes the handle: run the loop until it
- * is closed. */
+/* Waits for the thread to exit, calls `on_done` for the last jobs, and starts closing the libuv
+ * handle. The caller must run the loop until the handle is closed. */
 void kz_worker_finish(struct kz_worker *worker);
 
 void kz_worker_give(struct kz_worker *worker, struct kz_job *job, kz_job_step *work,
                     kz_job_step *on_done);
 
-/* For a work that has something to tell before its end: the loop gets JOB, which has `on_done`. */
+/* Passes JOB to the loop thread, which calls its `on_done`. A running job can use this to send an
+ * interim report. */
 void kz_worker_done(struct kz_worker *worker, struct kz_job *job);
 
-/* CPU seconds that the thread used. */
+/* Returns the CPU time, in seconds, that the thread has used. */
 double kz_worker_cpu_seconds(const struct kz_worker *worker);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens a node's data directory, and checks that its identity and its ledger match the options. */
 #include "node/shell/disk/data_directory.h"
 
 #include "client/common/process/logger.h"
@@ -15,75 +16,78 @@
 #define HEX_SIZE (2 * KZ_ID_SIZE + 1)
 #define KEY_NAME "key"
 
-static void draw_incarnation(struct kz_identity *identity)
+static void generate_incarnation(struct kz_identity *identity)
 {
     int failed = getentropy(identity->incarnation, KZ_ID_SIZE);
     KZ_ASSERT(failed == 0);
 }
 
-/* Makes a new node in a directory without a ledger. */
+/* Creates the identity of a new node, for a directory that has no ledger. */
 static enum kz_status make_identity(const struct kz_options *options,
                                     struct kz_directory *directory, struct kz_error *error)
 {
     if (options->id == 0 || !kz_has_request(options->cluster_id)) {
-        return kz_error_set(error, KZ_USAGE,
-                            "%s: %s holds no ledger yet: a first start needs --id and --cluster-id",
-                            options->id == 0 ? "id" : "cluster-id", options->data);
+        return kz_error_set(
+            error, KZ_USAGE,
+            "%s: %s has no ledger yet: the first start requires --id and --cluster-id",
+            options->id == 0 ? "id" : "cluster-id", options->data);
     }
     directory->identity = (struct kz_identity){.id = options->id};
     directory->vote = (struct kz_vote){.term = 0, .voted_for = 0};
     memcpy(directory->identity.cluster, options->cluster_id, KZ_ID_SIZE);
-    draw_incarnation(&directory->identity);
+    generate_incarnation(&directory->identity);
     return KZ_OK;
 }
 
-/* Gives --id to a ledger from `kezek-audit found`, on its first start. */
-static enum kz_status take_id(const struct kz_options *options, struct kz_identity *identity,
-                              struct kz_error *error)
+/* Assigns the id from --id to a ledger that `kezek-audit found` bootstrapped. This happens on the
+ * node's first start. */
+static enum kz_status assign_id(const struct kz_options *options, struct kz_identity *identity,
+                                struct kz_error *error)
 {
     if (!kz_has_request(identity->cluster)) {
         return kz_error_set(error, KZ_MISMATCH,
-                            "%s holds a ledger that belongs to no cluster (an import): make a "
-                            "cluster of it with kezek-audit found --data %s --cluster-id … "
-                            "--cluster …, the same on each copy",
+                            "%s holds an imported ledger that belongs to no cluster: bootstrap a "
+                            "cluster with kezek-audit found --data %s --cluster-id … "
+                            "--cluster …, using the same options on each copy",
                             options->data, options->data);
     }
     if (options->id == 0) {
         return kz_error_set(error, KZ_USAGE,
-                            "id: %s holds a founded ledger that no node has opened yet: say with "
-                            "--id which one this is",
+                            "id: %s holds a bootstrapped ledger that no node has opened yet: "
+                            "specify this node's id with --id",
                             options->data);
     }
     identity->id = options->id;
-    draw_incarnation(identity);
+    generate_incarnation(identity);
     return KZ_OK;
 }
 
 static enum kz_status check_cluster(const struct kz_options *options, bool has_ledger,
                                     const struct kz_identity *identity, struct kz_error *error)
 {
-    char theirs[HEX_SIZE];
-    char ours[HEX_SIZE];
+    char stored[HEX_SIZE];
+    char given[HEX_SIZE];
 
     if (!kz_has_request(options->cluster_id)) return KZ_OK;
     if (memcmp(options->cluster_id, identity->cluster, KZ_ID_SIZE) == 0) return KZ_OK;
-    kz_hex_write(identity->cluster, KZ_ID_SIZE, theirs);
-    kz_hex_write(options->cluster_id, KZ_ID_SIZE, ours);
+    kz_hex_write(identity->cluster, KZ_ID_SIZE, stored);
+    kz_hex_write(options->cluster_id, KZ_ID_SIZE, given);
     if (!has_ledger) {
         return kz_error_set(error, KZ_MISMATCH,
-                            "%s was first started for the cluster %s, and --cluster-id says %s. It "
+                            "%s was first started for the cluster %s, but --cluster-id is %s. It "
                             "has no ledger yet: if %s is right, delete %s/identity and start again",
-                            options->data, theirs, ours, ours, options->data);
+                            options->data, stored, given, given, options->data);
     }
     return kz_error_set(error, KZ_MISMATCH,
-                        "%s holds a ledger of the cluster %s, and --cluster-id says %s: start with "
-                        "the right directory or the right number. For a new node, move the old "
+                        "%s holds a ledger of the cluster %s, but --cluster-id is %s: correct the "
+                        "directory or the cluster id. For a new node, move the old "
                         "directory away first",
-                        options->data, theirs, ours);
+                        options->data, stored, given);
 }
 
-/* Says how the node is replaced: by one with the lowest number above its own and all that it met.
- * The options tell what its identity does not. */
+/* Writes the instructions for replacing this node. The suggested new id is one more than the
+ * highest id among this node and all nodes that it knows. The options supply the values that
+ * IDENTITY lacks. */
 static void make_hint(const struct kz_options *options, const struct kz_identity *identity,
                       char out[static KZ_REPLACEMENT_HINT_SIZE])
 {
@@ -99,18 +103,19 @@ static void make_hint(const struct kz_options *options, const struct kz_identity
                         kz_address_text(&options->peer), kz_address_text(&options->client), out);
 }
 
-/* A node that lost its identity lost its vote with it, and might vote twice in one term. So it may
- * not open its ledger. WRONG: what is wrong with the file. */
-static enum kz_status refuse_lost(const struct kz_options *options, const char *wrong,
-                                  struct kz_error *error)
+/* Refuses to start a node whose identity file is unusable. The vote was stored in that file, so the
+ * node could vote twice in one term (Raft thesis, section 3.8). PROBLEM is "missing" or
+ * "damaged". */
+static enum kz_status refuse_lost_identity(const struct kz_options *options, const char *problem,
+                                           struct kz_error *error)
 {
     char hint[KZ_REPLACEMENT_HINT_SIZE];
     const struct kz_identity none = {.id = 0};
     make_hint(options, &none, hint);
     return kz_error_set(error, KZ_MISMATCH,
-                        "%s holds a ledger, but its identity file, which has the node's vote, is "
-                        "%s: the node must not vote again under its old number; %s",
-                        options->data, wrong, hint);
+                        "%s holds a ledger, but its identity file, which stores the node's vote, "
+                        "is %s: the node must not vote again under its old id; %s",
+                        options->data, problem, hint);
 }
 
 static enum kz_status open_identity(const struct kz_options *options, bool has_ledger,
@@ -120,31 +125,32 @@ static enum kz_status open_identity(const struct kz_options *options, bool has_l
     enum kz_status status = kz_identity_read(options->data, identity, &directory->vote, error);
 
     if (status == KZ_NOT_FOUND && !has_ledger) return make_identity(options, directory, error);
-    if (status == KZ_NOT_FOUND) return refuse_lost(options, "missing", error);
-    if (status == KZ_CORRUPT && has_ledger) return refuse_lost(options, "damaged", error);
+    if (status == KZ_NOT_FOUND) return refuse_lost_identity(options, "missing", error);
+    if (status == KZ_CORRUPT && has_ledger) return refuse_lost_identity(options, "damaged", error);
     if (status != KZ_OK) return status;
-    if (identity->id == 0) status = take_id(options, identity, error);
+    if (identity->id == 0) status = assign_id(options, identity, error);
     if (status == KZ_OK) status = check_cluster(options, has_ledger, identity, error);
     if (status != KZ_OK) return status;
 
     if (options->id == 0 || options->id == identity->id) return KZ_OK;
     if (has_ledger) {
         kz_logger_write(KZ_LEVEL_WARNING,
-                        "id_ignored given=%llu reason=\"the directory is node %llu's\"",
+                        "id_ignored given=%llu reason=\"the directory belongs to node %llu\"",
                         (unsigned long long)options->id, (unsigned long long)identity->id);
         return KZ_OK;
     }
     if (options->join) return make_identity(options, directory, error);
     return kz_error_set(error, KZ_MISMATCH,
-                        "%s was first started as node %llu, and --id says %llu. It has no ledger "
+                        "%s was first started as node %llu, but --id is %llu. It has no ledger "
                         "yet: if %llu is right, delete %s/identity and start again",
                         options->data, (unsigned long long)identity->id,
                         (unsigned long long)options->id, (unsigned long long)options->id,
                         options->data);
 }
 
-/* Adds to ERROR, why the ledger can not be opened, what to do. */
-static enum kz_status refuse_damaged(const struct kz_options *options, struct kz_error *error)
+/* Appends recovery instructions to ERROR, which explains why the ledger cannot be opened. */
+static enum kz_status refuse_corrupted_ledger(const struct kz_options *options,
+                                              struct kz_error *error)
 {
     char hint[KZ_REPLACEMENT_HINT_SIZE];
     struct kz_error reason = *error;
@@ -152,11 +158,12 @@ static enum kz_status refuse_damaged(const struct kz_options *options, struct kz
     struct kz_vote vote;
     (void)kz_identity_read(options->data, &identity, &vote, NULL);
     make_hint(options, &identity, hint);
-    return kz_error_set(error, reason.status, "%.*s: the other nodes have what it held; %s",
+    return kz_error_set(error, reason.status, "%.*s: the other nodes have its entries; %s",
                         (int)(sizeof reason.text - strlen(hint) - 48), reason.text, hint);
 }
 
-/* An existing ledger is opened first; a new one is made last, when everything else is right. */
+/* Opens the ledger and the identity. An existing ledger is opened first. A new ledger is created
+ * last, after all checks have passed. */
 static enum kz_status open_parts(const struct kz_options *options, struct kz_directory *directory,
                                  struct kz_error *error)
 {
@@ -166,13 +173,14 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
             kz_log_open(options->data, KZ_LOG_EXISTING, options->map_size, &directory->log, error);
     bool is_new = status == KZ_NOT_FOUND;
     if (status == KZ_CORRUPT || status == KZ_MISMATCH || status == KZ_MALFORMED)
-        return refuse_damaged(options, error);
+        return refuse_corrupted_ledger(options, error);
     if (status != KZ_OK && !is_new) return status;
 
     bool has_ledger = !is_new && kz_log_last_index(directory->log) > 0;
     status = has_ledger ? KZ_OK : kz_options_check_cluster(options, error);
     if (status == KZ_OK) status = open_identity(options, has_ledger, directory, error);
-    /* Written at each start: it has its room before the disk is full, and both copies are whole. */
+    /* The identity file is rewritten at every start. This allocates its space before the disk can
+     * fill up, and ensures that both of its copies are intact. */
     if (status == KZ_OK) {
         status = kz_identity_write(options->data, &directory->identity, &directory->vote, error);
         if (status != KZ_OK) kz_failure_marker_create(options->data);
@@ -185,10 +193,10 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     kz_log_keep_room(directory->log, KZ_DISK_ROOM);
     struct kz_error reason;
     if (kz_log_use_journal(directory->log, options->data, &reason) != KZ_OK) {
-        kz_logger_write(
-            KZ_LEVEL_WARNING,
-            "journal_unused reason=\"%s\" hint=\"nothing is lost: each write takes longer\"",
-            reason.text);
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "journal_unused reason=\"%s\" hint=\"no data is lost, but writes are "
+                        "slower without the write-ahead log\"",
+                        reason.text);
     }
     return KZ_OK;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node's directory: its lock, key, identity, vote and ledger. The first start makes it. */
+/* A node's data directory, with its lock, key, identity, vote and ledger. The first start creates
+ * it. */
 #ifndef KZ_DISK_DATA_DIRECTORY_H
 #define KZ_DISK_DATA_DIRECTORY_H
 
@@ -12,19 +13,26 @@ struct kz_directory {
     int lock;
     struct kz_key *key;
     struct kz_identity identity;
-    struct kz_vote vote; /* zero on a first start */
+    struct kz_vote vote; /* The stored term and vote. Both are 0 on the first start. */
     struct kz_log *log;
 };
 
-/* Reads DATA/key, also while a node runs there. Before the first start it makes both. Errors: those
- * of kz_key_open() and kz_directory_lock(). */
+/* Reads the node's key from DATA/key, even while a node is running there. If the key does not exist
+ * yet, creates the directory and the key.
+ * Errors: those of kz_key_open() and kz_directory_lock(). */
 enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
                                      struct kz_error *error);
 
-/* Opens or makes OPTIONS->data. A first start draws a random incarnation, which is durable when
- * this returns. Errors, each with a sentence that says what to do: KZ_USAGE (options that a first
- * start needs are missing), KZ_MISMATCH (another cluster, or a ledger without identity, cluster or
- * vote), KZ_LOCKED, KZ_NEWER, KZ_CORRUPT, KZ_IO, KZ_NO_SPACE, KZ_MALFORMED, KZ_NO_MEMORY. */
+/* Opens or creates the directory OPTIONS->data. The first start generates a random incarnation,
+ * which is durable when this function returns.
+ *
+ * Errors, with a message that says what to do:
+ * - KZ_USAGE if an option that the first start requires is missing.
+ * - KZ_MISMATCH if the directory belongs to another cluster, or if its ledger has no identity,
+ *   cluster id or vote.
+ * - KZ_LOCKED, KZ_NEWER, KZ_CORRUPT, KZ_IO, KZ_NO_SPACE, KZ_MALFORMED or KZ_NO_MEMORY if its files
+ *   cannot be opened.
+ */
 enum kz_status kz_directory_open(const struct kz_options *options,
                                  struct kz_directory *out_directory, struct kz_error *error);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The file that carries a disk failure over to the node's next start. */
+/* Creates and removes the marker file that reports a disk failure to the node's next start. */
 #include "node/shell/disk/failure_marker.h"
 
 #include "client/common/process/logger.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Executes the core's load and hash requests on worker threads, and turns their results into
+ * events. */
 #include "node/shell/disk/ledger_loader.h"
 
 #include "client/common/process/logger.h"
@@ -11,23 +13,24 @@ struct load {
     struct kz_job job;
     struct kz_load_order order;
     enum kz_status status;
-    struct kz_fault fault; /* with KZ_CORRUPT */
+    struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
     struct kz_batch *batch;
-    uint8_t results[]; /* with room for them when they are asked for */
+    /* One result for each entry. Space is allocated only if results are requested. */
+    uint8_t results[];
 };
 
-/* Finds out what a load that the ledger's bytes made fail met: it read no further than its bytes
- * go. */
+/* Locates the corruption that made LOAD fail. It examines only as many entries as could have fit
+ * into the load's size limit. */
 static void examine(struct kz_log *log, struct load *load)
 {
-    const struct kz_load_order *order = &load->order;
-    uint64_t fits = order->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
-    uint32_t count = order->count_max < fits ? order->count_max : (uint32_t)fits;
+    const struct kz_load_order *request = &load->order;
+    uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
+    uint32_t count = request->count_max < fits ? request->count_max : (uint32_t)fits;
     struct kz_error error = {.text = ""};
 
     enum kz_status status =
-        kz_log_examine(log, order->first, count, order->with_results, &load->fault, &error);
+        kz_log_examine(log, request->first, count, request->with_results, &load->fault, &error);
     load->status = status == KZ_OK ? KZ_CORRUPT : status;
     if (status != KZ_OK) load->error = error;
 }
@@ -36,12 +39,12 @@ static void read_entries(void *context, struct kz_job *job)
 {
     const struct kz_loader *loader = context;
     struct load *load = (struct load *)job;
-    const struct kz_load_order *order = &load->order;
+    const struct kz_load_order *request = &load->order;
 
-    load->status = kz_log_read(loader->log, order->first, order->count_max, order->size_max,
+    load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
                                &load->batch, &load->error);
-    if (load->status == KZ_OK && order->with_results)
-        load->status = kz_log_read_results(loader->log, order->first, load->batch->count,
+    if (load->status == KZ_OK && request->with_results)
+        load->status = kz_log_read_results(loader->log, request->first, load->batch->count,
                                            load->results, &load->error);
     if (load->status != KZ_OK) {
         kz_batch_release(load->batch);
@@ -72,12 +75,12 @@ static void on_loaded(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, load);
 }
 
-void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *order)
+void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *request)
 {
     struct load *load =
-        kz_memory_zeroed(sizeof *load + (order->with_results ? order->count_max : 0));
+        kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
 
-    load->order = *order;
+    load->order = *request;
     kz_worker_give(&loader->worker, &load->job, read_entries, on_loaded);
 }
 
@@ -114,11 +117,11 @@ static void on_hashed(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, hashing);
 }
 
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *order)
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *request)
 {
     struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
 
-    hashing->order = *order;
+    hashing->order = *request;
     kz_worker_give(&loader->hasher, &hashing->job, hash, on_hashed);
 }
 

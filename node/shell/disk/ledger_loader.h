@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the ledger for the core. One thread loads entries and their results. Another one hashes the
- * ledger and the positions for checkpoints: after a start it reads the leaves of the whole ledger,
- * later only those that came since. */
+/* The threads that read the ledger for the core. One thread loads entries and their results. The
+ * other hashes the ledger and the positions for checkpoints. It reads the whole ledger for the
+ * first checkpoint after a start, and afterwards only the new entries. */
 #ifndef KZ_DISK_LEDGER_LOADER_H
 #define KZ_DISK_LEDGER_LOADER_H
 
@@ -10,9 +10,10 @@
 #include "node/shell/base/worker.h"
 
 struct kz_loader {
-    struct kz_worker worker; /* finish both */
+    /* The thread that loads entries. The caller must finish both this worker and `hasher`. */
+    struct kz_worker worker;
     struct kz_worker hasher;
-    struct kz_tree tree; /* the hasher's */
+    struct kz_tree tree; /* The ledger's Merkle tree. Only the hasher thread uses it. */
     struct kz_log *log;
     struct kz_inbox *inbox;
     uint64_t failures;
@@ -21,9 +22,10 @@ struct kz_loader {
 void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
                      struct kz_inbox *inbox);
 
-void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *order);
+void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *request);
 
-/* Has ORDER carried out, and takes over what it points to: KZ_EVENT_HASHED gives the hashes. */
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *order);
+/* Computes the hashes of REQUEST on the hasher thread, and takes ownership of the memory that
+ * REQUEST points to. KZ_EVENT_HASHED delivers the result. */
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *request);
 
 #endif

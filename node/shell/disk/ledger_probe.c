@@ -21,7 +21,8 @@ static const int crash_signals[] = {SIGSEGV, SIGBUS, SIGABRT};
 
 /* ---- The child ---- */
 
-/* A crash signal that another process sent says nothing about the ledger, so it becomes SIGKILL. */
+/* Handles a crash signal. If another process sent the signal, it does not indicate a corrupted
+ * ledger, so the child raises SIGKILL instead. */
 static void on_crash(int number, siginfo_t *info, void *context)
 {
     (void)context;
@@ -68,9 +69,10 @@ static enum kz_status interpret(const char *directory, int result, const char *m
         int status = WEXITSTATUS(result) - EXIT_STATUS_BASE;
         if (status == KZ_OK) return KZ_OK;
         if (status > KZ_OK) return kz_error_set(error, (enum kz_status)status, "%s", message);
-        return cannot_check(directory, KZ_IO, message, error); /* log/store/bus_error.h */
+        return cannot_check(directory, KZ_IO, message, error); /* See log/store/bus_error.h. */
     }
-    /* statemachine/base/memory.h aborts with this message. LMDB aborts on a corrupt page. */
+    /* Both a failed allocation and a corrupted LMDB page abort the process. Only the former prints
+     * this message (statemachine/base/memory.h). */
     if (strstr(message, "no memory is left") != NULL)
         return cannot_check(directory, KZ_NO_MEMORY, "no memory is left", error);
 
@@ -78,7 +80,7 @@ static enum kz_status interpret(const char *directory, int result, const char *m
     for (size_t i = 0; i < CRASH_SIGNAL_COUNT; i++) {
         if (number != crash_signals[i]) continue;
         return kz_error_set(error, KZ_CORRUPT,
-                            "%s/ledger: the pages of its file are damaged (opening it ends the "
+                            "%s/ledger: the file has corrupted pages (opening it crashes the "
                             "process with signal %d)",
                             directory, number);
     }
@@ -107,7 +109,7 @@ enum kz_status kz_probe_ledger(const char *directory, uint64_t map_size, struct 
 {
     int ends[2];
 
-    /* If our parent had it ignored, we could not wait for the child. */
+    /* If SIGCHLD were ignored, a setting that can be inherited, waitpid() would fail. */
     (void)signal(SIGCHLD, SIG_DFL);
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
         return cannot_check(directory, KZ_IO, strerror(errno), error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Opens the ledger in a child process before the node opens it. LMDB trusts the pages that it
- * writes to, so corrupt pages can crash a process. The child makes the same writes as the node
- * will, and crashes in its place. */
+/* A check that opens the ledger in a child process before the node opens it. LMDB trusts the pages
+ * that it writes to, so corrupted pages can crash a process. The child makes the same writes as the
+ * node will, so that the child crashes instead of the node. */
 #ifndef KZ_DISK_LEDGER_PROBE_H
 #define KZ_DISK_LEDGER_PROBE_H
 

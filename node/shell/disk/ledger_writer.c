@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The jobs of the disk thread: group commits, repairs, and flushes of the write-ahead log to
+ * LMDB. */
 #include "node/shell/disk/ledger_writer.h"
 
 #include "client/common/process/logger.h"
@@ -8,37 +10,41 @@
 
 #define GROUP_MAX 1024
 
-/* One write. On the thread it takes over those that go into its transaction. */
+/* A write job. On the disk thread, it absorbs the following writes that join its transaction. */
 struct write {
     struct kz_job job;
-    struct kz_write_order order; /* with the results of them all */
-    uint64_t ticket;             /* of the last of them */
+    /* The first write of the group, extended with the results of all its writes. */
+    struct kz_write_order order;
+    uint64_t ticket; /* The ticket of the last write in the group. */
     uint32_t count;
     uint64_t entries;
 
-    /* What came of the transaction. */
+    /* The following members describe the outcome of the transaction. */
     enum kz_status status;
-    struct kz_error error; /* empty when it was not tried, after an earlier failure */
-    uint64_t append_ns;    /* without waiting for room */
+    /* The error message. It is empty if the write was skipped because of an earlier failure. */
+    struct kz_error error;
+    uint64_t append_ns; /* The duration of the write, excluding any wait for free space. */
     uint64_t syncs;
     uint64_t used_bytes;
     bool has_room;
     struct kz_readers readers;
 };
 
-/* A repair, or the settling of the journal. */
-struct chore {
+/* A maintenance job: a repair, or a flush of the write-ahead log to LMDB. */
+struct maintenance {
     struct kz_job job;
     struct kz_repair_order order;
     enum kz_status status;
     struct kz_error error;
-    struct kz_log_warnings warnings; /* since the previous kz_log_settle() */
+    /* The failures that the ledger survived since the previous flush. */
+    struct kz_log_warnings warnings;
 };
 
-/* ---- What the loop hears of a write ---- */
+/* ---- Results of writes, on the loop thread ---- */
 
-/* One event for each transaction; and one before it, when it has to wait for room. */
-static void tell(void *context, struct kz_job *job)
+/* Reports the outcome of a write to the core, and frees JOB. Each transaction produces one event,
+ * and an additional earlier event if it has to wait for free space. */
+static void report_write(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
     struct write *write = (struct write *)job;
@@ -63,47 +69,48 @@ static void tell(void *context, struct kz_job *job)
 static void on_written(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct kz_disk_figures *figures = writer->figures;
+    struct kz_disk_figures *metrics = writer->figures;
     struct write *write = (struct write *)job;
 
     if (write->status == KZ_OK) {
-        kz_histogram_add(&figures->append, write->append_ns);
-        kz_disk_metrics_note_sync(figures, "ledger", write->append_ns);
-        figures->entries += write->entries;
+        kz_histogram_add(&metrics->append, write->append_ns);
+        kz_disk_metrics_note_sync(metrics, "ledger", write->append_ns);
+        metrics->entries += write->entries;
     } else {
-        figures->failures++;
+        metrics->failures++;
     }
-    figures->waiting -= write->count;
-    figures->syncs = write->syncs;
-    figures->used_bytes = write->used_bytes;
-    tell(writer, job);
+    metrics->waiting -= write->count;
+    metrics->syncs = write->syncs;
+    metrics->used_bytes = write->used_bytes;
+    report_write(writer, job);
 }
 
-/* ---- Writes, on the thread ---- */
+/* ---- Writes, on the disk thread ---- */
 
-/* Returns: whether the job NEXT goes into the transaction of WRITE, which has SIZE bytes. */
+/* Returns true if the job NEXT can join the transaction of WRITE, which has SIZE bytes so far. */
 static bool fits(const struct write *write, size_t size, const struct kz_job *next)
 {
     if (next == NULL || next->work != write->job.work || write->count == GROUP_MAX) return false;
-    const struct kz_write_order *order = &((const struct write *)next)->order;
-    if (order->drop_from != 0) return false;
-    return order->batch == NULL || size + order->batch->size <= KZ_WRITE_GROUP_SIZE;
+    const struct kz_write_order *request = &((const struct write *)next)->order;
+    if (request->drop_from != 0) return false;
+    return request->batch == NULL || size + request->batch->size <= KZ_WRITE_GROUP_SIZE;
 }
 
-/* The results of NEXT follow those of ORDER without a gap. */
-static void add_results(struct kz_write_order *order, const struct kz_write_order *next)
+/* Appends the results of NEXT to those of REQUEST. They must follow without a gap. */
+static void add_results(struct kz_write_order *request, const struct kz_write_order *next)
 {
-    uint32_t count = order->result_count + next->result_count;
+    uint32_t count = request->result_count + next->result_count;
 
     if (next->result_count == 0) return;
-    if (order->result_count == 0) order->result_first = next->result_first;
-    KZ_ASSERT(next->result_first == order->result_first + order->result_count);
-    order->results = kz_memory_resize(order->results, count);
-    memcpy(order->results + order->result_count, next->results, next->result_count);
-    order->result_count = count;
+    if (request->result_count == 0) request->result_first = next->result_first;
+    KZ_ASSERT(next->result_first == request->result_first + request->result_count);
+    request->results = kz_memory_resize(request->results, count);
+    memcpy(request->results + request->result_count, next->results, next->result_count);
+    request->result_count = count;
 }
 
-/* WRITE takes over the next JOBS as long as they fit. Returns: how many batches they all have. */
+/* Merges the leading JOBS into WRITE for as long as they fit. Returns the number of batches that it
+ * stored in OUT_BATCHES. */
 static uint32_t gather(struct write *write, struct kz_jobs *jobs,
                        const struct kz_batch *out_batches[static GROUP_MAX])
 {
@@ -128,12 +135,12 @@ static uint32_t gather(struct write *write, struct kz_jobs *jobs,
     }
 }
 
-/* Tells the loop that WRITE is waiting for room on the disk. */
+/* Reports to the loop thread that WRITE is waiting for free disk space. */
 static void report_no_space(struct kz_ledger_writer *writer, const struct write *write)
 {
     struct write *report = kz_memory_resize(NULL, sizeof *report);
 
-    *report = (struct write){.job.on_done = tell,
+    *report = (struct write){.job.on_done = report_write,
                              .ticket = write->order.ticket,
                              .status = KZ_NO_SPACE,
                              .error = write->error,
@@ -141,8 +148,9 @@ static void report_no_space(struct kz_ledger_writer *writer, const struct write 
     kz_worker_done(&writer->worker, &report->job);
 }
 
-/* Looks who reads the ledger's file, if the last look was PERIOD_MS ago. */
-static void look_at_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
+/* Checks which processes are reading the ledger file, unless the last check was less than PERIOD_MS
+ * ago. */
+static void check_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
 {
     uint64_t now_ms = uv_hrtime() / 1000000;
 
@@ -154,13 +162,13 @@ static void look_at_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
 static enum kz_status append(struct kz_ledger_writer *writer, const struct kz_log_write *group,
                              struct write *write)
 {
-    look_at_readers(writer, KZ_READERS_LOOK_MS);
+    check_readers(writer, KZ_READERS_LOOK_MS);
     for (bool is_reported = false;; is_reported = true) {
         uint64_t begin_ns = uv_hrtime();
         enum kz_status status = kz_log_append(writer->log, group, &write->error);
         write->append_ns = uv_hrtime() - begin_ns;
         if (status != KZ_NO_SPACE || writer->worker.is_stopping) return status;
-        look_at_readers(writer, 0);
+        check_readers(writer, 0);
         if (!is_reported) report_no_space(writer, write);
         uv_sleep(KZ_SPACE_RETRY_MS);
     }
@@ -179,7 +187,7 @@ static void write_group(void *context, struct kz_job *job)
                                        .results = write->order.results,
                                        .result_count = write->order.result_count};
 
-    /* What follows a failure would leave a gap. */
+    /* After a failure, nothing more is written, because it would leave a gap in the ledger. */
     if (writer->broken == KZ_OK) writer->broken = append(writer, &group, write);
     write->status = writer->broken;
     write->syncs = kz_log_sync_count(writer->log);
@@ -189,11 +197,11 @@ static void write_group(void *context, struct kz_job *job)
     free(write->order.results);
 }
 
-void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *order)
+void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *request)
 {
     struct write *write = kz_memory_resize(NULL, sizeof *write);
 
-    *write = (struct write){.order = *order, .ticket = order->ticket};
+    *write = (struct write){.order = *request, .ticket = request->ticket};
     writer->figures->waiting++;
     kz_worker_give(&writer->worker, &write->job, write_group, on_written);
 }
@@ -203,69 +211,75 @@ void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_writ
 static void repair(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct chore *chore = (struct chore *)job;
+    struct maintenance *maintenance = (struct maintenance *)job;
 
-    chore->status = writer->broken;
-    if (chore->status == KZ_OK)
-        chore->status = kz_log_repair(writer->log, &chore->order.repair, &chore->error);
-    if (chore->status == KZ_IO || chore->status == KZ_POISONED) writer->broken = chore->status;
+    maintenance->status = writer->broken;
+    if (maintenance->status == KZ_OK)
+        maintenance->status =
+            kz_log_repair(writer->log, &maintenance->order.repair, &maintenance->error);
+    if (maintenance->status == KZ_IO || maintenance->status == KZ_POISONED)
+        writer->broken = maintenance->status;
 }
 
 static void on_repaired(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct chore *chore = (struct chore *)job;
+    struct maintenance *maintenance = (struct maintenance *)job;
 
-    if (chore->status == KZ_IO) writer->figures->failures++;
-    if (chore->error.text[0] != '\0') {
+    if (maintenance->status == KZ_IO) writer->figures->failures++;
+    if (maintenance->error.text[0] != '\0') {
         kz_logger_write(KZ_LEVEL_WARNING, "repair_failed index=%llu reason=\"%s\"",
-                        (unsigned long long)chore->order.repair.index, chore->error.text);
+                        (unsigned long long)maintenance->order.repair.index,
+                        maintenance->error.text);
     }
     kz_inbox_add(writer->inbox, &(struct kz_event){.type = KZ_EVENT_REPAIRED,
-                                                   .ticket = chore->order.ticket,
-                                                   .status = chore->status});
-    free(chore);
+                                                   .ticket = maintenance->order.ticket,
+                                                   .status = maintenance->status});
+    free(maintenance);
 }
 
-void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *order)
+void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *request)
 {
-    struct chore *chore = kz_memory_zeroed(sizeof *chore);
+    struct maintenance *maintenance = kz_memory_zeroed(sizeof *maintenance);
 
-    chore->order = *order;
-    kz_worker_give(&writer->worker, &chore->job, repair, on_repaired);
+    maintenance->order = *request;
+    kz_worker_give(&writer->worker, &maintenance->job, repair, on_repaired);
 }
 
-/* ---- The journal ---- */
+/* ---- The write-ahead log ---- */
 
-static void settle(void *context, struct kz_job *job)
-{
-    struct kz_ledger_writer *writer = context;
-    struct chore *chore = (struct chore *)job;
-
-    chore->status = kz_log_settle(writer->log, &chore->error);
-    kz_log_take_warnings(writer->log, &chore->warnings);
-}
-
-/* A full disk is told of by the next write, which waits for room. */
-static void on_settled(void *context, struct kz_job *job)
+static void flush_wal(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct chore *chore = (struct chore *)job;
+    struct maintenance *maintenance = (struct maintenance *)job;
+
+    maintenance->status = kz_log_settle(writer->log, &maintenance->error);
+    kz_log_take_warnings(writer->log, &maintenance->warnings);
+}
+
+/* Logs the outcome of a flush. A full disk is not logged here, because the next write reports it
+ * and waits for free space. */
+static void on_flushed(void *context, struct kz_job *job)
+{
+    struct kz_ledger_writer *writer = context;
+    struct maintenance *maintenance = (struct maintenance *)job;
 
     writer->is_settling = false;
-    kz_disk_metrics_note_warnings(writer->figures, &chore->warnings);
-    if (chore->status != KZ_OK && chore->status != KZ_NO_SPACE && chore->status != KZ_POISONED) {
-        kz_logger_write(KZ_LEVEL_ERROR, "write_failed reason=\"%s\"", chore->error.text);
+    kz_disk_metrics_note_warnings(writer->figures, &maintenance->warnings);
+    if (maintenance->status != KZ_OK && maintenance->status != KZ_NO_SPACE &&
+        maintenance->status != KZ_POISONED) {
+        kz_logger_write(KZ_LEVEL_ERROR, "write_failed reason=\"%s\"", maintenance->error.text);
         writer->figures->failures++;
     }
-    free(chore);
+    free(maintenance);
 }
 
 void kz_ledger_writer_settle(struct kz_ledger_writer *writer)
 {
     if (writer->is_settling) return;
     writer->is_settling = true;
-    kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct chore)), settle, on_settled);
+    kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
+                   on_flushed);
 }
 
 bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
@@ -288,9 +302,9 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
 }
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_inbox *inbox, struct kz_disk_figures *figures)
+                            struct kz_inbox *inbox, struct kz_disk_figures *metrics)
 {
-    *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .figures = figures};
-    figures->used_bytes = kz_log_used_bytes(log);
+    *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .figures = metrics};
+    metrics->used_bytes = kz_log_used_bytes(log);
     kz_worker_start(&writer->worker, loop, "kezekd-write", writer);
 }

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes the core's writes durable on a thread of its own.
+/* The disk thread, which makes the core's writes durable.
  *
  * Invariants:
  * 1. Writes reach the ledger in the order of their tickets.
- * 2. Group commit: all that wait and drop nothing go into one transaction (one fdatasync), until
- *    they have KZ_WRITE_GROUP_SIZE bytes. A larger group would keep its clients waiting.
- * 3. Small groups stand in the ledger's journal first (log/ledger/wal.h).
- * 4. A repair is a transaction of its own; when it fails without having changed anything, the
- *    writes go on.
- * 5. A write that found the disk full is reported once and tried again each KZ_SPACE_RETRY_MS;
- *    nothing overtakes it. After any other failure every later write fails too.
- * 6. Who reads the ledger's file is looked at each KZ_READERS_LOOK_MS while something is written,
- *    and whenever the disk is full: pages that an ended process held are room. */
+ * 2. Waiting writes are combined into one group commit of up to KZ_WRITE_GROUP_SIZE bytes. A larger
+ *    group would delay its clients. A write that truncates the ledger starts a new group.
+ * 3. Small groups go to the write-ahead log first (log/ledger/wal.h).
+ * 4. Each repair is a separate transaction. If it fails without changing anything, writes continue.
+ * 5. A write that finds the disk full is reported once and retried every KZ_SPACE_RETRY_MS. No
+ *    later write overtakes it. After any other failure, all later writes fail too.
+ * 6. The thread checks for other readers of the ledger file every KZ_READERS_LOOK_MS while it
+ *    writes, and whenever the disk is full. The check frees the pages that exited processes
+ *    held.
+ */
 #ifndef KZ_DISK_LEDGER_WRITER_H
 #define KZ_DISK_LEDGER_WRITER_H
 
@@ -19,35 +20,40 @@
 #include "node/shell/base/worker.h"
 #include "node/shell/disk/metrics.h"
 
-/* The ledger's writer; a part of the loop that it serves. */
+/* The state of the ledger writer. The event loop embeds it in its own state. */
 struct kz_ledger_writer {
     struct kz_worker worker;
     struct kz_log *log;
     struct kz_inbox *inbox;
     struct kz_disk_figures *figures;
-    bool is_settling; /* an order to settle waits: while the disk is full, for long */
+    /* True while a job to flush the write-ahead log is pending, which can be a long time if the
+     * disk is full. */
+    bool is_settling;
 
-    /* The thread's. */
-    enum kz_status broken; /* of the first write that was given up, KZ_OK before */
+    /* Only the disk thread uses the following members. */
+    enum kz_status broken; /* The status of the first write that failed permanently, or KZ_OK. */
     struct kz_readers readers;
-    uint64_t looked_ms; /* when it looked for readers last */
+    uint64_t looked_ms; /* The monotonic time of the last check for readers. */
 };
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_inbox *inbox, struct kz_disk_figures *figures);
+                            struct kz_inbox *inbox, struct kz_disk_figures *metrics);
 
 /* Completes the queued writes, unless the disk is full, and moves the write-ahead log's records to
  * LMDB. Returns false if a write or sync failed in this last step, which is logged. */
 bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 
-/* Repairs in order with the writes. What ORDER points to stays as it is until REPAIRED. */
-void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *order);
+/* Queues a repair, which runs in order with the writes. The memory that REQUEST points to must
+ * remain unchanged until KZ_EVENT_REPAIRED. */
+void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
+                             const struct kz_repair_order *request);
 
 /* Moves the write-ahead log's records to LMDB after the queued writes. Logs and counts the failures
  * that the ledger survived since the previous call. */
 void kz_ledger_writer_settle(struct kz_ledger_writer *writer);
 
-/* Takes over the order's results; its batch stays the core's, who keeps it until STORED. */
-void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *order);
+/* Queues a write, and takes ownership of the results in REQUEST. The core still owns the batch, and
+ * must keep it until KZ_EVENT_STORED. */
+void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *request);
 
 #endif

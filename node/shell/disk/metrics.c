@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Updates the disk metrics, and logs warnings about slow syncs, disk errors and long-running
+ * readers. */
 #include "node/shell/disk/metrics.h"
 
 #include "client/common/process/logger.h"
@@ -7,28 +9,28 @@
 #include <inttypes.h>
 #include <uv.h>
 
-void kz_disk_metrics_note_sync(struct kz_disk_figures *figures, const char *what, uint64_t took_ns)
+void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what, uint64_t took_ns)
 {
     uint64_t now_ms = uv_hrtime() / 1000000;
     uint64_t took_ms = took_ns / 1000000;
 
-    if (took_ms < figures->election_timeout_ms / 2) return;
-    figures->slow_syncs++;
-    if (figures->slow_told_ms != 0 && now_ms - figures->slow_told_ms < KZ_SLOW_SYNC_AGAIN_MS)
+    if (took_ms < metrics->election_timeout_ms / 2) return;
+    metrics->slow_syncs++;
+    if (metrics->slow_told_ms != 0 && now_ms - metrics->slow_told_ms < KZ_SLOW_SYNC_AGAIN_MS)
         return;
-    figures->slow_told_ms = now_ms;
+    metrics->slow_told_ms = now_ms;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "slow_sync what=%s took_ms=%" PRIu64 " election_timeout_ms=%" PRIu64
-                    " hint=\"where a majority's disks need so long, nobody is elected: raise "
+                    " hint=\"no leader can be elected if most nodes' disks are this slow: raise "
                     "--election-timeout on all nodes, or find out why the disk is slow\"",
-                    what, took_ms, figures->election_timeout_ms);
+                    what, took_ms, metrics->election_timeout_ms);
 }
 
-void kz_disk_metrics_note_warnings(struct kz_disk_figures *figures,
+void kz_disk_metrics_note_warnings(struct kz_disk_figures *metrics,
                                    const struct kz_log_warnings *warnings)
 {
     if (warnings->count == 0) return;
-    figures->failures += warnings->count;
+    metrics->failures += warnings->count;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "disk_error count=%" PRIu64
                     " reason=\"%s\" hint=\"no entry was lost, but the disk "
@@ -36,23 +38,22 @@ void kz_disk_metrics_note_warnings(struct kz_disk_figures *figures,
                     warnings->count, warnings->last.text);
 }
 
-void kz_disk_metrics_note_readers(struct kz_disk_figures *figures, const struct kz_readers *found)
+void kz_disk_metrics_note_readers(struct kz_disk_figures *metrics, const struct kz_readers *found)
 {
-    figures->held_bytes = found->held_bytes;
-    if (figures->holder != 0 && found->process != figures->holder) {
-        kz_logger_write(KZ_LEVEL_INFO, "pages_released process=%" PRId64, figures->holder);
-        figures->holder = 0;
+    metrics->held_bytes = found->held_bytes;
+    if (metrics->holder != 0 && found->process != metrics->holder) {
+        kz_logger_write(KZ_LEVEL_INFO, "pages_released process=%" PRId64, metrics->holder);
+        metrics->holder = 0;
     }
     if (found->held_bytes < KZ_HELD_PAGES_SIZE) return;
 
     uint64_t now_ms = uv_hrtime() / 1000000;
-    if (figures->holder != 0 && now_ms - figures->holder_told_ms < KZ_HELD_PAGES_AGAIN_MS) return;
-    figures->holder = found->process;
-    figures->holder_told_ms = now_ms;
-    kz_logger_write(
-        KZ_LEVEL_WARNING,
-        "pages_held process=%" PRId64 " bytes=%" PRIu64
-        " hint=\"it reads the ledger's file in a transaction that does not end, and each "
-        "write makes the file longer: end it\"",
-        found->process, found->held_bytes);
+    if (metrics->holder != 0 && now_ms - metrics->holder_told_ms < KZ_HELD_PAGES_AGAIN_MS) return;
+    metrics->holder = found->process;
+    metrics->holder_told_ms = now_ms;
+    kz_logger_write(KZ_LEVEL_WARNING,
+                    "pages_held process=%" PRId64 " bytes=%" PRIu64
+                    " hint=\"this process keeps a read transaction open on the ledger, so every "
+                    "write makes the file grow: stop the process\"",
+                    found->process, found->held_bytes);
 }

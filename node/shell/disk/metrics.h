@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the operator is told about the disk, by metrics and warnings. On the loop's thread. */
+/* The metrics and warnings about the node's disk. Only the loop thread uses them. */
 #ifndef KZ_DISK_METRICS_H
 #define KZ_DISK_METRICS_H
 
@@ -8,34 +8,41 @@
 #include "node/shell/base/histogram.h"
 
 struct kz_disk_figures {
-    struct kz_histogram append; /* duration of each transaction */
-    struct kz_histogram votes;  /* and of making term and vote, or the identity, durable */
-    uint64_t slow_syncs;        /* of both, those of half the election timeout or more */
+    struct kz_histogram append; /* The durations of ledger transactions. */
+    /* The durations of writes of the term, the vote and the identity. */
+    struct kz_histogram votes;
+    /* The number of ledger and vote writes that took at least half the election timeout. */
+    uint64_t slow_syncs;
     uint64_t entries;
     uint64_t failures;
-    uint64_t syncs;      /* fdatasync calls of this process */
-    uint64_t used_bytes; /* of the ledger's file */
-    uint64_t waiting;    /* writes given and not yet done */
-    uint64_t held_bytes; /* by readers of the ledger's file, at the last look */
+    /* The number of fdatasync() calls for the ledger since the process started. */
+    uint64_t syncs;
+    uint64_t used_bytes; /* The number of bytes in use in the ledger file. */
+    uint64_t waiting;    /* The number of writes that are queued and not yet complete. */
+    /* The bytes that readers of the ledger file kept from being reused at the last check. */
+    uint64_t held_bytes;
 
-    /* For the warnings. */
+    /* The following members control when warnings are logged. */
     uint64_t election_timeout_ms;
-    uint64_t slow_told_ms; /* when the journal was told last, 0: never */
-    int64_t holder;        /* the process that was named last, 0: none */
+    /* The monotonic time of the last `slow_sync` warning, or 0 if there was none. */
+    uint64_t slow_told_ms;
+    /* The process id in the last `pages_held` warning, or 0 if no pages are held. */
+    int64_t holder;
     uint64_t holder_told_ms;
 };
 
-/* Warns of a disk that is too slow for elections. A vote has to be on the disk before it is given.
- * If that takes a majority of the nodes an election timeout, nobody is elected. WHAT was made
- * durable: a "vote", or a transaction of the "ledger". */
-void kz_disk_metrics_note_sync(struct kz_disk_figures *figures, const char *what, uint64_t took_ns);
+/* Counts a sync, and logs a warning, if it took at least half the election timeout. A vote must be
+ * durable before it is sent, so no leader can be elected if a quorum of the disks need a whole
+ * election timeout to sync. WHAT names the data that was synced: "vote" or "ledger". */
+void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what, uint64_t took_ns);
 
 /* Logs and counts the failed writes and syncs that the ledger survived. */
-void kz_disk_metrics_note_warnings(struct kz_disk_figures *figures,
+void kz_disk_metrics_note_warnings(struct kz_disk_figures *metrics,
                                    const struct kz_log_warnings *warnings);
 
-/* Names who makes the ledger's file grow: a process that holds back KZ_HELD_PAGES_SIZE, and again
- * each KZ_HELD_PAGES_AGAIN_MS. FOUND is what a look found. */
-void kz_disk_metrics_note_readers(struct kz_disk_figures *figures, const struct kz_readers *found);
+/* Records FOUND, the result of a check for readers. If a process keeps at least KZ_HELD_PAGES_SIZE
+ * bytes from being reused, which makes the ledger file grow, this logs its id and repeats the
+ * warning every KZ_HELD_PAGES_AGAIN_MS. */
+void kz_disk_metrics_note_readers(struct kz_disk_figures *metrics, const struct kz_readers *found);
 
 #endif

@@ -1,23 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Accepts connections, within the bounds. */
+/* Accepts connections from clients and peers, and enforces the connection limits. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
 
 #include <netinet/in.h>
 
-/* Says why, and does not wait: what the socket does not take at once is lost. */
-static void refuse(struct link *link, const char *sentence)
+/* Sends MESSAGE as the reason for the refusal, and closes LINK immediately. Bytes that the socket
+ * does not accept at once are lost. */
+static void refuse(struct link *link, const char *message)
 {
-    kz_link_say(link, sentence);
+    kz_link_say(link, message);
     link->sockets->figures.refused++;
-    kz_logger_write_untrusted("connection_refused reason=\"%s\"", sentence);
+    kz_logger_write_untrusted("connection_refused reason=\"%s\"", message);
     kz_link_drop(link);
 }
 
-/* Strangers keep no node out: when all places at the peer port are taken, or too many from the
- * address of the new LINK are silent, the one of them that has been silent longest makes room. */
-static void make_room_for_peer(struct kz_sockets *sockets, const struct link *link)
+/* Keeps unidentified connections from locking out the real peers. A connection is silent until it
+ * has sent a complete frame. If too many silent connections come from the address of the new LINK,
+ * the oldest of them is closed. Otherwise, if the peer port is full, its oldest silent connection
+ * is closed. */
+static void evict_silent_peer(struct kz_sockets *sockets, const struct link *link)
 {
     bool is_full = sockets->figures.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
     struct link *oldest = NULL;
@@ -34,10 +37,10 @@ static void make_room_for_peer(struct kz_sockets *sockets, const struct link *li
     }
     if (neighbours >= KZ_MEMBERS_MAX) oldest = neighbour;
     if (oldest == NULL || (!is_full && neighbours < KZ_MEMBERS_MAX)) return;
-    refuse(oldest, "too many connections have not said hello yet");
+    refuse(oldest, "too many connections have not sent HELLO yet");
 }
 
-/* Returns: how many clients are connected from ORIGIN. */
+/* Returns the number of clients that are connected from the address ORIGIN. */
 static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
 {
     uint32_t count = 0;
@@ -46,20 +49,20 @@ static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
     return count;
 }
 
-/* Returns: which bound the new LINK is over, NULL when there is a place for it. Clients make no
- * room for others: when thousands come back at once, nobody would stay until his handshake is done.
- */
-static const char *find_place(struct kz_sockets *sockets, const struct link *link)
+/* Returns a message that names the limit that the new LINK exceeds, or NULL if it can be accepted.
+ * Unlike peers, new clients never evict others: if thousands reconnected at once, none would stay
+ * connected long enough to complete its handshake. */
+static const char *check_limits(struct kz_sockets *sockets, const struct link *link)
 {
     const uint32_t *open = sockets->figures.open;
 
     if (link->kind == KZ_SOCKET_PEER) {
-        make_room_for_peer(sockets, link);
+        evict_silent_peer(sockets, link);
         return open[KZ_SOCKET_PEER] < KZ_PEER_CONNECTIONS_MAX ? NULL
                                                               : "too many peers are connected";
     }
     if (sockets->silent[KZ_SOCKET_CLIENT] >= KZ_HANDSHAKES_MAX)
-        return "too many connections have not said hello yet";
+        return "too many connections have not sent HELLO yet";
     if (open[KZ_SOCKET_CLIENT] >= sockets->options.connections_max)
         return "too many clients are connected (--connections)";
     if (count_from(sockets, link->origin) >= sockets->options.connections_per_address_max)
@@ -89,9 +92,9 @@ static void on_connection(uv_stream_t *listener, int status)
         return;
     }
     link->origin = kz_remote_address_of(link);
-    const char *sentence = find_place(sockets, link);
-    if (sentence != NULL) {
-        refuse(link, sentence);
+    const char *message = check_limits(sockets, link);
+    if (message != NULL) {
+        refuse(link, message);
         return;
     }
     if (kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = link->origin;
@@ -112,23 +115,24 @@ enum kz_status kz_listener_open(uv_tcp_t *listener, const struct kz_address *add
 {
     int failed = uv_tcp_bind(listener, (const struct sockaddr *)&address->socket, 0);
 
-    /* A node with a host name listens everywhere, by IPv4 alone where the system has no IPv6. */
+    /* A node whose address is a host name listens on all interfaces. If the system has no IPv6, it
+     * falls back to IPv4. */
     if (failed != 0 && address->is_name) {
-        const struct sockaddr_in everywhere = {
+        const struct sockaddr_in any_address = {
             .sin_family = AF_INET,
             .sin_port = ((const struct sockaddr_in6 *)&address->socket)->sin6_port,
         };
-        failed = uv_tcp_bind(listener, (const struct sockaddr *)&everywhere, 0);
+        failed = uv_tcp_bind(listener, (const struct sockaddr *)&any_address, 0);
     }
     if (failed == 0) failed = uv_listen((uv_stream_t *)listener, backlog, on_accept);
     if (failed == 0) return KZ_OK;
     if (failed == UV_EADDRINUSE) {
-        return kz_error_set(error, KZ_EXISTS,
-                            "%s is in use: another process listens there; stop it, or give "
-                            "another address",
-                            address->text);
+        return kz_error_set(
+            error, KZ_EXISTS,
+            "%s is in use: another process listens there; stop it, or use another address",
+            address->text);
     }
-    return kz_error_set(error, KZ_IO, "can not listen at %s: %s", address->text,
+    return kz_error_set(error, KZ_IO, "cannot listen on %s: %s", address->text,
                         uv_strerror(failed));
 }
 

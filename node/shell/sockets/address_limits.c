@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From where connections come. */
+/* The remote address of a connection: its key for the per-address limits, whether it is local, and
+ * its text for log messages. */
 #include "node/shell/sockets/link.h"
 
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 
-/* Returns: the address without the port; [::] when it is unknown. One of IPv4 is ::ffff:A.B.C.D, as
- * when it comes to a socket that listens everywhere. */
+/* Returns ADDRESS without the port, or [::] if it is unknown. An IPv4 address is returned in the
+ * mapped form ::ffff:A.B.C.D, as a dual-stack socket would report it. */
 static struct in6_addr host_of(const struct sockaddr_storage *address)
 {
     struct in6_addr mapped = {.s6_addr = {[10] = 0xff, [11] = 0xff}};
@@ -18,7 +19,7 @@ static struct in6_addr host_of(const struct sockaddr_storage *address)
     return mapped;
 }
 
-static struct sockaddr_storage other_side(const struct link *link)
+static struct sockaddr_storage remote_address(const struct link *link)
 {
     struct sockaddr_storage address = {0};
     int size = sizeof address;
@@ -29,31 +30,32 @@ static struct sockaddr_storage other_side(const struct link *link)
 
 uint64_t kz_remote_address_of(const struct link *link)
 {
-    struct sockaddr_storage address = other_side(link);
+    struct sockaddr_storage address = remote_address(link);
     struct in6_addr host = host_of(&address);
     uint64_t origin;
 
     memcpy(&origin, &host.s6_addr[IN6_IS_ADDR_V4MAPPED(&host) ? 8 : 0], sizeof origin);
-    return ~origin; /* [::1] begins with zeros */
+    return ~origin; /* Inverted so that [::1], which begins with zeros, does not give 0. */
 }
 
 bool kz_remote_address_is_local(const struct link *link)
 {
-    struct sockaddr_storage theirs = other_side(link), ours = {0};
-    int size = sizeof ours;
+    struct sockaddr_storage remote = remote_address(link), local = {0};
+    int size = sizeof local;
 
-    if (uv_tcp_getsockname(&link->tcp, (struct sockaddr *)&ours, &size) != 0) return false;
-    struct in6_addr here = host_of(&ours), there = host_of(&theirs);
-    bool is_v4 = IN6_IS_ADDR_V4MAPPED(&there);
-    if (IN6_IS_ADDR_UNSPECIFIED(&there) || is_v4 != IN6_IS_ADDR_V4MAPPED(&here)) return false;
-    if (IN6_ARE_ADDR_EQUAL(&here, &there)) return true;
-    /* Only the machine itself speaks from such an address, unless somebody set route_localnet. */
-    return is_v4 ? there.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&there);
+    if (uv_tcp_getsockname(&link->tcp, (struct sockaddr *)&local, &size) != 0) return false;
+    struct in6_addr local_host = host_of(&local), remote_host = host_of(&remote);
+    bool is_v4 = IN6_IS_ADDR_V4MAPPED(&remote_host);
+    if (IN6_IS_ADDR_UNSPECIFIED(&remote_host) || is_v4 != IN6_IS_ADDR_V4MAPPED(&local_host))
+        return false;
+    if (IN6_ARE_ADDR_EQUAL(&local_host, &remote_host)) return true;
+    /* Only this machine can connect from a loopback address, unless route_localnet is enabled. */
+    return is_v4 ? remote_host.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&remote_host);
 }
 
 const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE])
 {
-    struct sockaddr_storage address = other_side(link);
+    struct sockaddr_storage address = remote_address(link);
     char host[INET6_ADDRSTRLEN] = "unknown";
     bool is_v6 = address.ss_family == AF_INET6;
 

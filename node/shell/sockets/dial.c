@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps one connection to each peer. The ledger says where it is. Where --cluster says otherwise,
- * every second try goes there: when all nodes get new addresses at once, nobody could write them
- * into the ledger. Whoever answers has to have the peer's key. */
+/* Maintains one outgoing connection to each peer, at the address that the ledger records. If
+ * --cluster gives a different address, the attempts alternate between the two. This lets a cluster
+ * recover when all addresses change at once, and no leader exists to record the change. At either
+ * address, the other side must have the peer's key. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
@@ -10,20 +11,21 @@
 #include <netdb.h>
 #include <pthread.h>
 
-#define LOOK_MS 10 /* between two looks whether a host name was found */
+#define LOOKUP_POLL_MS 10 /* The polling interval for the result of a host name lookup. */
 
 /* ---- Host names ---- */
 
-/* A host name is looked up without anybody waiting for it. A name server may be silent for half a
- * minute, and the node has to serve, and to end, meanwhile. (libuv joins its own threads for this
- * when the process ends, however long they take.) */
+/* A host name lookup, which runs on a detached thread. A name server can take half a minute to time
+ * out, and the node must be able to serve and to exit during that time. libuv's resolver is not
+ * suitable, because libuv joins its threads when the process exits. */
 struct lookup {
     char host[KZ_ADDRESS_SIZE_MAX + 1];
-    const char *port; /* in `host` */
+    const char *port; /* The port, which points into `host`. */
     unsigned turn;
-    atomic_int holders; /* who began it, and the thread: the last one frees it */
+    /* The reference count. The requester and the thread each hold one reference. */
+    atomic_int holders;
     atomic_bool has_ended;
-    int failure; /* of getaddrinfo(), 0: none */
+    int failure; /* The error code of getaddrinfo(), or 0 on success. */
     struct sockaddr_storage found;
 };
 
@@ -51,8 +53,8 @@ static void *look_up(void *context)
     return NULL;
 }
 
-/* TURN: which of several addresses is wanted. Returns: NULL when the system has no thread to give.
- */
+/* Starts to resolve ADDRESS. If the name has several addresses, TURN selects one of them
+ * round-robin. Returns NULL if the thread cannot be created. */
 static struct lookup *begin_lookup(const struct kz_address *address, unsigned turn)
 {
     struct lookup *lookup = kz_memory_zeroed(sizeof *lookup);
@@ -72,20 +74,20 @@ static struct lookup *begin_lookup(const struct kz_address *address, unsigned tu
     return lookup;
 }
 
-static void take_found(const struct dialed_peer *peer, struct place *place)
+static void collect_lookup(const struct dialed_peer *peer, struct target *target)
 {
-    struct lookup *lookup = place->lookup;
+    struct lookup *lookup = target->lookup;
 
     if (lookup == NULL || !atomic_load(&lookup->has_ended)) return;
     if (lookup->failure == 0) {
-        place->found = lookup->found;
-    } else if (!place->is_unknown) {
+        target->found = lookup->found;
+    } else if (!target->is_unknown) {
         kz_logger_write(KZ_LEVEL_WARNING, "peer_not_found id=%llu name=%s reason=\"%s\"",
-                        (unsigned long long)peer->id, place->address.text,
+                        (unsigned long long)peer->id, target->address.text,
                         gai_strerror(lookup->failure));
     }
-    place->is_unknown = lookup->failure != 0;
-    place->lookup = NULL;
+    target->is_unknown = lookup->failure != 0;
+    target->lookup = NULL;
     release(lookup);
 }
 
@@ -109,7 +111,7 @@ static void on_connected(uv_connect_t *request, int status)
 {
     struct link *link = request->handle->data;
 
-    if (link->state != LINK_CONNECTING) return; /* given up meanwhile */
+    if (link->state != LINK_CONNECTING) return; /* The attempt was cancelled in the meantime. */
     if (status < 0) {
         kz_link_drop(link);
     } else {
@@ -133,24 +135,24 @@ static void dial_at(struct dialed_peer *peer, const struct sockaddr_storage *add
     }
 }
 
-/* Dials at PLACE's host name, which is looked up for each connection: a container gets a new
- * address when it starts again. While the name servers are silent, the last address that they gave
- * counts. */
-static void dial_by_name(struct dialed_peer *peer, struct place *place)
+/* Connects to the host name of TARGET. The name is resolved for every connection, because a
+ * container gets a new address when it restarts. If the name servers do not respond, the last
+ * resolved address is used. */
+static void dial_by_name(struct dialed_peer *peer, struct target *target)
 {
     uint64_t now_ms = uv_now(peer->sockets->options.loop);
 
-    if (place->lookup == NULL) {
-        place->lookup = begin_lookup(&place->address, peer->tries / peer->place_count);
-        place->looked_ms = now_ms;
+    if (target->lookup == NULL) {
+        target->lookup = begin_lookup(&target->address, peer->tries / peer->place_count);
+        target->looked_ms = now_ms;
     }
-    take_found(peer, place);
-    if (place->lookup != NULL && now_ms < place->looked_ms + KZ_DIAL_MS) {
-        uv_timer_start(&peer->timer, on_timer, LOOK_MS, 0);
+    collect_lookup(peer, target);
+    if (target->lookup != NULL && now_ms < target->looked_ms + KZ_DIAL_MS) {
+        uv_timer_start(&peer->timer, on_timer, LOOKUP_POLL_MS, 0);
         return;
     }
-    if (place->found.ss_family != AF_UNSPEC) {
-        dial_at(peer, &place->found);
+    if (target->found.ss_family != AF_UNSPEC) {
+        dial_at(peer, &target->found);
     } else {
         peer->tries++;
         dial_later(peer, KZ_DIAL_REFUSED_MS);
@@ -159,31 +161,33 @@ static void dial_by_name(struct dialed_peer *peer, struct place *place)
 
 static void dial(struct dialed_peer *peer)
 {
-    struct place *place = &peer->places[peer->tries % peer->place_count];
+    struct target *target = &peer->places[peer->tries % peer->place_count];
 
-    if (place->address.is_name) {
-        dial_by_name(peer, place);
+    if (target->address.is_name) {
+        dial_by_name(peer, target);
     } else {
-        dial_at(peer, &place->address.socket);
+        dial_at(peer, &target->address.socket);
     }
 }
 
-/* LINK was dropped. Dials again, after longer and longer waits if nobody listens or if the
- * connections soon end. */
+/* Schedules a new connection attempt after LINK was dropped. The delay grows exponentially while
+ * attempts fail or connections close soon after they open. */
 static void on_lost(struct link *link)
 {
     struct dialed_peer *peer = link->dialed;
-    bool stood = link->opened_ms != 0;
-    bool lasted = stood && uv_now(peer->sockets->options.loop) - link->opened_ms > KZ_LINGER_MS;
+    bool was_connected = link->opened_ms != 0;
+    bool lasted =
+        was_connected && uv_now(peer->sockets->options.loop) - link->opened_ms > KZ_LINGER_MS;
 
     link->dialed = NULL;
     peer->link = NULL;
     if (lasted) peer->wait_ms = KZ_DIAL_AGAIN_MS;
-    if (!lasted || link->tls == NULL) peer->tries++; /* a stranger may wait without a word */
-    dial_later(peer, stood ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
+    /* A server that is not the peer may accept and then stay silent. */
+    if (!lasted || link->tls == NULL) peer->tries++;
+    dial_later(peer, was_connected ? KZ_DIAL_DISMISSED_MS : KZ_DIAL_REFUSED_MS);
 }
 
-static void give_up(struct dialed_peer *peer)
+static void remove_peer(struct dialed_peer *peer)
 {
     struct link *link = peer->link;
 
@@ -200,7 +204,7 @@ static void give_up(struct dialed_peer *peer)
 
 /* ---- All peers ---- */
 
-/* Returns: whether PEER is one of MEMBERS, and at the same address. */
+/* Returns true if PEER is one of MEMBERS and its address is unchanged. */
 static bool is_among(const struct dialed_peer *peer, const struct kz_membership_fields *members)
 {
     const char *text = peer->places[0].address.text;
@@ -214,7 +218,7 @@ static bool is_among(const struct dialed_peer *peer, const struct kz_membership_
     return false;
 }
 
-/* Returns: the peer ID, or with 0 a free place; NULL when there is none. */
+/* Returns the peer with ID, or a free slot if ID is 0. Returns NULL if there is none. */
 static struct dialed_peer *find_peer(struct kz_sockets *sockets, uint64_t id)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++)
@@ -225,11 +229,11 @@ static struct dialed_peer *find_peer(struct kz_sockets *sockets, uint64_t id)
 static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
 {
     struct dialed_peer *peer = find_peer(sockets, 0);
-    struct place place = {.lookup = NULL};
+    struct target target = {.lookup = NULL};
     struct kz_error error;
 
-    if (peer == NULL) return; /* a membership has no more members than there are places */
-    if (kz_address_parse(member->peer.bytes, member->peer.size, &place.address, &error) != KZ_OK) {
+    if (peer == NULL) return; /* Unreachable: there are as many slots as possible members. */
+    if (kz_address_parse(member->peer.bytes, member->peer.size, &target.address, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_WARNING, "peer_not_dialed id=%llu reason=\"%s\"",
                         (unsigned long long)member->id, error.text);
         return;
@@ -237,11 +241,11 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
     peer->id = member->id;
     peer->wait_ms = KZ_DIAL_AGAIN_MS;
     peer->tries = 0;
-    peer->places[0] = place;
+    peer->places[0] = target;
     peer->place_count = 1;
     const struct kz_roster_member *other = kz_roster_find(sockets->options.cluster, member->id);
-    if (other != NULL && strcmp(other->peer.text, place.address.text) != 0)
-        peer->places[peer->place_count++] = (struct place){.address = other->peer};
+    if (other != NULL && strcmp(other->peer.text, target.address.text) != 0)
+        peer->places[peer->place_count++] = (struct target){.address = other->peer};
     dial(peer);
 }
 
@@ -250,7 +254,7 @@ void kz_sockets_dial(struct kz_sockets *sockets, const struct kz_membership_fiel
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct dialed_peer *peer = &sockets->peers[i];
-        if (peer->id != 0 && !is_among(peer, members)) give_up(peer);
+        if (peer->id != 0 && !is_among(peer, members)) remove_peer(peer);
     }
     for (uint8_t i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];

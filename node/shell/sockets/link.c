@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of links and their life cycle: creation, lookup, timeouts and closing. */
 #include "node/shell/sockets/link.h"
 
 #include "statemachine/base/memory.h"
@@ -13,8 +14,8 @@ struct link *kz_link_find(struct kz_sockets *sockets, kz_link number)
 
 struct link *kz_link_create(struct kz_sockets *sockets, enum kz_socket_kind kind)
 {
-    uint32_t kept = kind == KZ_SOCKET_CLIENT ? PEER_PLACES : 0;
-    if (sockets->link_count + kept >= sockets->slot_count) return NULL;
+    uint32_t reserved = kind == KZ_SOCKET_CLIENT ? PEER_SLOTS : 0;
+    if (sockets->link_count + reserved >= sockets->slot_count) return NULL;
 
     struct link *link = kz_memory_zeroed(sizeof *link);
     uv_tcp_init(sockets->options.loop, &link->tcp);
@@ -57,14 +58,14 @@ void kz_link_leave(struct link *link)
 {
     struct kz_sockets *sockets = link->sockets;
 
-    if (link->state != LINK_GREETING && link->state != LINK_OPEN) return;
+    if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
     sockets->figures.open[link->kind]--;
     if (link->kind == KZ_SOCKET_PEER) LIST_REMOVE(link, accepted);
     if (link->computed != NULL) atomic_store(&link->computed->is_given_up, true);
     link->computed = NULL;
     if (!link->has_spoken) sockets->silent[link->kind]--;
     if (link->kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = 0;
-    if (link->state == LINK_GREETING) return;
+    if (link->state == LINK_HANDSHAKE) return;
     kz_inbox_add(sockets->options.inbox,
                  &(struct kz_event){.type = KZ_EVENT_CLOSED, .link = link->number});
 }
@@ -81,19 +82,19 @@ void kz_link_drop(struct link *link)
 const char *kz_link_overdue(const struct link *link, uint64_t now)
 {
     if (link->is_full && now - link->full_ms > KZ_STALLED_MS) {
-        return "you do not take what is sent to you";
+        return "timed out waiting for you to read the data sent to you";
     }
     if (link->kind == KZ_SOCKET_DIALED && link->state == LINK_OPEN) return NULL;
     if (!link->has_spoken && now - link->opened_ms > KZ_HANDSHAKE_MS) {
-        return "no hello came within 3 seconds";
+        return "no HELLO was received within 3 seconds";
     }
     if (link->partial_ms != 0 && !link->is_full && now - link->partial_ms > KZ_FRAME_MS) {
         return "a message was not complete within 10 seconds";
     }
     if (link->kind != KZ_SOCKET_CLIENT) return NULL;
     uint64_t clients = link->sockets->figures.open[KZ_SOCKET_CLIENT];
-    uint64_t places = link->sockets->options.connections_max;
-    uint64_t idle_ms = clients * 10 >= places * SCARCE_TENTHS ? KZ_IDLE_SCARCE_MS : KZ_IDLE_MS;
+    uint64_t clients_max = link->sockets->options.connections_max;
+    uint64_t idle_ms = clients * 10 >= clients_max * SCARCE_TENTHS ? KZ_IDLE_SCARCE_MS : KZ_IDLE_MS;
     if (now - link->active_ms > idle_ms) return "the connection was idle; connect again";
     return NULL;
 }

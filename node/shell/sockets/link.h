@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of this folder share: a link, the table of all links, and the steps of a link's
- * life. Others include sockets.h.
+/* The internal interface of the socket layer: a link (one TCP connection), the table of all links,
+ * and the transitions between a link's states. Code outside this folder includes sockets.h.
+ * All times are in milliseconds of the loop's monotonic clock.
  *
- *   CONNECTING ─stands─▶ GREETING ─▶ OPEN ─end─▶ ENDING ─other side's end, or linger─▶ (closed)
- *     └────────────────────┴───────────┴───────────┴───────drop───────────────────────────▲ */
+ *   CONNECTING ─connected─▶ HANDSHAKE ─▶ OPEN ─end─▶ ENDING ─remote close or timeout─▶ CLOSED
+ *       └───────────────────────┴─────────┴────────────┴────────────drop─────────────────▲
+ */
 #ifndef KZ_SOCKETS_LINK_H
 #define KZ_SOCKETS_LINK_H
 
@@ -14,29 +16,33 @@
 
 #include <sys/queue.h>
 
-#define KZ_HANDSHAKE_READ_SIZE 4096 /* one side's part is less than half of it */
+/* The size of the handshake's input buffer. One side's messages need less than half of it. */
+#define KZ_HANDSHAKE_READ_SIZE 4096
 
-/* The handshake of one connection, which is computed on a thread of its own. It belongs to the link
- * while it waits for bytes, and to the worker while it is computed. */
+/* The TLS handshake of one connection. It is computed on the handshake thread. The link owns it
+ * while it waits for input, and the thread owns it while it is being computed. */
 struct kz_handshake {
     struct kz_job job;
     kz_link link;
     enum kz_tls_side side;
-    struct kz_tls *tls; /* NULL: not begun */
+    struct kz_tls *tls; /* The TLS session, or NULL before the first computation. */
     uint8_t arrived[KZ_HANDSHAKE_READ_SIZE];
-    struct kz_tls_input input; /* in `arrived`; what follows the handshake is left there */
+    /* The unprocessed bytes in `arrived`. Application data that follows the handshake remains
+     * here. */
+    struct kz_tls_input input;
     struct kz_tls_output output;
     enum kz_status status;
     struct kz_error error;
-    atomic_bool is_given_up; /* its link is gone: nothing is worth computing */
+    /* Set when the link is closed, so that the thread skips the computation. */
+    atomic_bool is_given_up;
 };
 
 enum link_state {
-    LINK_CONNECTING, /* dialed, does not stand yet */
-    LINK_GREETING,   /* it stands: TLS's handshake is under way, and the core knows nothing of it */
+    LINK_CONNECTING, /* The TCP connection is not established yet. */
+    LINK_HANDSHAKE,  /* The TLS handshake is in progress. The core does not know the link yet. */
     LINK_OPEN,
-    LINK_ENDING, /* our last bytes are on their way; what comes in is dropped */
-    LINK_CLOSED, /* until libuv has let go of the handle */
+    LINK_ENDING, /* The last queued bytes are being sent, and input is discarded. */
+    LINK_CLOSED, /* The link is closed, and is freed when libuv releases the handle. */
 };
 
 struct link {
@@ -46,55 +52,71 @@ struct link {
         uv_shutdown_t shutdown;
     } request;
     struct kz_sockets *sockets;
-    kz_link number; /* twice a serial number, and one more for a peer's */
-    uint32_t slot;  /* the serial number modulo the count of slots */
+    kz_link number; /* The link's id: twice its serial number, plus 1 for a link to a peer. */
+    uint32_t slot;  /* The index in `slots`: the serial number modulo the number of slots. */
     enum kz_socket_kind kind;
     enum link_state state;
-    struct dialed_peer *dialed; /* DIALED: whose link this is, NULL once given up */
-    LIST_ENTRY(link) accepted;  /* PEER: in the list of that name */
+    /* For KZ_SOCKET_DIALED, the peer that owns this link, or NULL once the peer has released it. */
+    struct dialed_peer *dialed;
+    /* For KZ_SOCKET_PEER, the element of the list `sockets->accepted`. */
+    LIST_ENTRY(link) accepted;
 
-    struct kz_handshake *handshake; /* GREETING: it waits for bytes, or … */
-    struct kz_handshake *computed;  /* … it is on its way to the greeter's thread and back */
-    struct kz_tls *tls;             /* from the end of its handshake on */
-    struct kz_tls_output own_words; /* of TLS itself: they go out before the next bytes */
+    struct kz_handshake *handshake; /* The handshake while it waits for input, or NULL. */
+    struct kz_handshake *computed;  /* The handshake while the handshake thread has it, or NULL. */
+    struct kz_tls *tls;             /* The TLS session, or NULL until the handshake is complete. */
+    /* TLS control messages, which are sent before the next application data. */
+    struct kz_tls_output own_words;
 
-    uint8_t *rest; /* an unfinished frame, or NULL */
+    uint8_t *rest; /* The received bytes of an incomplete frame, or NULL. */
     size_t rest_size;
 
-    bool is_local;       /* from when it is open: the other side is on this machine */
-    bool has_spoken;     /* a whole frame came */
-    bool is_deaf;        /* a bad frame came: the core is about to close it */
-    bool tells_drained;  /* the core waits for DRAINED */
-    bool is_full;        /* over HIGH and not yet below LOW: nothing is read */
-    uint64_t opened_ms;  /* when it stood, 0: not yet */
-    uint64_t state_ms;   /* since when it is CONNECTING, or ENDING */
-    uint64_t active_ms;  /* when bytes last went either way */
-    uint64_t heard_ms;   /* when a peer's system had last acknowledged all in time */
-    uint64_t partial_ms; /* since when a frame or a record is unfinished, 0: none is */
-    uint64_t full_ms;    /* since when it is full */
+    /* True if the other side is on this machine. Valid once the link is open. */
+    bool is_local;
+    bool has_spoken; /* True once a complete frame has arrived. */
+    /* True after a malformed frame. Input is ignored until the core closes the link. */
+    bool is_deaf;
+    bool tells_drained; /* True if the core is waiting for KZ_EVENT_DRAINED. */
+    /* True from when the send queue exceeds its high-water mark until it falls to its low-water
+     * mark. The link is not read during that time. */
+    bool is_full;
+    uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
+    uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
+    uint64_t active_ms; /* The time at which bytes were last sent or received. */
+    uint64_t heard_ms;  /* For a peer, the last time at which TCP was not retransmitting. */
+    /* The time since which a frame or TLS record has been incomplete, or 0 if none is. */
+    uint64_t partial_ms;
+    uint64_t full_ms; /* The time at which `is_full` was set. */
 
-    uint64_t origin; /* accepted ones: the IPv4 address, or the first half of the IPv6 address */
+    /* For an accepted link, the key for the per-address limits. It is derived from the remote IPv4
+     * address, or from the first 64 bits of the remote IPv6 address. */
+    uint64_t origin;
 };
 
-/* Where a peer may be. */
-struct place {
+/* An address at which a peer may be reachable. */
+struct target {
     struct kz_address address;
-    struct lookup *lookup;         /* of its host name, perhaps since an earlier try; NULL: none */
-    uint64_t looked_ms;            /* when that began */
-    struct sockaddr_storage found; /* what the last one gave; AF_UNSPEC: nothing yet */
-    bool is_unknown;               /* the journal says that nothing was found */
+    /* The pending lookup of the host name, or NULL. An earlier attempt may have started it. */
+    struct lookup *lookup;
+    uint64_t looked_ms; /* The time at which the lookup started. */
+    /* The last resolved address. Its family is AF_UNSPEC until a lookup succeeds. */
+    struct sockaddr_storage found;
+    /* True if the last lookup failed, so that the warning is not logged again. */
+    bool is_unknown;
 };
 
-/* A peer to keep a connection to. */
+/* A peer to which the node maintains an outgoing connection. */
 struct dialed_peer {
     struct kz_sockets *sockets;
-    uv_timer_t timer;       /* until the next try */
-    uint64_t id;            /* 0: this place is free */
-    struct place places[2]; /* by the ledger; by --cluster, if that says otherwise */
+    uv_timer_t timer; /* The timer for the next connection attempt. */
+    uint64_t id;      /* The peer's node id, or 0 if this slot is free. */
+    /* The address from the ledger, followed by the address from --cluster if it differs. */
+    struct target places[2];
     unsigned place_count;
-    unsigned tries;    /* that reached nobody: after each, the next place has its turn */
-    struct link *link; /* NULL: between two tries */
-    void (*on_lost)(struct link *link); /* it was dropped: dials again */
+    /* The number of failed attempts. After each one, the next address is tried. */
+    unsigned tries;
+    struct link *link; /* The current connection, or NULL between attempts. */
+    /* Called when the link is dropped, to schedule the next attempt. */
+    void (*on_lost)(struct link *link);
     uint32_t wait_ms;
 };
 
@@ -102,77 +124,92 @@ struct kz_sockets {
     struct kz_sockets_options options;
     struct kz_sockets_figures figures;
     struct link **slots;
-    uint64_t *origins; /* by slot too, of clients; else 0 */
+    /* For each slot, the address key of its client link, or 0 if it holds no client. */
+    uint64_t *origins;
     uint32_t slot_count;
     uint32_t link_count;
-    uint64_t serial;                  /* of the newest link */
-    uint32_t silent[KZ_SOCKET_KINDS]; /* links that stand, on which no whole frame came yet */
-    LIST_HEAD(links, link) accepted;  /* peers that stand, the newest first */
-    uint8_t *arrived;                 /* KZ_READ_SIZE bytes, as they came */
-    struct kz_tls_output sealed;      /* what is being sent */
+    uint64_t serial; /* The serial number of the newest link. */
+    /* The number of connected links of each kind that have not sent a complete frame yet. */
+    uint32_t silent[KZ_SOCKET_KINDS];
+    /* The connected links that were accepted on the peer port, newest first. */
+    LIST_HEAD(links, link) accepted;
+    /* The shared read buffer for encrypted input, of KZ_READ_SIZE bytes. */
+    uint8_t *arrived;
+    struct kz_tls_output sealed; /* The shared buffer for encrypted output. */
     struct kz_tls_context *tls;
-    struct kz_worker greeter; /* computes handshakes */
+    struct kz_worker greeter; /* The thread that computes TLS handshakes. */
     uv_timer_t sweep;
-    uv_tcp_t listeners[2]; /* KZ_SOCKET_CLIENT, KZ_SOCKET_PEER */
-    bool is_behind[2];     /* a connection waits for a place; until then libuv accepts no other */
+    uv_tcp_t listeners[2]; /* The listeners, indexed by KZ_SOCKET_CLIENT and KZ_SOCKET_PEER. */
+    /* For each listener, true if a connection is waiting for a free slot. libuv accepts no further
+     * connection until that one is accepted. */
+    bool is_behind[2];
     struct dialed_peer peers[KZ_MEMBERS_MAX];
 };
 
-/* Places for the links of peers: accepted, dialed, and dialed ones that still close. */
-#define PEER_PLACES (KZ_PEER_CONNECTIONS_MAX + 4 * KZ_MEMBERS_MAX)
+/* The number of slots reserved for peer links: accepted ones, dialed ones, and dialed ones that are
+ * still closing. */
+#define PEER_SLOTS (KZ_PEER_CONNECTIONS_MAX + 4 * KZ_MEMBERS_MAX)
 
-/* Each of these files calls only those above it. */
+/* The functions below are grouped by source file. Each file calls only the files listed before
+ * it. */
 
-/* address_limits.c */
-/* Returns: where LINK comes from, as `origin` has it; never 0. */
+/* ---- address_limits.c ---- */
+/* Returns the key of LINK's remote address for the per-address limits. It is never 0. */
 uint64_t kz_remote_address_of(const struct link *link);
-/* Returns: whether the other side is on this machine: its address is the one it connected to. */
+/* Returns true if the other side is on this machine, which means that its address is a loopback
+ * address or equals the local address of the connection. */
 bool kz_remote_address_is_local(const struct link *link);
-/* Writes the other side's address. Returns: OUT. */
+/* The buffer size for kz_remote_address_text(), which writes the remote address and port to OUT and
+ * returns OUT. */
 #define KZ_ORIGIN_TEXT_SIZE 64
 const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE]);
 
-/* link.c */
-struct link *kz_link_create(struct kz_sockets *sockets,
-                            enum kz_socket_kind kind); /* NULL: no room */
+/* ---- link.c ---- */
+/* Creates a link in the state LINK_CONNECTING. Returns NULL if no slot is free. */
+struct link *kz_link_create(struct kz_sockets *sockets, enum kz_socket_kind kind);
 struct link *kz_link_find(struct kz_sockets *sockets, kz_link number);
-void kz_link_destroy_handshake(struct kz_handshake *handshake); /* NULL is fine */
-/* LINK, which stands, is closed by either side: tells the core if it knows of it. */
+/* Frees HANDSHAKE, which may be NULL. */
+void kz_link_destroy_handshake(struct kz_handshake *handshake);
+/* Removes a connected LINK from the counts and lists when either side closes it. If the core knows
+ * the link, this adds a KZ_EVENT_CLOSED to the inbox. */
 void kz_link_leave(struct link *link);
-/* Closes LINK at once; what is queued for it is lost. */
+/* Closes LINK immediately, and discards its queued output. */
 void kz_link_drop(struct link *link);
-/* Returns: why LINK, which stands, has lost its place at the time NOW, NULL when it has not. Pure.
- */
+/* Returns a message that names the timeout that the connected LINK has exceeded at the time NOW, or
+ * NULL if it has exceeded none. This function has no side effects. */
 const char *kz_link_overdue(const struct link *link, uint64_t now);
-/* LINK, which was full, is read from again: the time in between does not count for its messages.
- * Pure. */
+/* Marks LINK as no longer full. The time for which it was not read does not count towards the
+ * timeout of an incomplete frame. This function performs no I/O. */
 void kz_link_drained(struct link *link, uint64_t now);
 
-/* receive.c */
+/* ---- receive.c ---- */
 void kz_link_read_start(struct link *link);
-/* Takes SIZE bytes as they came. */
+/* Decrypts SIZE received bytes, and adds an event to the inbox for each complete frame. */
 void kz_link_take(struct link *link, const uint8_t *bytes, size_t size);
 
-/* send.c */
+/* ---- send.c ---- */
 /* Encrypts BYTES, and sends them. */
 void kz_link_send(struct link *link, const uint8_t *bytes, size_t size);
-/* Sends BYTES as they are: what TLS made of them, or a sentence to who speaks no TLS. */
+/* Sends BYTES without encrypting them. They are either the output of TLS, or a plaintext message
+ * for a client that has not completed a handshake. */
 void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size);
-/* Closes LINK after what is queued for it. */
+/* Closes LINK after its queued output has been sent. */
 void kz_link_end(struct link *link);
-/* Says GOODBYE with SENTENCE, in plaintext before LINK's handshake is done. */
-void kz_link_say(struct link *link, const char *sentence);
+/* Sends a GOODBYE with the text MESSAGE. It is sent in plaintext if the handshake is not
+ * complete. */
+void kz_link_say(struct link *link, const char *message);
 
-/* tls_handshakes.c */
-/* LINK stands, and counts from now on: begins its handshake. */
+/* ---- tls_handshakes.c ---- */
+/* Adds the newly connected LINK to the connection counts, and starts its TLS handshake. */
 void kz_tls_handshake_begin(struct link *link);
-/* Goes on by what has arrived, unless it is given up. `status` and `error` say what is wrong. */
+/* Advances HANDSHAKE with the input that has arrived, unless it was cancelled. A failure is stored
+ * in its `status` and `error`. */
 void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context);
 
-/* accept.c */
+/* ---- accept.c ---- */
 void kz_accept_catch_up(struct kz_sockets *sockets);
 
-/* dial.c */
+/* ---- dial.c ---- */
 void kz_dial_start(struct kz_sockets *sockets);
 
 static inline bool kz_link_is_peer(const struct link *link)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Turns a link's bytes into frames. What came is decrypted behind the link's unfinished frame, into
- * new memory, which the frames' events point into and the inbox frees after the step. So an idle
- * connection has no buffer. */
+/* Decrypts a link's input and splits it into frames. Each read allocates a new buffer for the
+ * link's incomplete frame followed by the newly decrypted bytes. The frame events point into this
+ * buffer, and the inbox frees it after the step. An idle connection therefore has no buffer. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
 #include "statemachine/base/memory.h"
 
-#define RECORD_SIZE 16384 /* TLS gives so much at once when the rest of a record comes */
+#define RECORD_SIZE 16384 /* The maximum plaintext size of one TLS record. */
 
 static void add_frame(struct link *link, const struct kz_frame *frame)
 {
@@ -25,8 +25,9 @@ static void add_frame(struct link *link, const struct kz_frame *frame)
                                                             .frame = *frame});
 }
 
-/* Nobody knows where the next frame would begin: nothing more is read from LINK. */
-static void give_up(struct link *link, enum kz_status status)
+/* Reports invalid input to the core, and ignores all further input on LINK, because the start of
+ * the next frame is unknown. */
+static void reject_input(struct link *link, enum kz_status status)
 {
     struct kz_sockets *sockets = link->sockets;
 
@@ -37,7 +38,8 @@ static void give_up(struct link *link, enum kz_status status)
         &(struct kz_event){.type = KZ_EVENT_BAD_FRAME, .link = link->number, .status = status});
 }
 
-/* Takes the whole frames of the SIZE bytes. Returns: how many bytes are left. */
+/* Adds an event for each complete frame in the SIZE bytes. Returns the number of bytes left
+ * over. */
 static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
 {
     size_t size_max = kz_link_is_peer(link) ? KZ_PEER_FRAME_SIZE_MAX : KZ_CLIENT_FRAME_SIZE_MAX;
@@ -48,7 +50,7 @@ static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
         enum kz_status status = kz_frame_parse(bytes, size, size_max, &frame, &frame_size);
         if (status == KZ_NOT_FOUND) break;
         if (status != KZ_OK) {
-            give_up(link, status);
+            reject_input(link, status);
             return 0;
         }
         add_frame(link, &frame);
@@ -58,7 +60,7 @@ static size_t take_frames(struct link *link, const uint8_t *bytes, size_t size)
     return size;
 }
 
-/* Keeps the unfinished frame of SIZE bytes. */
+/* Saves the SIZE bytes of an incomplete frame for the next read. */
 static void keep_rest(struct link *link, const uint8_t *bytes, size_t size)
 {
     free(link->rest);
@@ -77,21 +79,21 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     struct kz_inbox *inbox = sockets->options.inbox;
     struct kz_tls_input input = {bytes, size};
     struct kz_error error;
-    size_t room = size + RECORD_SIZE;
+    size_t capacity = size + RECORD_SIZE;
     size_t plain_size = 0;
 
     if (link->state != LINK_OPEN || link->is_deaf) return;
     link->active_ms = uv_now(sockets->options.loop);
-    uint8_t *memory = kz_memory_resize(NULL, link->rest_size + room);
+    uint8_t *memory = kz_memory_resize(NULL, link->rest_size + capacity);
     if (link->rest_size > 0) memcpy(memory, link->rest, link->rest_size);
     enum kz_status status = kz_tls_read(link->tls, &input, &link->own_words,
-                                        memory + link->rest_size, room, &plain_size, &error);
+                                        memory + link->rest_size, capacity, &plain_size, &error);
     if (status != KZ_OK) {
         char from[KZ_ORIGIN_TEXT_SIZE];
         free(memory);
         kz_logger_write_untrusted("tls_broken from=%s reason=\"%s\"",
                                   kz_remote_address_text(link, from), error.text);
-        give_up(link, status);
+        reject_input(link, status);
         return;
     }
     KZ_ASSERT(input.size == 0);

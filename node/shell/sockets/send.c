@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Encrypts bytes and sends them at once when the socket has room, and queues them otherwise. A link
- * whose queue is full is not read from. */
+/* Encrypts and sends a link's output. Bytes that the socket does not accept at once are queued. To
+ * apply backpressure, the node stops reading from a link whose queue is full. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/protocol/messages.h"
 #include "statemachine/base/memory.h"
 
 #define GOODBYE_SIZE_MAX 512
-#define PIECE_SIZE       (256u * 1024) /* is encrypted and sent before the next: caches are small */
+#define CHUNK_SIZE       (256u * 1024) /* Small enough to stay in the CPU cache. */
 
 struct queued_write {
     uv_write_t request;
     size_t size;
-    uint8_t bytes[]; /* that the socket had no room for */
+    uint8_t bytes[]; /* The bytes that the socket did not accept at once. */
 };
 
 struct marks {
@@ -32,7 +32,7 @@ static size_t queued(const struct link *link)
     return uv_stream_get_write_queue_size((const uv_stream_t *)&link->tcp);
 }
 
-static void see_drained(struct link *link)
+static void check_drained(struct link *link)
 {
     struct kz_sockets *sockets = link->sockets;
 
@@ -60,7 +60,7 @@ static void on_written(uv_write_t *request, int status)
         return;
     }
     link->active_ms = uv_now(link->sockets->options.loop);
-    see_drained(link);
+    check_drained(link);
 }
 
 static void queue(struct link *link, const uint8_t *bytes, size_t size)
@@ -82,7 +82,7 @@ static void queue(struct link *link, const uint8_t *bytes, size_t size)
     if (queued(link) > marks.limit || (is_over && !kz_link_is_peer(link))) {
         kz_link_drop(link);
     } else if (queued(link) > marks.high && !link->is_full) {
-        /* A client that does not read its answers can not ask more questions. */
+        /* A client that does not read its responses cannot send further requests. */
         link->is_full = true;
         link->full_ms = uv_now(link->sockets->options.loop);
         uv_read_stop((uv_stream_t *)&link->tcp);
@@ -104,36 +104,36 @@ void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size)
     }
 }
 
-/* Sends what was encrypted, behind TLS's own words. */
-static void send_sealed(struct link *link)
+/* Sends the pending TLS control messages, and then the encrypted application data. */
+static void send_encrypted(struct link *link)
 {
-    struct kz_tls_output *sealed = &link->sockets->sealed;
-    struct kz_tls_output *own_words = &link->own_words;
+    struct kz_tls_output *encrypted = &link->sockets->sealed;
+    struct kz_tls_output *control = &link->own_words;
 
-    if (own_words->size > 0) kz_link_send_raw(link, own_words->bytes, own_words->size);
-    free(own_words->bytes);
-    *own_words = (struct kz_tls_output){0};
-    if (sealed->size > 0 && link->state != LINK_CLOSED) {
-        kz_link_send_raw(link, sealed->bytes, sealed->size);
+    if (control->size > 0) kz_link_send_raw(link, control->bytes, control->size);
+    free(control->bytes);
+    *control = (struct kz_tls_output){0};
+    if (encrypted->size > 0 && link->state != LINK_CLOSED) {
+        kz_link_send_raw(link, encrypted->bytes, encrypted->size);
     }
-    sealed->size = 0;
+    encrypted->size = 0;
 }
 
 void kz_link_send(struct link *link, const uint8_t *bytes, size_t size)
 {
-    bool is_sealed = true;
+    bool is_encrypted = true;
 
     link->sockets->figures.bytes_out += size;
-    for (size_t at = 0; at < size && is_sealed && link->state == LINK_OPEN; at += PIECE_SIZE) {
-        size_t piece = size - at < PIECE_SIZE ? size - at : PIECE_SIZE;
-        is_sealed = kz_tls_write(link->tls, bytes + at, piece, &link->sockets->sealed);
-        send_sealed(link);
+    for (size_t at = 0; at < size && is_encrypted && link->state == LINK_OPEN; at += CHUNK_SIZE) {
+        size_t chunk_size = size - at < CHUNK_SIZE ? size - at : CHUNK_SIZE;
+        is_encrypted = kz_tls_write(link->tls, bytes + at, chunk_size, &link->sockets->sealed);
+        send_encrypted(link);
     }
-    if (!is_sealed) kz_link_end(link); /* the session is over */
-    see_drained(link);
+    if (!is_encrypted) kz_link_end(link); /* The TLS session has ended. */
+    check_drained(link);
 }
 
-/* ---- The last bytes ---- */
+/* ---- Closing ---- */
 
 static void on_shutdown(uv_shutdown_t *request, int status)
 {
@@ -144,29 +144,29 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 void kz_link_end(struct link *link)
 {
     if (link->state == LINK_CONNECTING) kz_link_drop(link);
-    if (link->state != LINK_GREETING && link->state != LINK_OPEN) return;
+    if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
 
     if (link->state == LINK_OPEN) {
         kz_tls_end(link->tls, &link->sockets->sealed);
-        send_sealed(link);
+        send_encrypted(link);
         if (link->state == LINK_CLOSED) return;
     }
     kz_link_leave(link);
     link->state = LINK_ENDING;
     link->state_ms = uv_now(link->sockets->options.loop);
     uv_read_stop((uv_stream_t *)&link->tcp);
-    kz_link_read_start(link); /* to see the other side's end */
+    kz_link_read_start(link); /* Keep reading to detect when the other side closes. */
     if (uv_shutdown(&link->request.shutdown, (uv_stream_t *)&link->tcp, on_shutdown) != 0) {
         kz_link_drop(link);
     }
 }
 
-void kz_link_say(struct link *link, const char *sentence)
+void kz_link_say(struct link *link, const char *message)
 {
     uint8_t bytes[GOODBYE_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
 
-    kz_goodbye_encode(&writer, 0, sentence);
+    kz_goodbye_encode(&writer, 0, message);
     KZ_ASSERT(!writer.failed);
     if (link->state == LINK_OPEN) {
         kz_link_send(link, bytes, kz_writer_size(&writer));

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The entry points of the socket layer, its file descriptor budget, and the periodic check for
+ * timeouts. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
@@ -8,12 +10,12 @@
 #include <netinet/tcp.h>
 #include <sys/resource.h>
 
-/* ---- Descriptors ---- */
+/* ---- File descriptors ---- */
 
-#define FILES 32 /* the ledger's, the loop's, small ones, and some to spare: a node has 19 open */
+#define FILES 32 /* Descriptors for the ledger, the loop and other files. A node uses about 19. */
 
-static_assert(KZ_DESCRIPTORS_KEPT >= PEER_PLACES + KZ_ADMIN_CONNECTIONS_MAX + FILES,
-              "everything except clients has its descriptors");
+static_assert(KZ_DESCRIPTORS_KEPT >= PEER_SLOTS + KZ_ADMIN_CONNECTIONS_MAX + FILES,
+              "the reserved descriptors must cover everything except clients");
 
 uint32_t kz_sockets_clients_size(uint32_t connections_max)
 {
@@ -25,12 +27,14 @@ uint32_t kz_sockets_clients_size(uint32_t connections_max)
 uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
 {
     if (limit <= KZ_DESCRIPTORS_KEPT) return 0;
-    uint64_t room = limit - KZ_DESCRIPTORS_KEPT;
-    if (room >= kz_sockets_clients_size(connections)) return connections;
+    uint64_t available = limit - KZ_DESCRIPTORS_KEPT;
+    if (available >= kz_sockets_clients_size(connections)) return connections;
 
-    /* For each client another one may linger, up to the bound. */
-    uint64_t half = room / 2;
-    return (uint32_t)(half < KZ_ENDING_CONNECTIONS_MAX ? half : room - KZ_ENDING_CONNECTIONS_MAX);
+    /* Each client needs a second descriptor for a connection that is still closing, up to
+     * KZ_ENDING_CONNECTIONS_MAX in total. */
+    uint64_t half = available / 2;
+    return (uint32_t)(half < KZ_ENDING_CONNECTIONS_MAX ? half
+                                                       : available - KZ_ENDING_CONNECTIONS_MAX);
 }
 
 enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
@@ -47,16 +51,15 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
     uint32_t clients = kz_sockets_clients_fitting(limit.rlim_cur, connections);
     if (clients == 0) {
         return kz_error_set(error, KZ_USAGE,
-                            "this process may open %llu files, and a node needs more than %d: "
+                            "this process may open %llu files, but a node needs more than %d: "
                             "raise LimitNOFILE (ulimit -n)",
                             (unsigned long long)limit.rlim_cur, KZ_DESCRIPTORS_KEPT + 1);
     }
     if (clients < connections) {
-        kz_logger_write(
-            KZ_LEVEL_WARNING,
-            "few_descriptors limit=%llu wanted=%llu connections=%u hint=\"so many clients are "
-            "let in: raise LimitNOFILE or lower --connections\"",
-            (unsigned long long)limit.rlim_cur, (unsigned long long)wanted, clients);
+        kz_logger_write(KZ_LEVEL_WARNING,
+                        "few_descriptors limit=%llu wanted=%llu connections=%u hint=\"only this "
+                        "many clients are accepted: raise LimitNOFILE or lower --connections\"",
+                        (unsigned long long)limit.rlim_cur, (unsigned long long)wanted, clients);
     }
     *out_connections = clients;
     return KZ_OK;
@@ -64,10 +67,11 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
 
 /* ---- All links ---- */
 
-/* Returns: whether a peer's system has acknowledged nothing for a while. When a line is cut, TCP
- * repeats later and later: after a cut of 14 s only 13 s after its end. So the node dials again.
- * TCP_USER_TIMEOUT would also end the connection of a peer that is only slow to read. */
-static bool is_unheard(struct link *link, uint64_t now)
+/* Returns true if TCP has been retransmitting to a peer for longer than KZ_PEER_UNHEARD_MS. The
+ * node then reconnects, because TCP's exponential backoff recovers slowly: after an outage of 14 s,
+ * the next retransmission comes 13 s later. TCP_USER_TIMEOUT is not suitable, because it would also
+ * close the connection to a peer that is merely slow to read. */
+static bool is_unreachable(struct link *link, uint64_t now)
 {
     struct tcp_info info = {.tcpi_retransmits = 0};
     socklen_t size = sizeof info;
@@ -82,17 +86,17 @@ static bool is_unheard(struct link *link, uint64_t now)
 
 static void sweep_link(struct link *link, uint64_t now)
 {
-    bool has_begun = link->state == LINK_GREETING || link->state == LINK_OPEN;
-    const char *sentence = has_begun ? kz_link_overdue(link, now) : NULL;
+    bool has_begun = link->state == LINK_HANDSHAKE || link->state == LINK_OPEN;
+    const char *message = has_begun ? kz_link_overdue(link, now) : NULL;
     uint64_t age_ms = now - link->state_ms;
 
     if ((link->state == LINK_CONNECTING && age_ms > KZ_DIAL_MS) ||
         (link->state == LINK_ENDING && age_ms > KZ_LINGER_MS) ||
-        (has_begun && is_unheard(link, now))) {
+        (has_begun && is_unreachable(link, now))) {
         kz_link_drop(link);
-    } else if (sentence != NULL) {
+    } else if (message != NULL) {
         link->sockets->figures.timed_out++;
-        kz_link_say(link, sentence);
+        kz_link_say(link, message);
         kz_link_end(link);
     }
 }
@@ -110,7 +114,7 @@ static void on_sweep(uv_timer_t *timer)
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
 {
     struct kz_sockets *sockets = kz_memory_zeroed(sizeof *sockets);
-    uint32_t slot_count = kz_sockets_clients_size(options->connections_max) + PEER_PLACES;
+    uint32_t slot_count = kz_sockets_clients_size(options->connections_max) + PEER_SLOTS;
 
     sockets->options = *options;
     sockets->slots = kz_memory_zeroed(slot_count * sizeof(struct link *));
@@ -171,7 +175,7 @@ void kz_sockets_close(struct kz_sockets *sockets, kz_link number)
     if (link != NULL) kz_link_end(link);
 }
 
-void kz_sockets_figures(const struct kz_sockets *sockets, struct kz_sockets_figures *out_figures)
+void kz_sockets_figures(const struct kz_sockets *sockets, struct kz_sockets_figures *out_metrics)
 {
-    *out_figures = sockets->figures;
+    *out_metrics = sockets->figures;
 }

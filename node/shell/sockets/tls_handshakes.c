@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Begins each connection with TLS's handshake. A handshake takes half a millisecond, so a thread of
- * its own computes them, and gives way to all other threads. */
+/* Performs the TLS handshake at the start of each connection. A handshake takes about 0.5 ms, so a
+ * separate thread with a low priority computes it. */
 #include "node/shell/sockets/link.h"
 
 #include "client/common/process/logger.h"
@@ -8,10 +8,10 @@
 
 #include <sys/resource.h>
 
-#define TLS_HANDSHAKE 22 /* the first byte of a TLS connection; no hello in plaintext has it */
-#define GREETER_NICE  10
+#define TLS_HANDSHAKE  22 /* The first byte of a TLS connection, but never of a plaintext HELLO. */
+#define HANDSHAKE_NICE 10
 
-/* ---- On the greeter's thread ---- */
+/* ---- On the handshake thread ---- */
 
 void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context)
 {
@@ -29,12 +29,13 @@ static void compute(void *context, struct kz_job *job)
 {
     const struct kz_sockets *sockets = context;
 
-    (void)setpriority(PRIO_PROCESS, 0, GREETER_NICE); /* of this thread */
+    (void)setpriority(PRIO_PROCESS, 0,
+                      HANDSHAKE_NICE); /* On Linux, this affects only this thread. */
     if (!sockets->greeter.is_stopping)
         kz_tls_handshake_compute((struct kz_handshake *)job, sockets->tls);
 }
 
-/* ---- On the loop's thread ---- */
+/* ---- On the loop thread ---- */
 
 static void refuse(struct link *link, const char *reason)
 {
@@ -55,8 +56,8 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
 
 static void on_computed(void *context, struct kz_job *job);
 
-/* Until it is back, the link can give it up: a flood of connections that are soon closed leaves no
- * work behind. */
+/* Passes HANDSHAKE to the handshake thread. Closing the link cancels the computation, so a flood of
+ * short-lived connections leaves no backlog. */
 static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
@@ -64,7 +65,7 @@ static void compute_later(struct link *link, struct kz_handshake *handshake)
     kz_worker_give(&link->sockets->greeter, &handshake->job, compute, on_computed);
 }
 
-/* The handshake gets what came, and nothing more is read until it has taken it. */
+/* Passes the received bytes to the handshake, and stops reading until they have been processed. */
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
     struct link *link = stream->data;
@@ -78,8 +79,8 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     }
     uv_read_stop(stream);
     if (handshake->tls == NULL && handshake->arrived[0] != TLS_HANDSHAKE) {
-        refuse(link, "it speaks plaintext");
-        kz_link_say(link, "this node speaks TLS 1.3 alone: connect with kezek or libkezek 1.0, "
+        refuse(link, "the other side does not use TLS");
+        kz_link_say(link, "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
                           "or a later version");
         kz_link_end(link);
         return;
@@ -88,20 +89,20 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     compute_later(link, handshake);
 }
 
-static void listen_on(struct link *link, struct kz_handshake *handshake)
+static void wait_for_input(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = handshake;
     if (uv_read_start((uv_stream_t *)&link->tcp, on_allocate, on_read) != 0) kz_link_drop(link);
 }
 
-/* Its handshake is done: tells the core. */
+/* Opens LINK after its handshake is complete, and reports it to the core. */
 static void open_link(struct link *link, struct kz_tls *tls)
 {
     static const enum kz_event_type types[KZ_SOCKET_KINDS] = {
         KZ_EVENT_CLIENT_ACCEPTED, KZ_EVENT_PEER_ACCEPTED, KZ_EVENT_PEER_DIALED};
     struct kz_sockets *sockets = link->sockets;
 
-    KZ_ASSERT(link->state == LINK_GREETING);
+    KZ_ASSERT(link->state == LINK_HANDSHAKE);
     link->state = LINK_OPEN;
     link->tls = tls;
     link->is_local = kz_remote_address_is_local(link);
@@ -113,14 +114,15 @@ static void open_link(struct link *link, struct kz_tls *tls)
                                     .is_local = link->is_local});
 }
 
-/* LINK's part of HANDSHAKE was computed. Returns: whether the handshake needs more bytes. */
-static bool go_on(struct link *link, struct kz_handshake *handshake)
+/* Sends the output of a computed handshake step, and opens LINK if the handshake is complete.
+ * Returns true if the handshake needs more input. */
+static bool continue_handshake(struct link *link, struct kz_handshake *handshake)
 {
     link->computed = NULL;
     if (handshake->output.size > 0)
         kz_link_send_raw(link, handshake->output.bytes, handshake->output.size);
     handshake->output.size = 0;
-    if (link->state != LINK_GREETING) return false;
+    if (link->state != LINK_HANDSHAKE) return false;
     if (handshake->status != KZ_OK) {
         refuse(link, handshake->error.text);
         kz_link_end(link);
@@ -140,8 +142,8 @@ static void on_computed(void *context, struct kz_job *job)
     struct kz_handshake *handshake = (struct kz_handshake *)job;
     struct link *link = kz_link_find(context, handshake->link);
 
-    if (link != NULL && link->state == LINK_GREETING && go_on(link, handshake)) {
-        listen_on(link, handshake);
+    if (link != NULL && link->state == LINK_HANDSHAKE && continue_handshake(link, handshake)) {
+        wait_for_input(link, handshake);
     } else {
         kz_link_destroy_handshake(handshake);
     }
@@ -152,7 +154,7 @@ void kz_tls_handshake_begin(struct link *link)
     struct kz_sockets *sockets = link->sockets;
     struct kz_handshake *handshake = kz_memory_zeroed(sizeof *handshake);
 
-    link->state = LINK_GREETING;
+    link->state = LINK_HANDSHAKE;
     link->opened_ms = link->active_ms = link->heard_ms = uv_now(sockets->options.loop);
     sockets->silent[link->kind]++;
     sockets->figures.open[link->kind]++;
@@ -165,6 +167,6 @@ void kz_tls_handshake_begin(struct link *link)
     if (handshake->side == KZ_TLS_CLIENT) {
         compute_later(link, handshake);
     } else {
-        listen_on(link, handshake);
+        wait_for_input(link, handshake);
     }
 }

@@ -33,16 +33,16 @@ static void every_time_is_allowed_to_the_last_millisecond_and_not_beyond(void **
         bool silent, full;
     } table[] = {
         {offsetof(struct link, opened_ms), 3000, NULL, KZ_SOCKET_CLIENT, 1, true, false},
-        {offsetof(struct link, opened_ms), 3001, "hello", KZ_SOCKET_CLIENT, 1, true, false},
-        {offsetof(struct link, opened_ms), 3001, "hello", KZ_SOCKET_PEER, 1, true, false},
+        {offsetof(struct link, opened_ms), 3001, "HELLO", KZ_SOCKET_CLIENT, 1, true, false},
+        {offsetof(struct link, opened_ms), 3001, "HELLO", KZ_SOCKET_PEER, 1, true, false},
         {offsetof(struct link, opened_ms), 9999999, NULL, KZ_SOCKET_DIALED, 1, true, false},
         {offsetof(struct link, partial_ms), 10000, NULL, KZ_SOCKET_CLIENT, 1, false, false},
         {offsetof(struct link, partial_ms), 10001, "complete", KZ_SOCKET_CLIENT, 1, false, false},
         {offsetof(struct link, partial_ms), 10001, "complete", KZ_SOCKET_PEER, 1, false, false},
         {offsetof(struct link, partial_ms), 30000, NULL, KZ_SOCKET_CLIENT, 1, false, true},
         {offsetof(struct link, full_ms), 30000, NULL, KZ_SOCKET_CLIENT, 1, false, true},
-        {offsetof(struct link, full_ms), 30001, "do not take", KZ_SOCKET_CLIENT, 1, false, true},
-        {offsetof(struct link, full_ms), 30001, "do not take", KZ_SOCKET_DIALED, 1, false, true},
+        {offsetof(struct link, full_ms), 30001, "you to read", KZ_SOCKET_CLIENT, 1, false, true},
+        {offsetof(struct link, full_ms), 30001, "you to read", KZ_SOCKET_DIALED, 1, false, true},
         {offsetof(struct link, active_ms), 600000, NULL, KZ_SOCKET_CLIENT, 89, false, false},
         {offsetof(struct link, active_ms), 600001, "idle", KZ_SOCKET_CLIENT, 89, false, false},
         {offsetof(struct link, active_ms), 30000, NULL, KZ_SOCKET_CLIENT, 90, false, false},
@@ -129,7 +129,7 @@ static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
     (void)state;
     struct kz_sockets sockets = {.figures.open[KZ_SOCKET_PEER] = 1};
     struct link link = healthy(&sockets, KZ_SOCKET_PEER);
-    link.state = LINK_GREETING;
+    link.state = LINK_HANDSHAKE;
     LIST_INSERT_HEAD(&sockets.accepted, &link, accepted);
     struct kz_handshake handshake = {.link = 1, .side = KZ_TLS_SERVER};
     link.computed = &handshake;

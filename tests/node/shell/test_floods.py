@@ -154,7 +154,7 @@ class Turns(OneNode):
 
     def test_silent_connections_are_bounded(self):
         first, *silent = self.connect(), *self.silent(1023)
-        self.assertIn("have not said hello yet", self.connect().goodbye())
+        self.assertIn("have not sent HELLO yet", self.connect().goodbye())
         with cluster.Connection(self.node.peer) as peer:
             self.echoes(peer)
         self.echoes(first)

@@ -190,8 +190,8 @@ class Bounds(OneNode):
         silent, half, talker = self.connect(), self.connect(), self.connect()
         half.send_raw(cluster.seal(ECHO)[:10])
         self.echoes(talker)
-        self.assertIn("no hello", silent.goodbye())
-        self.assertIn("no hello", half.goodbye())
+        self.assertIn("no HELLO", silent.goodbye())
+        self.assertIn("no HELLO", half.goodbye())
         self.echoes(talker)
 
 
@@ -283,8 +283,8 @@ class Disk(OneNode):
         self.node.stop()
         identity = self.node.directory / "identity"
         address = f"127.0.0.1:{self.node.client}"
-        for break_it, said in [(lambda: identity.write_bytes(bytes(40)), "which has the node's vote, is damaged"),
-                               (lambda: identity.unlink(), "which has the node's vote, is missing")]:
+        for break_it, said in [(lambda: identity.write_bytes(bytes(40)), "which stores the node's vote, is damaged"),
+                               (lambda: identity.unlink(), "which stores the node's vote, is missing")]:
             break_it()
             self.node.start()
             self.assertEqual(self.node.wait_exit(), 3)

@@ -196,15 +196,15 @@ class Directories(unittest.TestCase):
         self.assertIn(str(self.node.process.pid), said)
 
     def test_a_first_start_without_what_it_needs(self):
-        self.assertIn("needs --id and --cluster-id", self.refused("--id", "", "--cluster", "", code=2))
-        self.assertIn("needs --id and --cluster-id", self.refused("--cluster-id", "", code=2))
+        self.assertIn("requires --id and --cluster-id", self.refused("--id", "", "--cluster", "", code=2))
+        self.assertIn("requires --id and --cluster-id", self.refused("--cluster-id", "", code=2))
         self.assertFalse((self.node.directory / "identity").exists())
 
     def test_the_directory_of_another_cluster_or_node(self):
         self.node.start().wait_live()
         self.node.stop()
         said = self.refused("--cluster-id", OTHER_ID, code=3)
-        self.assertIn(f" the cluster {cluster.CLUSTER_ID}, and --cluster-id says {OTHER_ID}", said)
+        self.assertIn(f" the cluster {cluster.CLUSTER_ID}, but --cluster-id is {OTHER_ID}", said)
 
     def test_a_wrong_number_at_the_first_start_can_be_mended(self):
         """The guide's block was typed as it stands, on another machine than the first."""

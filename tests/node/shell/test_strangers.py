@@ -59,15 +59,15 @@ class Strangers(unittest.TestCase):
                 with self.subTest(name, data=data[:4]):
                     told = self.say(port, data)
                     self.assertEqual(told[5], cluster.GOODBYE)
-                    self.assertIn(b"this node speaks TLS 1.3 alone: connect with kezek or libkezek 1.0", told)
+                    self.assertIn(b"this node requires TLS 1.3: connect with kezek or libkezek 1.0", told)
                     self.wait_journal(f'tls_refused port={name} from=127.0.0.1:')
-        self.assertEqual(self.node.log().count('reason="it speaks plaintext"'), 6)
+        self.assertEqual(self.node.log().count('reason="the other side does not use TLS"'), 6)
         self.assertEqual(self.node.metrics()["kezek_bad_handshakes_total"], 6)
 
     def test_who_stops_in_the_middle_of_a_handshake_is_closed_after_three_seconds(self):
         for data in (b"", hello()[:100], hello()):
             with self.subTest(len(data)):
-                self.assertIn(b"no hello came within 3 seconds", self.say(self.node.client, data))
+                self.assertIn(b"no HELLO was received within 3 seconds", self.say(self.node.client, data))
         self.assertEqual(self.node.metrics()["kezek_connections_timed_out_total"], 3)
 
     def test_an_older_tls_and_nonsense_in_a_record_are_refused(self):
