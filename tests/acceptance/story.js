@@ -97,7 +97,7 @@ export async function tabTo(page, selector) {
 export const childrenOf = (page) => page.evaluate(() => JSON.parse(localStorage.getItem("kezek.children") ?? "[]"));
 
 /** What the gateway says to readers when it worked for most of a second. */
-const NO_TIME = "reads give way to families who choose";
+const NO_TIME = "the gateway is overloaded and gives priority to claims; retry later";
 
 /** Asks the gateway as this family, or as anybody; again when it has no time for reads, as pages do. Returns: {status, body}. */
 export async function ask(path, { code, body } = {}) {

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the details and the position history of an application, and handles GET
+ * /api/v1/applications/N/changes. */
 #include "client/gateway/api/application_details.h"
 
 #include "client/gateway/api/handlers/handlers.h"
@@ -12,15 +14,16 @@
 #include <stdio.h>
 #include <string.h>
 
-#define USUAL_DAYS 90
+#define DEFAULT_DAYS 90
 
 static void visit(void *context, const struct kz_step *step, const struct kz_move *move)
 {
     kz_daily_summary_take(context, step, move);
 }
 
-static struct kz_past_position
-find_past(struct kz_gateway *gateway, const struct kz_application_view *application, int32_t today)
+static struct kz_past_position find_past_position(struct kz_gateway *gateway,
+                                                  const struct kz_application_view *application,
+                                                  int32_t today)
 {
     struct kz_past_position past = {.date = today};
 
@@ -46,7 +49,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     if (with_family) audience = call->asker.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
     if (!kz_machine_application(view.machine, number, &application)) return 0;
     if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
-    history.past = find_past(call->gateway, &application, local.date);
+    history.past = find_past_position(call->gateway, &application, local.date);
     history.proven = kz_published_proven(call->gateway, &application, &history.proven_time);
     return kz_view_application(&view, &local, &application, &history, audience, out);
 }
@@ -96,7 +99,7 @@ void kz_get_changes(struct kz_call *call)
     struct kz_local local;
     char from[16] = "";
     int32_t date = 0;
-    int32_t days = USUAL_DAYS;
+    int32_t days = DEFAULT_DAYS;
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
         !kz_local_read(&view, application.queue.territory, &local)) {
@@ -105,14 +108,14 @@ void kz_get_changes(struct kz_call *call)
     }
     if (strcmp(call->request->query, "") != 0 &&
         !kz_http_request_field(call->request, "from", from, sizeof from)) {
-        kz_reply_word(call, "invalid", "the query may have `from` alone");
+        kz_reply_word(call, "invalid", "the only supported query parameter is `from`");
         return;
     }
     if (strcmp(from, "all") == 0) {
         days = 0;
     } else if (from[0] != '\0') {
         if (!kz_date_parse(from, strlen(from), &date)) {
-            kz_reply_word(call, "invalid", "from: a date, 2026-11-24, or `all`");
+            kz_reply_word(call, "invalid", "from: must be a date such as 2026-11-24, or `all`");
             return;
         }
         days = date > local.date ? 1 : local.date - date + 1;
@@ -120,14 +123,14 @@ void kz_get_changes(struct kz_call *call)
     kz_reply_public(call, kz_application_changes(call, call->numbers[0], days));
 }
 
-/* ---- In words ---- */
+/* ---- Localized text ---- */
 
 void kz_application_say(const struct kz_call *call, const json_t *application,
                         char out_position[static 64], char out_next[static 512])
 {
     const struct kz_catalogue *catalogue = call->gateway->catalogues[call->language];
     const char *state = json_string_value(json_object_get(application, "state"));
-    const char *sentence = json_string_value(json_object_get(application, "sentence"));
+    const char *message_key = json_string_value(json_object_get(application, "sentence"));
     json_int_t position = json_integer_value(json_object_get(application, "position"));
     char ahead[24];
     char date[KZ_LONG_DATE_SIZE];
@@ -140,8 +143,9 @@ void kz_application_say(const struct kz_call *call, const json_t *application,
     const struct kz_filling fillings[] = {{"n", ahead}, {"date", date}};
     kz_catalogue_say(catalogue, "listed", state, NULL, 0, out_position, 64);
     if (position > 0) (void)snprintf(out_position, 64, "%" JSON_INTEGER_FORMAT, position);
-    /* A referral's last day is the family's alone, so the sentence that has it is not said. */
+    /* The message for a referral contains its last day, which only the family may see. A referred
+     * application therefore shows only the name of its state. */
     bool is_referred = strcmp(state, "referred") == 0;
-    kz_catalogue_say(catalogue, is_referred ? "listed" : "state", sentence, fillings, 2, out_next,
-                     512);
+    kz_catalogue_say(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
+                     out_next, 512);
 }

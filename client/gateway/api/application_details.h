@@ -1,25 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the past says about one application, beside its present state. */
+/* Application details for responses and pages. They combine the application's current state with
+ * its history, which is read from the mirror. */
 #ifndef KZ_API_APPLICATION_DETAILS_H
 #define KZ_API_APPLICATION_DETAILS_H
 
 #include "client/gateway/api/call.h"
 
-/* Writes the schema Application and a closing zero. Returns: the size without the zero; 0 without
- * such an application. */
+/* Writes application NUMBER to OUT as NUL-terminated JSON, in the schema Application of
+ * openapi.json. WITH_FAMILY adds the private member `family`. Returns the length of the text, or 0
+ * if the application does not exist. */
 size_t kz_application_write(const struct kz_call *call, uint64_t number, bool with_family,
                             char out[static KZ_APPLICATION_TEXT_SIZE]);
 
-/* Returns: the same as a value, to be part of another; NULL without such an application. */
+/* Like kz_application_write(), but returns a new JSON value that can be embedded in another one.
+ * Returns NULL if the application does not exist. */
 json_t *kz_application_read(const struct kz_call *call, uint64_t number, bool with_family);
 
-/* Returns: the schema Changes of the last DAYS days (0: all); NULL without such an application. */
+/* Returns the position changes of application NUMBER in the last DAYS days, or all of them if DAYS
+ * is 0, in the schema Changes of openapi.json. Returns NULL if the application does not exist. */
 json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int32_t days);
 
-/* Returns: the position that it got when it joined. */
+/* Returns the position that application NUMBER had when it joined its queue. */
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number);
 
-/* Writes the number in the queue, or the state's word, and the sentence that says what is next. */
+/* Writes two localized texts about APPLICATION, which is a result of kz_application_read().
+ * OUT_POSITION receives its position, or the name of its state if it has no position. OUT_NEXT
+ * receives the message that explains to the family what happens next. */
 void kz_application_say(const struct kz_call *call, const json_t *application,
                         char out_position[static 64], char out_next[static 512]);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Authenticates families by their code, and staff and partners by a JWS. Roles come from the actors
+ * in the mirror. */
 #include "client/gateway/api/authentication.h"
 
 #include "client/gateway/api/jws.h"
@@ -15,11 +17,11 @@ static const char *read_code(struct kz_call *call, const char *code)
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
 
     if (strlen(code) >= sizeof call->asker.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
-        return "Authorization: Receipt needs a family's code: 40 digits, of which the last checks "
-               "the others";
+        return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
+               "valid check digit";
     if (!kz_machine_secret(machine, call->numbers[0], secret) ||
         !kz_sha256_is_equal(hash, secret, sizeof secret))
-        return "Authorization: the code is not this application's";
+        return "Authorization: the code does not belong to this application";
     memcpy(call->asker.code, code, strlen(code) + 1);
     call->asker.is_family = true;
     return NULL;
@@ -29,22 +31,25 @@ static const char *read_authorization(struct kz_call *call, const char *text)
 {
     if (strncasecmp(text, "Receipt ", 8) == 0) return read_code(call, text + 8);
     if (strncasecmp(text, "Staff ", 6) != 0)
-        return "Authorization: Receipt and a family's code, or Staff and a signed line";
-    const char *wrong =
+        return "Authorization: must be Receipt followed by a family code, or Staff followed by a "
+               "JWS";
+    const char *failure =
         kz_jws_check(text + 6, call->request, (int64_t)time(NULL), call->asker.key_hash);
-    call->asker.is_staff = wrong == NULL;
-    return wrong;
+    call->asker.is_staff = failure == NULL;
+    return failure;
 }
 
 static const char *read_partner(struct kz_call *call, const char *text)
 {
-    const char *wrong = kz_jws_check(text, call->request, (int64_t)time(NULL), call->asker.partner);
+    const char *failure =
+        kz_jws_check(text, call->request, (int64_t)time(NULL), call->asker.partner);
 
-    if (wrong != NULL) return wrong;
+    if (failure != NULL) return failure;
     call->asker.is_partner = kz_access_is_known(call, call->asker.partner, KZ_PORTAL);
     return call->asker.is_partner
                ? NULL
-               : "Kezek-Partner: no portal has this key; an administrator types: "
+               : "Kezek-Partner: no actor with the role portal has this key; an administrator can "
+                 "add one with: "
                  "kezek actor set NUMBER --role portal --territory 0 --key-hash HASH";
 }
 
@@ -52,9 +57,9 @@ const char *kz_access_read(struct kz_call *call)
 {
     const char *authorization = kz_http_request_header(call->request, "Authorization");
     const char *partner = kz_http_request_header(call->request, "Kezek-Partner");
-    const char *wrong = authorization == NULL ? NULL : read_authorization(call, authorization);
+    const char *failure = authorization == NULL ? NULL : read_authorization(call, authorization);
 
-    return wrong != NULL || partner == NULL ? wrong : read_partner(call, partner);
+    return failure != NULL || partner == NULL ? failure : read_partner(call, partner);
 }
 
 bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
@@ -76,10 +81,10 @@ bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t 
 
     if (!call->asker.is_staff) return false;
     while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor)) {
-        bool is_here = actor.territory == 0 || actor.territory == territory;
+        bool is_in_scope = actor.territory == 0 || actor.territory == territory;
         if (actor.role == KZ_ROLE_KINDERGARTEN) {
             if (role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten) return true;
-        } else if (is_here &&
+        } else if (is_in_scope &&
                    (actor.role == role || (actor.role == KZ_ADMINISTRATOR && role == KZ_CLERK))) {
             return true;
         }

@@ -1,25 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who asks: the headers Authorization and Kezek-Partner. */
+/* Authentication and role checks for API requests. Clients identify themselves with the headers
+ * Authorization and Kezek-Partner. */
 #ifndef KZ_API_AUTHENTICATION_H
 #define KZ_API_AUTHENTICATION_H
 
 #include "client/gateway/api/call.h"
 
-/* Reads the headers that there are. A family's code is compared with that of the application that
- * the path begins with. Returns: what is wrong, for developers; nothing was answered yet. NULL when
- * all is right. */
+/* Verifies whichever of the two headers are present, and records the principal in CALL. A family
+ * code must belong to the application whose number is the first parameter of the path. Returns NULL
+ * on success, or an error message for developers. It never sends a response. */
 const char *kz_access_read(struct kz_call *call);
 
-/* Returns: whether the ledger has an actor with this key and ROLE, wherever. */
+/* Returns true if the ledger has an actor with KEY_HASH and ROLE, in any territory. */
 bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                         enum kz_role role);
 
-/* Returns: whether a device of the asking key may act as ROLE in TERRITORY (0: in all), or for
- * KINDERGARTEN when the role is that one. An administrator may do what a clerk may. */
+/* Returns true if the staff key that signed the request has ROLE in TERRITORY. A TERRITORY of 0
+ * requires the role in all territories. The role `kindergarten` is checked against KINDERGARTEN
+ * instead. An administrator also has the role of a clerk. */
 bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                         uint32_t kindergarten);
 
-/* Returns: whether the asker may see what belongs to the family of APPLICATION. */
+/* Returns true if the principal may see the private details of APPLICATION. They are visible to its
+ * family, the clerks of its territory and the staff of its kindergarten. */
 bool kz_access_sees_family(const struct kz_call *call, uint64_t application);
 
 #endif

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One call of the interface: a request, who asks, and its answer.
+/* An API call in progress (struct kz_call), and the functions that send its response. A call holds
+ * an HTTP request, its parsed parameters and its principal.
  *
  * Invariants:
- * 1. A call is answered exactly once, by one of the kz_reply functions, which free it.
- * 2. Whatever a call waits for ends in time, so no call waits for ever. */
+ * 1. Each call gets exactly one response, from one of the kz_reply functions. That function frees
+ *    the call.
+ * 2. Every operation that a call waits for finishes or times out, so no call waits forever.
+ */
 #ifndef KZ_API_CALL_H
 #define KZ_API_CALL_H
 
@@ -13,14 +16,17 @@
 
 struct kz_cached;
 
-/* Who asks. */
+/* The principal of a request: the client, as far as it has authenticated itself. */
 struct kz_caller {
-    bool is_family;  /* showed the code of the application that the call is about */
-    bool is_staff;   /* a key signed the request; the ledger may not know it */
-    bool is_partner; /* a company's portal carries the request, for whoever asks */
+    /* True if the client presented the family code of the application in the path. */
+    bool is_family;
+    /* True if the request has a valid staff signature. The key need not be in the ledger. */
+    bool is_staff;
+    /* True if a registered partner sent the request, possibly on behalf of a family. */
+    bool is_partner;
     char code[KEZEK_CODE_SIZE];
     uint8_t key_hash[KZ_HASH_SIZE];
-    uint8_t partner[KZ_HASH_SIZE]; /* its key's */
+    uint8_t partner[KZ_HASH_SIZE]; /* The hash of the partner's public key. */
 };
 
 struct kz_call {
@@ -28,56 +34,69 @@ struct kz_call {
     struct kz_exchange *exchange;
     const struct kz_http_request *request;
     enum kz_language language;
-    bool names_language; /* the client asks for it by name; else it is the usual one */
-    uint64_t numbers[KZ_CALL_PARAMETERS_MAX]; /* of the path; a word has its place in `words` */
+    /* True if the client requested `language`, and false if it is the default. */
+    bool names_language;
+    /* The path's parameters, in order. A numeric parameter is stored in `numbers`, and a text
+     * parameter at its index in `words`. */
+    uint64_t numbers[KZ_CALL_PARAMETERS_MAX];
     const char *words[KZ_CALL_PARAMETERS_MAX];
     struct kz_caller asker;
-    json_t *body; /* NULL: none */
+    json_t *body; /* The parsed request body, or NULL if there is none. */
     void (*run)(struct kz_call *call);
 };
 
-/* Returns: what its views are made from, as of the last entry. */
+/* Returns the inputs for building CALL's response, including the state after the last applied
+ * entry. */
 struct kz_view kz_call_view(const struct kz_call *call);
 
-/* Returns: whether the gateway knows the ledger: its copy was current at least once since the
- * start, and is the nodes' ledger. Else it can not say what there is. */
+/* Returns true if the gateway can respond from its mirror. This requires that the mirror has been
+ * up to date at least once since the start, and has not diverged from the cluster's ledger. */
 bool kz_call_is_informed(const struct kz_call *call);
 
-/* ---- Replies ---- */
+/* ---- Responses ---- */
 
-/* Takes JSON over. NULL is answered as `not_found`. */
+/* Responds with STATUS and JSON, and takes ownership of JSON. If JSON is NULL, the response is the
+ * error `not_found`. */
 void kz_reply(struct kz_call *call, unsigned status, json_t *json);
 
-/* The same for what anybody may see: equal questions of one second share this body. */
+/* Like kz_reply() with status 200, for public data. The body is stored in the response cache, so
+ * that identical requests can share it for a second. */
 void kz_reply_public(struct kz_call *call, json_t *json);
 
-/* Answers with JSON that is written already. IS_PUBLIC: anybody may see it. */
+/* Responds with TEXT, which is serialized JSON and is copied. If IS_PUBLIC, the headers allow
+ * clients and proxies to cache the response. */
 void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public);
 
-/* Answers with such a body, or with 304 if the client has it. */
+/* Responds with the body in CACHED, or with 304 if the client already has that version. */
 void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached);
 
 void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *answer);
 
-/* Answers with a file that people save as NAME. TEXT is freed. */
+/* Responds with TEXT as a file download named NAME, with the content type TYPE. Frees TEXT. */
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
                    size_t size);
 
-/* What goes into a problem besides its word. Zero: nothing. */
+/* The contents of an error response (application/problem+json). Only the error code is required;
+ * the other members may be zero. */
 struct kz_problem {
-    const char *word;   /* of the rules, or of openapi.json */
-    const char *said;   /* the catalogue's word for the sentence; NULL: `word` */
-    unsigned status;    /* 0: that of the word */
-    const char *allow;  /* the methods that the address takes; NULL: not told */
-    const char *detail; /* in English, for developers */
+    const char *word; /* The error code: a result of the rules, or a code from openapi.json. */
+    /* The catalogue key of the localized title, or NULL to use the error code as the key. */
+    const char *said;
+    unsigned status;    /* The HTTP status, or 0 to derive it from the error code. */
+    const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
+    const char *detail; /* An explanation in English, for developers. */
     uint32_t retry_ms;
-    const uint8_t *request; /* the key to ask about */
-    int64_t at;             /* {date} and {hour} of the sentence, in … */
-    uint32_t territory;     /* … this one's time */
-    json_t *now;            /* taken over: what is there instead */
+    /* The request id with which the client can look up the outcome of its write. */
+    const uint8_t *request;
+    /* The time that fills {date} and {hour} in the title, in milliseconds since 1970. */
+    int64_t at;
+    uint32_t territory; /* The territory in whose local time `at` is shown. */
+    /* The current value, if the client's copy was outdated. The response takes ownership of it. */
+    json_t *now;
 };
 
+/* Each of these functions sends an error response. DETAIL may be NULL. */
 void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem);
-void kz_reply_word(struct kz_call *call, const char *word, const char *detail);
+void kz_reply_word(struct kz_call *call, const char *code, const char *detail);
 
 #endif

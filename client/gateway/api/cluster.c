@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the cluster file and the cluster id from the gateway's libkezek client. */
 #include "client/gateway/api/cluster.h"
 
 #include "statemachine/base/allocator.h"

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Estimates the cluster's time by sampling a node's clock periodically and extrapolating from the
+ * last sample. */
 #include "client/gateway/api/cluster_clock.h"
 
 #include "statemachine/base/allocator.h"
@@ -6,61 +8,65 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define FIRST_MS 200 /* between the first questions, which tell how fast it runs */
+#define FIRST_MS 200 /* The poll interval until the rate is known. */
 #define LATER_MS 1000
 
 struct kz_cluster_clock {
     uv_timer_t timer;
     struct kezek_client *client;
-    uint64_t asked_ns; /* monotonic; 0: no question is under way */
-    uint64_t told_ns;  /* half-way between the last question and its answer; 0: never */
+    /* The monotonic time at which the last query was sent, or 0 if none was sent. */
+    uint64_t asked_ns;
+    /* The monotonic time of the last sample, or 0 if there is none. It is taken as the midpoint
+     * between the query and its response. */
+    uint64_t told_ns;
     int64_t told_ms;
-    double rate;          /* 0: not known yet */
-    double last_rates[2]; /* as the answers before tell it, the newest first */
+    /* The clock's speed as a multiple of real time, or 0 if it is not known yet. */
+    double rate;
+    double last_rates[2]; /* The two previous measurements of the rate, newest first. */
 };
 
 static void on_timer(uv_timer_t *timer);
 
-/* A clock that was moved on looks fast between two answers, so the slowest of three rates counts.
- */
-static void take_time(struct kz_cluster_clock *clock, uint64_t told_ns, int64_t told_ms)
+/* Records a sample. A clock that was set forward appears fast between two samples, so the rate is
+ * the lowest of the last three measurements. */
+static void add_sample(struct kz_cluster_clock *clock, uint64_t sample_ns, int64_t sample_ms)
 {
-    double passed_ms = (double)(told_ns - clock->told_ns) / 1e6;
+    double passed_ms = (double)(sample_ns - clock->told_ns) / 1e6;
 
     if (clock->told_ns != 0) {
-        double rate = fmax(1, floor((double)(told_ms - clock->told_ms) / passed_ms));
+        double rate = fmax(1, floor((double)(sample_ms - clock->told_ms) / passed_ms));
         if (clock->last_rates[1] > 0)
             clock->rate = fmin(rate, fmin(clock->last_rates[0], clock->last_rates[1]));
         clock->last_rates[1] = clock->last_rates[0];
         clock->last_rates[0] = rate;
     }
-    clock->told_ns = told_ns;
-    clock->told_ms = told_ms;
+    clock->told_ns = sample_ns;
+    clock->told_ms = sample_ms;
 }
 
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct kz_cluster_clock *clock = data;
     uint64_t now_ns = uv_hrtime();
-    uint64_t told_ns = now_ns - (now_ns - clock->asked_ns) / 2;
-    int64_t told_ms = 0;
+    uint64_t sample_ns = now_ns - (now_ns - clock->asked_ns) / 2;
+    int64_t sample_ms = 0;
 
     for (uint32_t i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
         const struct kezek_member *member = &answer->members->members[i];
-        if (member->id == answer->members->node) told_ms = member->clock_ms;
+        if (member->id == answer->members->node) sample_ms = member->clock_ms;
     }
-    if (told_ms != 0) take_time(clock, told_ns, told_ms);
+    if (sample_ms != 0) add_sample(clock, sample_ns, sample_ms);
     (void)uv_timer_start(&clock->timer, on_timer, clock->rate > 0 ? LATER_MS : FIRST_MS, 0);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_cluster_clock *clock = timer->data;
-    const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,
-                                            .freshness = KEZEK_LOCAL};
+    const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_MEMBERS,
+                                         .freshness = KEZEK_LOCAL};
 
     clock->asked_ns = uv_hrtime();
-    if (kezek_client_ask(clock->client, &question, on_answer, clock, NULL) != KEZEK_OK)
+    if (kezek_client_ask(clock->client, &query, on_answer, clock, NULL) != KEZEK_OK)
         (void)uv_timer_start(timer, on_timer, FIRST_MS, 0);
 }
 

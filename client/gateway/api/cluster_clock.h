@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the nodes' clocks show. The queue's hours are by their time, so the gateway's own clock does
- * not matter; and a demonstration's clock, which runs faster, is followed by itself. */
+/* An estimate of the time on the cluster's nodes. The queue's schedule follows the nodes' clocks,
+ * so the gateway does not use its own clock for it. The estimate also tracks the accelerated clock
+ * of a demonstration, without any configuration. */
 #ifndef KZ_API_CLUSTER_CLOCK_H
 #define KZ_API_CLUSTER_CLOCK_H
 
@@ -9,18 +10,20 @@
 
 struct kz_cluster_clock;
 
-/* Asks CLIENT for the nodes' time, again and again, as long as LOOP runs. */
+/* Creates a clock that polls the nodes' time through CLIENT, on LOOP, until it is closed. */
 struct kz_cluster_clock *kz_cluster_clock_open(uv_loop_t *loop, struct kezek_client *client);
-void kz_cluster_clock_close(struct kz_cluster_clock *clock); /* the loop frees it */
+/* Stops polling. The event loop frees CLOCK later. */
+void kz_cluster_clock_close(struct kz_cluster_clock *clock);
 
-/* Returns: their time now, milliseconds since 1970 UTC; LEDGER_TIME, that of the last entry, when
- * it is later or nothing else is known. */
+/* Returns the cluster's current time, in milliseconds since 1970 UTC. LEDGER_TIME is the time of
+ * the last entry. It is returned instead if it is later, or if no node has reported its time
+ * yet. */
 int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time);
 
-/* Returns: whether a node has told its time. */
+/* Returns true once a node has reported its time. */
 bool kz_cluster_clock_is_known(const struct kz_cluster_clock *clock);
 
-/* Returns: how many times as fast as the world's clock it runs. */
+/* Returns the speed of the cluster's clock as a multiple of real time. */
 double kz_cluster_clock_rate(const struct kz_cluster_clock *clock);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A hash index of family codes. Each lookup first adds the applications that are not indexed
+ * yet. */
 #include "client/gateway/api/code_index.h"
 
 #include "statemachine/base/allocator.h"
@@ -9,11 +11,11 @@
 
 #define SEGMENT_SHIFT 12
 
-/* Invariant: each application up to `last` is in the index by its present code. Codes that were
- * replaced stay there; the machine tells them apart. */
+/* Invariant: every application up to number `last` is indexed under its current code. Replaced
+ * codes stay in the index, so a lookup checks each match against the state machine. */
 struct kz_codes {
-    struct kz_table numbers; /* of applications */
-    struct kz_index index;   /* the hash of a code → a slot of `numbers` */
+    struct kz_table numbers; /* The application numbers. */
+    struct kz_index index;   /* Maps the hash of a code to a slot of `numbers`. */
     uint64_t last;
 };
 
@@ -32,7 +34,8 @@ void kz_codes_destroy(struct kz_codes *codes)
     free(codes);
 }
 
-/* Returns: what the index has of a code's hash; 0 for that of an application without a code. */
+/* Returns the index key for SECRET, the stored hash of a code. The key is 0 for an application
+ * without a code. */
 static uint64_t hash_of(const uint8_t secret[static KZ_ID_SIZE])
 {
     uint64_t hash;
@@ -55,7 +58,7 @@ void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry)
     if (fields->application <= codes->last) add(codes, fields->application, fields->secret_hash);
 }
 
-/* Adds the applications that came since the last call. */
+/* Indexes the applications that were created since the last lookup. */
 static void catch_up(struct kz_codes *codes, const struct kz_machine *machine)
 {
     uint64_t number = kz_machine_next_application(machine, codes->last);

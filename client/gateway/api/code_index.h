@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds an application by its family's code, for who lost the number. */
+/* An in-memory index from family codes to applications, for families that have lost their
+ * application number. */
 #ifndef KZ_API_CODE_INDEX_H
 #define KZ_API_CODE_INDEX_H
 
@@ -10,11 +11,12 @@ struct kz_codes;
 struct kz_codes *kz_codes_create(void);
 void kz_codes_destroy(struct kz_codes *codes);
 
-/* Takes notice of ENTRY if it gives a family a new code. */
+/* Updates the index if ENTRY gives an application a new code. */
 void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry);
 
-/* HASH is the SHA-256 of a code. Returns: the application whose code it is; 0 for none. O(1); the
- * first call after the start reads all applications once, some tenths of a second for a million. */
+/* Returns the number of the application whose code has the SHA-256 hash HASH, or 0 if there is
+ * none. Costs O(1), except that the first lookup after the start indexes all applications, which
+ * takes a few tenths of a second per million. */
 uint64_t kz_codes_find(struct kz_codes *codes, const struct kz_machine *machine,
                        const uint8_t hash[static KZ_HASH_SIZE]);
 

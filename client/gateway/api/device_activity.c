@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Scans the mirror's ledger on a worker thread, to collect the activity times of each actor. */
 #include "client/gateway/api/device_activity.h"
 
 #include "log/log.h"
@@ -8,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PIECE      4096 /* entries */
-#define PIECE_SIZE (1024 * 1024)
+#define BATCH_COUNT_MAX 4096 /* The most entries in one read. */
+#define BATCH_SIZE_MAX  (1024 * 1024)
 
 struct device {
     uint32_t number;
@@ -23,18 +24,18 @@ struct waiter {
     struct waiter *next;
 };
 
-/* While `work` is under way, what stands from `read` on belongs to its thread. */
+/* While `work` is running, the worker thread owns `read` and all members after it. */
 struct kz_devices {
     uv_work_t work;
     struct waiter *waiters;
-    bool is_busy; /* reading, or answering */
+    bool is_busy; /* True during a scan, and while the waiting requests get their responses. */
     struct kz_log *log;
-    uint64_t stored;      /* read up to there */
-    uint64_t read;        /* the last entry that was read */
-    struct device *items; /* in the order of their numbers */
+    uint64_t stored;      /* The index of the entry at which the scan stops. */
+    uint64_t read;        /* The index of the last entry that was scanned. */
+    struct device *items; /* The actors, sorted by number. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_error error; /* the reason, if `read` stayed below `stored` */
+    struct kz_error error; /* The reason why the scan stopped before `stored`, if it did. */
 };
 
 struct kz_devices *kz_devices_create(void)
@@ -48,10 +49,10 @@ void kz_devices_destroy(struct kz_devices *devices)
     free(devices);
 }
 
-/* ---- On the thread ---- */
+/* ---- On the worker thread ---- */
 
-/* Returns: where the actor NUMBER stands, or would stand. */
-static uint32_t place_of(const struct kz_devices *devices, uint32_t number)
+/* Returns the slot of actor NUMBER in `items`, or the slot at which to insert it. */
+static uint32_t slot_of(const struct kz_devices *devices, uint32_t number)
 {
     uint32_t low = 0;
     uint32_t high = devices->count;
@@ -69,24 +70,24 @@ static uint32_t place_of(const struct kz_devices *devices, uint32_t number)
 
 static struct device *find_or_add(struct kz_devices *devices, uint32_t number)
 {
-    uint32_t place = place_of(devices, number);
-    struct device *found = devices->items + place;
+    uint32_t slot = slot_of(devices, number);
+    struct device *found = devices->items + slot;
 
-    if (place < devices->count && found->number == number) return found;
+    if (slot < devices->count && found->number == number) return found;
     if (devices->count == devices->capacity) {
         devices->capacity = devices->capacity == 0 ? 64 : 2 * devices->capacity;
         devices->items = realloc(devices->items, devices->capacity * sizeof *devices->items);
         KZ_ASSERT(devices->items != NULL);
-        found = devices->items + place;
+        found = devices->items + slot;
     }
-    memmove(found + 1, found, (devices->count - place) * sizeof *found);
+    memmove(found + 1, found, (devices->count - slot) * sizeof *found);
     devices->count++;
     *found = (struct device){.number = number};
     return found;
 }
 
-/* Takes the entry after the last one that was read. */
-static enum kz_status take(struct kz_devices *devices, const uint8_t *record, uint32_t size)
+/* Processes RECORD, which is the entry that follows the last one scanned. */
+static enum kz_status scan_entry(struct kz_devices *devices, const uint8_t *record, uint32_t size)
 {
     int64_t time = kz_record_time(record);
     uint32_t author = kz_record_actor(record);
@@ -112,18 +113,19 @@ static void read_entries(uv_work_t *work)
     while (status == KZ_OK && devices->read < devices->stored) {
         struct kz_batch *batch = NULL;
         uint64_t left = devices->stored - devices->read;
-        status = kz_log_read(devices->log, devices->read + 1, left < PIECE ? (uint32_t)left : PIECE,
-                             PIECE_SIZE, &batch, &devices->error);
+        status = kz_log_read(devices->log, devices->read + 1,
+                             left < BATCH_COUNT_MAX ? (uint32_t)left : BATCH_COUNT_MAX,
+                             BATCH_SIZE_MAX, &batch, &devices->error);
         for (uint32_t i = 0; status == KZ_OK && i < batch->count; i++) {
             uint32_t size = 0;
             const uint8_t *record = kz_batch_record(batch, i, &size);
-            status = take(devices, record, size);
+            status = scan_entry(devices, record, size);
         }
         kz_batch_release(batch);
     }
 }
 
-/* ---- On the loop ---- */
+/* ---- On the event loop ---- */
 
 static void on_read(uv_work_t *work, int status)
 {
@@ -135,7 +137,7 @@ static void on_read(uv_work_t *work, int status)
         devices->waiters = waiter->next;
         if (devices->read < devices->stored) {
             kz_mirror_note_disk_error(waiter->call->gateway->follower, &devices->error);
-            kz_reply_word(waiter->call, "busy", "the gateway's copy of the ledger cannot be read");
+            kz_reply_word(waiter->call, "busy", "cannot read the gateway's mirror of the ledger");
         } else {
             waiter->answer(waiter->call);
         }
@@ -144,13 +146,13 @@ static void on_read(uv_work_t *work, int status)
     devices->is_busy = false;
 }
 
-void kz_devices_read(struct kz_call *call, void (*answer)(struct kz_call *call))
+void kz_devices_read(struct kz_call *call, void (*respond)(struct kz_call *call))
 {
     struct kz_gateway *gateway = call->gateway;
     struct kz_devices *devices = gateway->devices;
     struct waiter *waiter = kz_allocator_system.allocate(NULL, sizeof *waiter);
 
-    *waiter = (struct waiter){.call = call, .answer = answer, .next = devices->waiters};
+    *waiter = (struct waiter){.call = call, .answer = respond, .next = devices->waiters};
     devices->waiters = waiter;
     if (devices->is_busy) return;
     devices->is_busy = true;
@@ -164,9 +166,9 @@ void kz_devices_read(struct kz_call *call, void (*answer)(struct kz_call *call))
 void kz_devices_tell(const struct kz_devices *devices, uint32_t number, int64_t *out_since,
                      int64_t *out_last)
 {
-    uint32_t place = place_of(devices, number);
-    bool is_there = place < devices->count && devices->items[place].number == number;
+    uint32_t slot = slot_of(devices, number);
+    bool is_found = slot < devices->count && devices->items[slot].number == number;
 
-    *out_since = is_there ? devices->items[place].since : 0;
-    *out_last = is_there ? devices->items[place].last : 0;
+    *out_since = is_found ? devices->items[slot].since : 0;
+    *out_last = is_found ? devices->items[slot].last : 0;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What all calls share. One thread runs all of it, on one loop. */
+/* The gateway's global state, which all request handlers share. It is used only by the thread of
+ * the event loop. */
 #ifndef KZ_API_GATEWAY_H
 #define KZ_API_GATEWAY_H
 
@@ -26,17 +27,23 @@ struct kz_whatif_launcher;
 
 enum kz_language { KZ_KAZAKH, KZ_RUSSIAN, KZ_ENGLISH, KZ_LANGUAGE_END };
 
-extern const char *const kz_languages[KZ_LANGUAGE_END]; /* "kk", "ru", "en" */
+/* The language codes: "kk", "ru" and "en". */
+extern const char *const kz_languages[KZ_LANGUAGE_END];
 
 struct kz_gateway {
     uv_loop_t *loop;
     struct kz_mirror *follower;
     struct kezek_uv *kezek;
-    struct kezek_uv *administrator; /* of a demonstration; NULL: there is none */
+    /* The client with the administrator's key of a demonstration, or NULL if there is none. */
+    struct kezek_uv *administrator;
     struct kz_http_server *server;
-    struct kz_files *pages;           /* NULL: none are served */
-    struct kz_pseudonyms *pseudonyms; /* NULL: identity numbers can not be taken */
-    struct kz_ipc_client *messages;   /* the process that tells families; NULL: there is none */
+    /* The portal's files, or NULL if the gateway serves no pages. */
+    struct kz_files *pages;
+    /* The connection to the pseudonym server. If it is NULL, the gateway cannot accept identity
+     * numbers. */
+    struct kz_pseudonyms *pseudonyms;
+    /* The connection to the notifier, or NULL if none is configured. */
+    struct kz_ipc_client *messages;
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;
@@ -48,14 +55,18 @@ struct kz_gateway {
     struct kz_events *events;
     struct kz_whatif_launcher *trials;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
-    json_t *contacts; /* NULL: no file */
-    uint64_t proven;  /* the entry whose time was read last, for proofs */
+    json_t *contacts; /* The operator's file of contact details, or NULL if none is configured. */
+    /* The index of the last entry whose time was read for a proof. The next member caches that
+     * time. */
+    uint64_t proven;
     int64_t proven_time;
     const char *cluster_file;
-    const char *demo_clock_file; /* where the wanted time is written; NULL: none */
+    /* The file to which a demonstration writes the time that its clock should jump to, or NULL. */
+    const char *demo_clock_file;
     bool is_demo;
-    bool gives_entries; /* to everybody, and not to auditors alone */
-    bool has_begun;     /* its copy of the ledger was current once */
+    /* True if anyone may download complete entries, and false if only auditors may. */
+    bool gives_entries;
+    bool has_begun; /* True if the mirror has been up to date at least once since the start. */
     bool is_stopping;
 };
 

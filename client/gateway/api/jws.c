@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses a compact JWS and verifies its signature, the request that it names, and its age. */
 #include "client/gateway/api/jws.h"
 
 #include "client/common/crypto/signature.h"
@@ -11,9 +12,9 @@
 #define PART_SIZE_MAX 4096
 #define NUMBER_SIZE   32
 
-/* What stands before the numbers of a public key in its SubjectPublicKeyInfo. The last byte of that
- * of P-256 says that the point is not compressed. */
-struct kind {
+/* A supported type of key. `head` holds the DER bytes that precede the key's coordinates in its
+ * SubjectPublicKeyInfo. For P-256, the last of these bytes marks the point as uncompressed. */
+struct key_type {
     const char *algorithm;
     const char *curve;
     size_t head_size;
@@ -21,7 +22,7 @@ struct kind {
     bool has_y;
 };
 
-static const struct kind kinds[] = {
+static const struct key_type key_types[] = {
     {"ES256",
      "P-256",
      27, /* RFC 5480 */
@@ -37,20 +38,21 @@ static const struct kind kinds[] = {
 
 #define SPKI_SIZE_MAX (27 + 2 * NUMBER_SIZE)
 
-/* Reads SIZE characters of base64url without padding. Returns: whether they are that. */
+/* Decodes SIZE characters of unpadded base64url. Returns false if they are invalid or do not
+ * fit. */
 static bool read_base64url(const char *text, size_t size, uint8_t *out, size_t capacity,
                            size_t *out_size)
 {
-    char usual[PART_SIZE_MAX + 4];
+    char standard[PART_SIZE_MAX + 4];
 
     if (size > PART_SIZE_MAX) return false;
     for (size_t i = 0; i < size; i++) {
         if (text[i] == '+' || text[i] == '/') return false;
-        usual[i] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
+        standard[i] = text[i] == '-' ? '+' : text[i] == '_' ? '/' : text[i];
     }
     while (size % 4 != 0)
-        usual[size++] = '=';
-    return kz_base64_read(usual, size, out, capacity, out_size);
+        standard[size++] = '=';
+    return kz_base64_read(standard, size, out, capacity, out_size);
 }
 
 static json_t *read_json(const char *text, size_t size)
@@ -71,43 +73,47 @@ static bool read_number(const json_t *key, const char *name, uint8_t out[static 
            size == NUMBER_SIZE;
 }
 
-static bool is_word(const json_t *object, const char *name, const char *word)
+static bool member_equals(const json_t *object, const char *name, const char *word)
 {
     const char *text = json_string_value(json_object_get(object, name));
     return text != NULL && strcmp(text, word) == 0;
 }
 
-/* Reads the key of the JWS's header. Returns: its size; 0 when it is of no kind that we know. */
+/* Converts the public key in a JWS header to a SubjectPublicKeyInfo. Returns its size, or 0 if the
+ * key is malformed or of an unsupported type. */
 static size_t read_key(const json_t *header, uint8_t out_spki[static SPKI_SIZE_MAX])
 {
     const json_t *key = json_object_get(header, "jwk");
 
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        const struct kind *kind = &kinds[i];
-        uint8_t *numbers = out_spki + kind->head_size;
-        if (!is_word(header, "alg", kind->algorithm) || !is_word(key, "crv", kind->curve)) continue;
-        memcpy(out_spki, kind->head, kind->head_size);
+    for (size_t i = 0; i < sizeof key_types / sizeof key_types[0]; i++) {
+        const struct key_type *key_type = &key_types[i];
+        uint8_t *numbers = out_spki + key_type->head_size;
+        if (!member_equals(header, "alg", key_type->algorithm) ||
+            !member_equals(key, "crv", key_type->curve))
+            continue;
+        memcpy(out_spki, key_type->head, key_type->head_size);
         if (!read_number(key, "x", numbers)) return 0;
-        if (kind->has_y && !read_number(key, "y", numbers + NUMBER_SIZE)) return 0;
-        return kind->head_size + (kind->has_y ? 2 : 1) * NUMBER_SIZE;
+        if (key_type->has_y && !read_number(key, "y", numbers + NUMBER_SIZE)) return 0;
+        return key_type->head_size + (key_type->has_y ? 2 : 1) * NUMBER_SIZE;
     }
     return 0;
 }
 
-/* Returns: whether PAYLOAD is about this request. */
-static bool is_for(const json_t *payload, const struct kz_http_request *request)
+/* Returns true if PAYLOAD names the method, path and query of REQUEST. */
+static bool matches_request(const json_t *payload, const struct kz_http_request *request)
 {
     const char *path = json_string_value(json_object_get(payload, "path"));
     size_t path_size = strlen(request->path);
 
-    if (!is_word(payload, "method", request->method == KZ_HTTP_POST ? "POST" : "GET")) return false;
+    if (!member_equals(payload, "method", request->method == KZ_HTTP_POST ? "POST" : "GET"))
+        return false;
     if (path == NULL || strncmp(path, request->path, path_size) != 0) return false;
     const char *query = path[path_size] == '?' ? path + path_size + 1 : path + path_size;
     return strcmp(query, request->query) == 0;
 }
 
-/* Returns: what is wrong with a JWS of these parts; NULL when it is right. SIGNED is what stands
- * before the signature. */
+/* Verifies the parts of a JWS. SIGNED_TEXT is the start of the token, and SIGNATURE_TEXT points to
+ * the signature inside it. Returns NULL if the JWS is valid, or else an error message. */
 static const char *check_parts(const json_t *header, const json_t *payload, const char *signed_text,
                                const char *signature_text, const struct kz_http_request *request,
                                int64_t now_s, uint8_t out_key_hash[static 32])
@@ -116,22 +122,22 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
     uint8_t signature[KZ_SIGNATURE_SIZE];
     size_t size = 0;
     size_t spki_size = read_key(header, spki);
-    json_int_t made_s = json_integer_value(json_object_get(payload, "iat"));
+    json_int_t issued_s = json_integer_value(json_object_get(payload, "iat"));
 
     if (spki_size == 0)
-        return "the signed line's header needs alg ES256 or EdDSA, and the public key as jwk";
+        return "the JWS header must have alg ES256 or EdDSA, and the public key in jwk";
     if (!read_base64url(signature_text, strlen(signature_text), signature, sizeof signature,
                         &size) ||
         size != sizeof signature ||
         !kz_signature_is_right(spki, spki_size, signed_text,
                                (size_t)(signature_text - 1 - signed_text), signature))
-        return "the signature is not that of this line by this key";
-    if (!is_for(payload, request))
-        return "the line was signed for another request: method and path, with its query, must be "
-               "this one's";
-    if (made_s <= now_s - KZ_JWS_VALID_S || made_s >= now_s + KZ_JWS_VALID_S)
-        return "iat is not within 5 minutes of this answer's Date: set the clock, or reckon by "
-               "Date";
+        return "the JWS signature does not match its contents and key";
+    if (!matches_request(payload, request))
+        return "the JWS was signed for another request: its method and path, including the query, "
+               "must match this request";
+    if (issued_s <= now_s - KZ_JWS_VALID_S || issued_s >= now_s + KZ_JWS_VALID_S)
+        return "iat is not within 5 minutes of this response's Date; correct your clock, or "
+               "compute iat from the Date header";
     kz_sha256(spki, spki_size, out_key_hash);
     return NULL;
 }
@@ -142,12 +148,12 @@ const char *kz_jws_check(const char *token, const struct kz_http_request *reques
     const char *payload_text = strchr(token, '.');
     const char *signature_text = payload_text == NULL ? NULL : strchr(payload_text + 1, '.');
 
-    if (signature_text == NULL) return "a signed line has three parts: HEADER.PAYLOAD.SIGNATURE";
+    if (signature_text == NULL) return "a JWS must have three parts: HEADER.PAYLOAD.SIGNATURE";
     json_t *header = read_json(token, (size_t)(payload_text - token));
     json_t *payload = read_json(payload_text + 1, (size_t)(signature_text - payload_text - 1));
-    const char *wrong =
+    const char *failure =
         check_parts(header, payload, token, signature_text + 1, request, now_s, out_key_hash);
     json_decref(header);
     json_decref(payload);
-    return wrong;
+    return failure;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A request that somebody signed with a key of his own: a compact JWS (RFC 7515) by ES256, as
- * browsers do, or by EdDSA, as kezek's keys do (RFC 8037). Its header has the key, and its payload
+/* Verification of signed requests. Staff and partners sign a request with a compact JSON Web
+ * Signature (JWS, RFC 7515). Browsers use the algorithm ES256, and keys made by `kezek` use EdDSA
+ * (RFC 8037). The JWS header contains the public key, and the payload contains the request's
  * method, path and time. */
 #ifndef KZ_API_JWS_H
 #define KZ_API_JWS_H
@@ -11,9 +12,9 @@
 
 #define KZ_JWS_VALID_S 300
 
-/* Checks TOKEN for REQUEST, whose path may be cut at its query, at the real time NOW_S. Returns:
- * what is wrong with it, for developers; NULL when it is right. OUT_KEY_HASH is then by what the
- * ledger knows the key. */
+/* Verifies that TOKEN is a valid JWS for REQUEST's method, path and query. NOW_S is the real time,
+ * in seconds since 1970. On success, returns NULL and writes the hash that identifies the signing
+ * key in the ledger to OUT_KEY_HASH. Otherwise returns an error message for developers. */
 const char *kz_jws_check(const char *token, const struct kz_http_request *request, int64_t now_s,
                          uint8_t out_key_hash[static 32]);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How much this thread works. When little of its time is left, what takes long gives way to claims.
- * Other programs do not count. */
+/* Measures the CPU time that the event loop's thread uses in each second. When little time is left,
+ * the gateway refuses expensive requests in favour of claims. Load from other processes is not
+ * counted. */
 #ifndef KZ_API_LOAD_SHEDDING_H
 #define KZ_API_LOAD_SHEDDING_H
 
@@ -8,14 +9,14 @@
 #include <stdint.h>
 
 struct kz_load {
-    uint64_t since_ms; /* when this second began */
-    uint64_t since_ns; /* how long the thread had worked then, … */
-    uint64_t read_ms;  /* … and when it was asked last */
-    uint64_t spent_ns; /* since then */
+    uint64_t since_ms; /* The monotonic time at which the current one-second window began. */
+    uint64_t since_ns; /* The thread's total CPU time at the start of the window. */
+    uint64_t read_ms;  /* The monotonic time at which the CPU time was last read. */
+    uint64_t spent_ns; /* The CPU time used since the start of the window. */
 };
 
-/* Returns: whether the thread worked more than PART_MS of this second. Costs little, so it is to be
- * asked for each request: that keeps the second's beginning right. */
-bool kz_load_is_over(struct kz_load *load, uint32_t part_ms);
+/* Returns true if the thread has used more than BUDGET_MS of CPU time in the current window. The
+ * check is cheap. Call it for every request, because a new window can begin only during a check. */
+bool kz_load_is_over(struct kz_load *load, uint32_t budget_ms);
 
 #endif

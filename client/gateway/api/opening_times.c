@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Derives the opening times of free places from a territory's bulletins and schedule. */
 #include "client/gateway/api/opening_times.h"
 
 #include <string.h>
@@ -10,7 +11,7 @@ static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
-/* Finds the bulletin INDEX of QUEUE. */
+/* Finds the bulletin of QUEUE that was published by entry INDEX. Returns false if there is none. */
 static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id queue,
                           uint64_t index, struct kz_bulletin_view *out_bulletin)
 {
@@ -31,10 +32,10 @@ bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uin
 
     if (!kz_machine_application(view->machine, application, &applied)) return false;
     while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
-        bool is_its = places.kindergarten == kindergarten &&
-                      places.birth_year == applied.queue.birth_year &&
-                      places.kind == applied.queue.kind && !places.reported;
-        if (!is_its) continue;
+        bool is_match = places.kindergarten == kindergarten &&
+                        places.birth_year == applied.queue.birth_year &&
+                        places.kind == applied.queue.kind && !places.reported;
+        if (!is_match) continue;
         if (places.bulletin == 0 || places.bulletin == applied.bulletin) return false;
         if (find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
             !bulletin.in_priority)
@@ -69,10 +70,10 @@ void kz_opening_describe(const struct kz_view *view, uint64_t application, uint3
     if (strcmp(problem->word, "not_yet") == 0) problem->at = local.next_morning;
     if (strcmp(problem->word, "no_access") != 0) return;
     while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
-        bool is_its = places.kindergarten == kindergarten && places.bulletin != 0 &&
-                      places.birth_year == applied.queue.birth_year &&
-                      places.kind == applied.queue.kind;
-        if (is_its && find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
+        bool is_match = places.kindergarten == kindergarten && places.bulletin != 0 &&
+                        places.birth_year == applied.queue.birth_year &&
+                        places.kind == applied.queue.kind;
+        if (is_match && find_bulletin(view->machine, applied.queue, places.bulletin, &bulletin) &&
             bulletin.in_priority)
             problem->at = kz_local_time(&local, bulletin.last_day + 1, local.policy.morning);
     }

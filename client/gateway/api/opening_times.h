@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which places can be taken now, and when the others can. Pure. */
+/* Determines when free places open for claims. These functions only read the state, and perform no
+ * I/O. */
 #ifndef KZ_API_OPENING_TIMES_H
 #define KZ_API_OPENING_TIMES_H
 
 #include "client/gateway/api/call.h"
 
-/* Returns: whether APPLICATION could have a place of KINDERGARTEN only after the next morning: its
- * free places are in the evening's list alone. */
+/* Returns true if APPLICATION must wait until the next morning to claim a place at KINDERGARTEN,
+ * because the only free places there were published in the evening and are not open yet. */
 bool kz_opening_is_awaited(const struct kz_view *view, uint64_t application, uint32_t kindergarten);
 
-/* Returns: whether the hour has come and the leader has yet to write a morning or its calls. */
+/* Returns true if the morning hour has come, but the leader has not yet appended the `morning`
+ * entry or all of its `grant` entries. */
 bool kz_opening_is_due(const struct kz_view *view);
 
-/* Adds to PROBLEM when the place can be taken, if its word is `not_yet` or `no_access`. */
+/* If PROBLEM's error code is `not_yet` or `no_access`, adds the time from which APPLICATION can
+ * claim the place at KINDERGARTEN. */
 void kz_opening_describe(const struct kz_view *view, uint64_t application, uint32_t kindergarten,
                          struct kz_problem *problem);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The steps of a queue are taken again, and each child's set is a Fenwick tree over all children in
- * the order of their dates: so how many stand before one of them is a sum of log n numbers. */
+/* Computes past positions by replaying a queue's steps. Each set of waiting children (a category,
+ * or those who are owed a place) has a Fenwick tree over all children, ordered by date of
+ * application. A child's rank in its set is therefore a sum of log n numbers. */
 #include "client/gateway/api/past_positions.h"
 
 #include "statemachine/base/allocator.h"
@@ -11,20 +12,22 @@
 #include <string.h>
 
 #define BUCKETS 1024
-#define UNKNOWN UINT32_MAX /* as a position: it has come from another queue since */
+
+/* The past position of a child that has since moved here from another queue. */
+#define UNKNOWN UINT32_MAX
 
 struct child {
     int64_t applied_at;
     uint32_t application;
-    uint32_t set; /* where it waits after the last step that was taken */
+    uint32_t set; /* The waiting set that the child is in after the last replayed step. */
     struct kz_past_position past;
 };
 
 struct queue {
     struct kz_queue_id id;
-    int32_t today;          /* when it was worked out */
-    uint64_t last;          /* the last entry that was known then */
-    struct child *children; /* in the order of their dates */
+    int32_t today;          /* The date on which the positions were computed. */
+    uint64_t last;          /* The index of the last applied entry at that time. */
+    struct child *children; /* The children, sorted by date of application. */
     uint32_t count;
     struct queue *next;
 };
@@ -38,20 +41,20 @@ struct kz_past_positions *kz_past_positions_create(void)
     return kz_allocator_system.allocate(NULL, sizeof(struct kz_past_positions));
 }
 
-void kz_past_positions_destroy(struct kz_past_positions *pasts)
+void kz_past_positions_destroy(struct kz_past_positions *cache)
 {
     for (size_t i = 0; i < BUCKETS; i++) {
-        while (pasts->buckets[i] != NULL) {
-            struct queue *queue = pasts->buckets[i];
-            pasts->buckets[i] = queue->next;
+        while (cache->buckets[i] != NULL) {
+            struct queue *queue = cache->buckets[i];
+            cache->buckets[i] = queue->next;
             free(queue->children);
             free(queue);
         }
     }
-    free(pasts);
+    free(cache);
 }
 
-/* ---- All children of a queue ---- */
+/* ---- Collecting the children of a queue ---- */
 
 static int compare(const void *a, const void *b)
 {
@@ -67,7 +70,7 @@ static struct child *find_child(const struct queue *queue, int64_t applied_at, u
     return bsearch(&key, queue->children, queue->count, sizeof key, compare);
 }
 
-static bool is_coming(const struct kz_step *step)
+static bool is_arrival(const struct kz_step *step)
 {
     return step->application != 0 && step->state_before == KZ_NOT_HERE;
 }
@@ -79,26 +82,26 @@ static void collect(struct queue *queue, const struct kz_step *steps, uint32_t c
     uint32_t found = 0;
 
     for (uint32_t i = 0; i < count; i++) {
-        if (!is_coming(&steps[i])) continue;
+        if (!is_arrival(&steps[i])) continue;
         children[found++] = (struct child){.applied_at = steps[i].applied_at,
                                            .application = steps[i].application,
                                            .set = KZ_NOT_WAITING};
     }
     qsort(children, found, sizeof *children, compare);
     queue->count = 0;
-    for (uint32_t i = 0; i < found; i++) /* who came twice is there once */
+    for (uint32_t i = 0; i < found; i++) /* Remove duplicates: a child may join twice. */
         if (i == 0 || compare(&children[i - 1], &children[i]) != 0)
             children[queue->count++] = children[i];
     free(queue->children);
     queue->children = children;
 }
 
-/* ---- Where they stood ---- */
+/* ---- Replaying the steps ---- */
 
 struct walk {
     struct queue *queue;
     struct kz_calling calling;
-    uint32_t (*sums)[KZ_WAITING_SETS]; /* Fenwick trees, from 1 */
+    uint32_t (*sums)[KZ_WAITING_SETS]; /* One Fenwick tree per set, indexed from 1. */
 };
 
 static void count_child(struct walk *walk, const struct child *child, uint32_t by)
@@ -110,7 +113,7 @@ static void count_child(struct walk *walk, const struct child *child, uint32_t b
         walk->sums[i][child->set] += by;
 }
 
-static struct child *take(struct walk *walk, const struct kz_step *step)
+static struct child *apply_step(struct walk *walk, const struct kz_step *step)
 {
     walk->calling.cycle = step->cycle;
     walk->calling.first_priority = step->first_priority;
@@ -118,13 +121,13 @@ static struct child *take(struct walk *walk, const struct kz_step *step)
     if (step->application == 0) return NULL;
     struct child *child = find_child(walk->queue, step->applied_at, step->application);
     KZ_ASSERT(child != NULL);
-    count_child(walk, child, UINT32_MAX); /* one less */
+    count_child(walk, child, UINT32_MAX); /* This wraps around and subtracts 1. */
     child->set = step->set_after;
     count_child(walk, child, 1);
     return child;
 }
 
-static void note(const struct walk *walk, struct child *child, int32_t date)
+static void record_position(const struct walk *walk, struct child *child, int32_t date)
 {
     uint32_t rank = 0;
 
@@ -141,7 +144,7 @@ static int32_t date_of(const struct kz_step *step)
     return kz_date_at(step->time, step->utc_offset_minutes, &minutes);
 }
 
-static void work_out(struct queue *queue, const struct kz_step *steps, uint32_t count)
+static void compute_positions(struct queue *queue, const struct kz_step *steps, uint32_t count)
 {
     int32_t then = queue->today - KZ_PAST_DAYS;
     struct walk walk = {.queue = queue};
@@ -150,25 +153,25 @@ static void work_out(struct queue *queue, const struct kz_step *steps, uint32_t 
     collect(queue, steps, count);
     walk.sums = kz_allocator_system.allocate(NULL, (queue->count + 1) * sizeof *walk.sums);
     for (; i < count && date_of(&steps[i]) < then; i++)
-        (void)take(&walk, &steps[i]);
-    for (uint32_t place = 0; place < queue->count; place++)
-        note(&walk, &queue->children[place], then);
+        (void)apply_step(&walk, &steps[i]);
+    for (uint32_t slot = 0; slot < queue->count; slot++)
+        record_position(&walk, &queue->children[slot], then);
     for (; i < count; i++) {
-        struct child *child = take(&walk, &steps[i]);
-        if (!is_coming(&steps[i])) continue;
-        note(&walk, child, date_of(&steps[i]));
+        struct child *child = apply_step(&walk, &steps[i]);
+        if (!is_arrival(&steps[i])) continue;
+        record_position(&walk, child, date_of(&steps[i]));
         if (steps[i].type != KZ_APPLICATION) child->past.position = UNKNOWN;
     }
     free(walk.sums);
 }
 
-/* ---- Questions ---- */
+/* ---- Lookups ---- */
 
-/* Finds the queue ID, or adds it. */
-static struct queue *find_queue(struct kz_past_positions *pasts, struct kz_queue_id id)
+/* Returns the cached data of queue ID, which is created empty if it does not exist. */
+static struct queue *find_queue(struct kz_past_positions *cache, struct kz_queue_id id)
 {
     uint32_t bucket = (id.territory * 64 + id.birth_year * 2U + id.kind) % BUCKETS;
-    struct queue *queue = pasts->buckets[bucket];
+    struct queue *queue = cache->buckets[bucket];
 
     while (queue != NULL && (queue->id.territory != id.territory ||
                              queue->id.birth_year != id.birth_year || queue->id.kind != id.kind))
@@ -176,26 +179,26 @@ static struct queue *find_queue(struct kz_past_positions *pasts, struct kz_queue
     if (queue != NULL) return queue;
     queue = kz_allocator_system.allocate(NULL, sizeof *queue);
     queue->id = id;
-    queue->next = pasts->buckets[bucket];
-    pasts->buckets[bucket] = queue;
+    queue->next = cache->buckets[bucket];
+    cache->buckets[bucket] = queue;
     return queue;
 }
 
-bool kz_past_positions_find(struct kz_past_positions *pasts, struct kz_mirror *follower,
+bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
                             const struct kz_application_view *application, int32_t today,
                             struct kz_past_position *out_past)
 {
-    struct queue *queue = find_queue(pasts, application->queue);
+    struct queue *queue = find_queue(cache, application->queue);
 
     if (queue->today != today) {
         const struct kz_step *steps = NULL;
         uint32_t count = 0;
-        (void)kz_mirror_steps(follower, application->queue, &steps, &count);
+        (void)kz_mirror_steps(mirror, application->queue, &steps, &count);
         queue->today = today;
-        queue->last = kz_mirror_applied(follower);
-        work_out(queue, steps, count);
+        queue->last = kz_mirror_applied(mirror);
+        compute_positions(queue, steps, count);
     }
-    if (application->number > queue->last) { /* it has joined today */
+    if (application->number > queue->last) { /* The application was created today. */
         *out_past = (struct kz_past_position){.date = today};
         return true;
     }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where children stood 30 days ago. That does not change until midnight, so the first question of a
- * day about a queue works it out for all who wait there. */
+/* A cache of the positions that applications had 30 days ago. These do not change until midnight,
+ * so the day's first request about a queue computes them for the whole queue. */
 #ifndef KZ_API_PAST_POSITIONS_H
 #define KZ_API_PAST_POSITIONS_H
 
@@ -12,12 +12,12 @@
 struct kz_past_positions;
 
 struct kz_past_positions *kz_past_positions_create(void);
-void kz_past_positions_destroy(struct kz_past_positions *pasts);
+void kz_past_positions_destroy(struct kz_past_positions *cache);
 
-/* Finds where APPLICATION stood. O(log n), and once a day O(n log n): some 20 ms for a hundred
- * thousand children. Returns: false if it has come from another queue since, so that only its own
- * story tells. */
-bool kz_past_positions_find(struct kz_past_positions *pasts, struct kz_mirror *follower,
+/* Finds the position that APPLICATION had 30 days before TODAY. Returns false if it has moved here
+ * from another queue since then; the caller must then replay the application's own history. Costs
+ * O(log n), and once per day O(n log n), which is about 20 ms for 100,000 children. */
+bool kz_past_positions_find(struct kz_past_positions *cache, struct kz_mirror *mirror,
                             const struct kz_application_view *application, int32_t today,
                             struct kz_past_position *out_past);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Rate limit counters, in hash tables of a fixed size. Each limit has its own table. When two
+ * subjects collide in a slot, the newer one replaces the older one and starts from zero. */
 #include "client/gateway/api/rate_limit.h"
 
 #include "statemachine/base/allocator.h"
@@ -9,17 +11,17 @@
 #include <string.h>
 #include <sys/random.h>
 
-#define PLACES    65536 /* for each limit; whoever comes to a taken place begins anew there */
+#define SLOTS     65536 /* The number of counters for each limit. */
 #define MINUTE_MS 60000u
 #define HOUR_MS   (60 * MINUTE_MS)
 #define DAY_MS    (24 * HOUR_MS)
 
-struct bound {
+struct quota {
     uint32_t count;
     uint32_t window_ms;
 };
 
-static const struct bound usual[KZ_LIMIT_END] = {
+static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_APPLICATIONS_OF_CHILD] = {5, DAY_MS},
     [KZ_LIMIT_APPLICATIONS_OF_ADDRESS] = {1000, HOUR_MS},
     [KZ_LIMIT_CLAIMS] = {20, MINUTE_MS},
@@ -29,23 +31,24 @@ static const struct bound usual[KZ_LIMIT_END] = {
 };
 
 struct counter {
-    uint64_t who; /* a hash */
+    uint64_t who; /* The hash of the subject. */
     uint64_t since_ms;
     uint32_t count;
 };
 
 struct kz_rate_limit {
     uint64_t seed;
-    struct bound bounds[KZ_LIMIT_END];
-    struct counter counters[KZ_LIMIT_END][PLACES];
+    struct quota bounds[KZ_LIMIT_END];
+    struct counter counters[KZ_LIMIT_END][SLOTS];
 };
 
 struct kz_rate_limit *kz_rate_limit_create(void)
 {
     struct kz_rate_limit *limits = kz_allocator_system.allocate(NULL, sizeof *limits);
     ssize_t size = getrandom(&limits->seed, sizeof limits->seed, 0);
-    KZ_ASSERT(size == sizeof limits->seed); /* so little comes in one piece (getrandom(2)) */
-    memcpy(limits->bounds, usual, sizeof usual);
+    /* A read this small is never short; see getrandom(2). */
+    KZ_ASSERT(size == sizeof limits->seed);
+    memcpy(limits->bounds, defaults, sizeof defaults);
     return limits;
 }
 
@@ -64,55 +67,56 @@ uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit li
     return limits->bounds[limit].count;
 }
 
-/* Returns: what was counted for WHO; zero when that is over or nothing was. */
+/* Returns the counter of the subject with HASH. If the subject has no counter or its window has
+ * ended, returns a new counter with a count of 0. */
 static struct counter read_counter(const struct kz_rate_limit *limits, enum kz_limit limit,
-                                   uint64_t who, uint64_t now_ms)
+                                   uint64_t hash, uint64_t now_ms)
 {
-    const struct counter *counter = &limits->counters[limit][who % PLACES];
-    bool is_fresh = counter->who == who && counter->count > 0 &&
+    const struct counter *counter = &limits->counters[limit][hash % SLOTS];
+    bool is_fresh = counter->who == hash && counter->count > 0 &&
                     now_ms - counter->since_ms < limits->bounds[limit].window_ms;
 
-    return is_fresh ? *counter : (struct counter){.who = who, .since_ms = now_ms};
+    return is_fresh ? *counter : (struct counter){.who = hash, .since_ms = now_ms};
 }
 
-void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                          size_t size, uint64_t now_ms)
 {
-    uint64_t hash = kz_hash64(who, size, limits->seed);
+    uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
     counter.count++;
-    limits->counters[limit][hash % PLACES] = counter;
+    limits->counters[limit][hash % SLOTS] = counter;
 }
 
-uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms)
 {
-    uint64_t hash = kz_hash64(who, size, limits->seed);
+    uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
     if (counter.count + times > limits->bounds[limit].count)
         return limits->bounds[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
     counter.count += times;
-    limits->counters[limit][hash % PLACES] = counter;
+    limits->counters[limit][hash % SLOTS] = counter;
     return 0;
 }
 
-void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                            size_t size, uint64_t now_ms)
 {
-    uint64_t hash = kz_hash64(who, size, limits->seed);
+    uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
     if (counter.count == 0) return;
     counter.count--;
-    limits->counters[limit][hash % PLACES] = counter;
+    limits->counters[limit][hash % SLOTS] = counter;
 }
 
 uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,
-                               const void *who, size_t size, uint64_t now_ms)
+                               const void *subject, size_t size, uint64_t now_ms)
 {
-    uint64_t hash = kz_hash64(who, size, limits->seed);
+    uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
     if (counter.count < limits->bounds[limit].count) return 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How often somebody did something in a while: an address, a child, a code, a device. */
+/* Rate limits with fixed time windows. Each limit is counted separately for each subject, such as a
+ * client address, a child, an application or a staff device. */
 #ifndef KZ_API_RATE_LIMIT_H
 #define KZ_API_RATE_LIMIT_H
 
@@ -10,10 +11,10 @@
 enum kz_limit {
     KZ_LIMIT_APPLICATIONS_OF_CHILD,
     KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
-    KZ_LIMIT_CLAIMS,     /* of an application */
-    KZ_LIMIT_MISSES,     /* identity numbers that were another child's, by a code or a device */
-    KZ_LIMIT_PSEUDONYMS, /* told to an administrator or a partner */
-    KZ_LIMIT_QUESTIONS, /* whether an address is really somebody's: to it, and for an application */
+    KZ_LIMIT_CLAIMS,     /* Refused claims, per application. */
+    KZ_LIMIT_MISSES,     /* Identity numbers that did not match, per family code or staff device. */
+    KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
+    KZ_LIMIT_QUESTIONS,  /* Confirmation messages, per notification address and per application. */
     KZ_LIMIT_END,
 };
 
@@ -22,28 +23,28 @@ struct kz_rate_limit;
 struct kz_rate_limit *kz_rate_limit_create(void);
 void kz_rate_limit_destroy(struct kz_rate_limit *limits);
 
-/* Allows COUNT times instead of the usual number. */
+/* Replaces the default maximum of LIMIT with COUNT per window. */
 void kz_rate_limit_allow(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count);
 
-/* Returns: how many times are allowed. */
+/* Returns the maximum number of uses per window. */
 uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit limit);
 
-/* Counts one more time for the SIZE bytes at WHO. Only what was really answered is counted, so that
- * nobody is kept out because he had to send a request again. */
-void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+/* Counts one use for the subject, which is identified by the SIZE bytes at SUBJECT. Count only
+ * requests that were actually processed, so that retries do not lock a client out. */
+void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                          size_t size, uint64_t now_ms);
 
-/* Counts TIMES more times at once, if so many are still allowed. Returns: 0, or how long WHO has to
- * wait until all are allowed again; nothing was counted then. */
-uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+/* Counts TIMES uses at once and returns 0, if the limit allows that many. Otherwise counts nothing,
+ * and returns the milliseconds until SUBJECT's window ends. */
+uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                             size_t size, uint32_t times, uint64_t now_ms);
 
-/* Takes back what was counted once. */
-void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *who,
+/* Refunds one use that was counted for SUBJECT. */
+void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                            size_t size, uint64_t now_ms);
 
-/* Returns: how long WHO has to wait until one more time is allowed; 0 when it is. */
+/* Returns the milliseconds that SUBJECT must wait before its next use, or 0 if it need not wait. */
 uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,
-                               const void *who, size_t size, uint64_t now_ms);
+                               const void *subject, size_t size, uint64_t now_ms);
 
 #endif

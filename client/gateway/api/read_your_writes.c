@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Waits for entries in the mirror. Each wait has its own timer. */
 #include "client/gateway/api/read_your_writes.h"
 
 #include "client/gateway/api/cluster_clock.h"
@@ -7,16 +8,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WAIT_MS 10000 /* usually it is some milliseconds */
-#define ASK_MS  200   /* after so long the cluster is asked where its ledger ends */
+#define WAIT_MS  10000 /* The timeout. A typical wait takes a few milliseconds. */
+#define QUERY_MS 200   /* The delay before querying the cluster for its last index. */
 
 struct awaited {
     uv_timer_t timer;
     struct kz_gateway *gateway;
     uint64_t index;
-    uint8_t request[KZ_ID_SIZE]; /* of the entry; zero: any will do */
-    bool has_asked;              /* the cluster */
-    void (*done)(void *data, bool is_there);
+    /* The request id that the entry must have, or all zeros to accept any entry. */
+    uint8_t request[KZ_ID_SIZE];
+    bool has_asked; /* True if a status query was sent to the cluster. */
+    void (*done)(void *data, bool is_applied);
     void *data;
 };
 
@@ -25,18 +27,18 @@ static void on_closed(uv_handle_t *timer)
     free(timer->data);
 }
 
-static void end(struct awaited *awaited, bool is_there)
+static void finish(struct awaited *awaited, bool is_applied)
 {
-    void (*done)(void *data, bool is_there) = awaited->done;
+    void (*done)(void *data, bool is_applied) = awaited->done;
     void *data = awaited->data;
 
     if (awaited->has_asked) kezek_client_cancel(kezek_uv_client(awaited->gateway->kezek), awaited);
     uv_close((uv_handle_t *)&awaited->timer, on_closed);
-    done(data, is_there);
+    done(data, is_applied);
 }
 
-/* Returns: whether the copy has the entry, and not another one there. */
-static bool is_right(const struct awaited *awaited)
+/* Returns true if the mirror's entry at the awaited index has the expected request id. */
+static bool is_expected_entry(const struct awaited *awaited)
 {
     const struct kz_gateway *gateway = awaited->gateway;
     const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
@@ -52,18 +54,18 @@ static bool is_right(const struct awaited *awaited)
 static void on_applied(void *data)
 {
     struct awaited *awaited = data;
-    end(awaited, is_right(awaited));
+    finish(awaited, is_expected_entry(awaited));
 }
 
-static void on_late(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     struct awaited *awaited = timer->data;
     kz_mirror_cancel(awaited->gateway->follower, awaited);
-    end(awaited, false);
+    finish(awaited, false);
 }
 
 static struct awaited *begin(struct kz_gateway *gateway, uint64_t index,
-                             void (*done)(void *data, bool is_there), void *data)
+                             void (*done)(void *data, bool is_applied), void *data)
 {
     struct awaited *awaited = kz_allocator_system.allocate(NULL, sizeof *awaited);
     (void)uv_timer_init(gateway->loop, &awaited->timer);
@@ -72,12 +74,12 @@ static struct awaited *begin(struct kz_gateway *gateway, uint64_t index,
     awaited->index = index;
     awaited->done = done;
     awaited->data = data;
-    (void)uv_timer_start(&awaited->timer, on_late, WAIT_MS, 0);
+    (void)uv_timer_start(&awaited->timer, on_timeout, WAIT_MS, 0);
     return awaited;
 }
 
 void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
-                    void (*done)(void *data, bool is_there), void *data)
+                    void (*done)(void *data, bool is_applied), void *data)
 {
     if (index <= kz_mirror_applied(gateway->follower)) {
         done(data, true);
@@ -87,14 +89,14 @@ void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
 }
 
 void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *outcome,
-                      void (*done)(void *data, bool is_there), void *data)
+                      void (*done)(void *data, bool is_applied), void *data)
 {
     struct awaited *awaited = begin(gateway, outcome->index, done, data);
     memcpy(awaited->request, outcome->request, sizeof awaited->request);
     kz_mirror_wait(gateway->follower, outcome->index, on_applied, awaited);
 }
 
-/* ---- What a client has seen ---- */
+/* ---- Entries that a client has seen ---- */
 
 static void on_status(void *data, const struct kezek_answer *answer)
 {
@@ -106,26 +108,27 @@ static void on_status(void *data, const struct kezek_answer *answer)
     kz_mirror_wait(awaited->gateway->follower, awaited->index, on_applied, awaited);
 }
 
-/* Another gateway was quicker than this one, or the ledger is another one. */
-static void on_time_to_ask(uv_timer_t *timer)
+/* The entry has not arrived yet. Either the client saw it at a faster gateway, or it saw a
+ * different ledger. The cluster's last index distinguishes the two cases. */
+static void on_query_due(uv_timer_t *timer)
 {
-    static const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS};
+    static const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};
     struct awaited *awaited = timer->data;
 
     awaited->has_asked = true;
-    (void)uv_timer_start(timer, on_late, WAIT_MS - ASK_MS, 0);
-    (void)kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &question, on_status, awaited,
+    (void)uv_timer_start(timer, on_timeout, WAIT_MS - QUERY_MS, 0);
+    (void)kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &query, on_status, awaited,
                            NULL);
 }
 
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
-                   void (*done)(void *data, bool is_there), void *data)
+                   void (*done)(void *data, bool is_applied), void *data)
 {
     if (index <= kz_mirror_applied(gateway->follower)) {
         done(data, true);
         return;
     }
     struct awaited *awaited = begin(gateway, index, done, data);
-    (void)uv_timer_start(&awaited->timer, on_time_to_ask, ASK_MS, 0);
+    (void)uv_timer_start(&awaited->timer, on_query_due, QUERY_MS, 0);
     kz_mirror_wait(gateway->follower, index, on_applied, awaited);
 }

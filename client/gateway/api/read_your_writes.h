@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Waits until an entry is in the gateway's own copy, and not for ever. */
+/* Read-your-writes consistency. These functions wait, with a timeout, until the gateway's mirror
+ * has applied an entry. */
 #ifndef KZ_API_READ_YOUR_WRITES_H
 #define KZ_API_READ_YOUR_WRITES_H
 
 #include "client/gateway/api/gateway.h"
 
-/* Calls DONE once with DATA: with true as soon as the entry INDEX is applied, at once if it is
- * already; with false when that takes too long. */
+/* Calls DONE once with DATA. IS_APPLIED is true if entry INDEX was applied, and false if the wait
+ * timed out. If the entry is already applied, DONE is called before this function returns. */
 void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
-                    void (*done)(void *data, bool is_there), void *data);
+                    void (*done)(void *data, bool is_applied), void *data);
 
-/* The same for the entry that the cluster has just written, as OUTCOME says. The copy may be of
- * another ledger, which the nodes had before they were put back from a backup. Then it may have
- * somebody else's entry there, and DONE is called with false. */
+/* Like kz_await_entry(), for the entry that the cluster has just acknowledged in OUTCOME. If the
+ * cluster was restored from a backup, the mirror may hold a different entry at that index. In that
+ * case DONE is called with false. */
 void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *outcome,
-                      void (*done)(void *data, bool is_there), void *data);
+                      void (*done)(void *data, bool is_applied), void *data);
 
-/* The same for the entry INDEX that a client says it has seen. If the cluster's ledger ends before
- * that, the client has seen another one, and all that there is will do. */
+/* Like kz_await_entry(), for an INDEX that a client says it has seen. If the cluster's ledger ends
+ * before INDEX, the client has seen a different ledger, and the function waits only for the
+ * cluster's last entry. */
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
-                   void (*done)(void *data, bool is_there), void *data);
+                   void (*done)(void *data, bool is_applied), void *data);
 
 #endif

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A ring buffer of entry summaries, which falls back to the ledger on disk for older entries. */
 #include "client/gateway/api/recent_entries.h"
 
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
 
-#define PLACES    16384
-#define READ_SIZE 65536 /* of records, in one piece */
+#define SLOTS     16384
+#define READ_SIZE 65536 /* The most bytes of records in one read. */
 
 struct kz_recent {
-    struct kz_told places[PLACES]; /* an entry's is its index modulo PLACES */
+    struct kz_told places[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
 };
 
 struct kz_recent *kz_recent_create(void)
@@ -22,15 +23,15 @@ void kz_recent_destroy(struct kz_recent *recent)
     free(recent);
 }
 
-/* Returns: the application that ENTRY is about; 0 for none. That a family got a new code is nobody
- * else's business. */
+/* Returns the application that ENTRY concerns, or 0 if there is none. It also returns 0 for a
+ * `secret` entry, so that the public does not learn which family got a new code. */
 static uint64_t application_of(const struct kz_entry *entry, uint64_t index)
 {
     if (entry->type == KZ_APPLICATION) return index;
     return entry->type == KZ_SECRET ? 0 : kz_record_application(entry);
 }
 
-/* Returns: the territory that ENTRY names; 0 for none. */
+/* Returns the territory that ENTRY names, or 0 if it names none. */
 static uint32_t territory_of(const struct kz_entry *entry)
 {
     switch (entry->type) {
@@ -44,11 +45,11 @@ static uint32_t territory_of(const struct kz_entry *entry)
     }
 }
 
-static struct kz_told tell(const struct kz_machine *machine, uint64_t index,
-                           const struct kz_entry *entry, uint8_t result)
+static struct kz_told summarize(const struct kz_machine *machine, uint64_t index,
+                                const struct kz_entry *entry, uint8_t result)
 {
     struct kz_application_view application;
-    struct kz_told told = {
+    struct kz_told summary = {
         .index = index,
         .time = entry->time,
         .application = application_of(entry, index),
@@ -57,49 +58,50 @@ static struct kz_told tell(const struct kz_machine *machine, uint64_t index,
         .result = result,
     };
 
-    if (told.application == 0) return told;
-    if (kz_machine_application(machine, told.application, &application)) {
-        told.queue = application.queue;
+    if (summary.application == 0) return summary;
+    if (kz_machine_application(machine, summary.application, &application)) {
+        summary.queue = application.queue;
     } else {
-        told.application = 0; /* it was refused */
+        summary.application = 0; /* The entry was refused, so no such application exists. */
     }
-    return told;
+    return summary;
 }
 
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_mirror_entry *entry)
 {
-    recent->places[entry->index % PLACES] =
-        tell(machine, entry->index, entry->entry, (uint8_t)entry->result);
+    recent->places[entry->index % SLOTS] =
+        summarize(machine, entry->index, entry->entry, (uint8_t)entry->result);
 }
 
-/* Reads entries that are not in memory. A listener that was away asks for them, so they are few. */
-static uint32_t read_stored(struct kz_mirror *follower, uint64_t first, struct kz_told *out,
+/* Reads summaries from the ledger on disk. This is rare, because only a client that was
+ * disconnected needs entries that are no longer in memory. */
+static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_told *out,
                             uint32_t capacity)
 {
-    struct kz_log *log = kz_mirror_log(follower);
-    const struct kz_machine *machine = kz_mirror_machine(follower);
+    struct kz_log *log = kz_mirror_log(mirror);
+    const struct kz_machine *machine = kz_mirror_machine(mirror);
     struct kz_batch *batch = NULL;
     struct kz_error error;
-    uint64_t stored = kz_mirror_stored(follower);
+    uint64_t stored = kz_mirror_stored(mirror);
 
     if (first > stored) return 0;
     if (capacity > stored - first + 1) capacity = (uint32_t)(stored - first + 1);
     if (kz_log_read(log, first, capacity, READ_SIZE, &batch, &error) != KZ_OK) {
-        kz_mirror_note_disk_error(follower, &error);
+        kz_mirror_note_disk_error(mirror, &error);
         return 0;
     }
     uint8_t *results = kz_allocator_system.allocate(NULL, batch->count);
     uint32_t count = 0;
     if (kz_log_read_results(log, first, batch->count, results, &error) != KZ_OK) {
-        kz_mirror_note_disk_error(follower, &error);
+        kz_mirror_note_disk_error(mirror, &error);
     } else {
         for (; count < batch->count; count++) {
             struct kz_entry entry;
             uint32_t size = 0;
             const uint8_t *record = kz_batch_record(batch, count, &size);
             if (kz_record_decode(record, size, &entry) != KZ_OK) break;
-            out[count] = tell(machine, first + count, &entry, results[count]);
+            out[count] = summarize(machine, first + count, &entry, results[count]);
         }
     }
     free(results);
@@ -107,16 +109,16 @@ static uint32_t read_stored(struct kz_mirror *follower, uint64_t first, struct k
     return count;
 }
 
-uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *follower, uint64_t first,
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *mirror, uint64_t first,
                         struct kz_told *out, uint32_t capacity)
 {
     uint32_t count = 0;
 
     while (count < capacity) {
-        const struct kz_told *told = &recent->places[(first + count) % PLACES];
-        if (told->index != first + count) break;
-        out[count++] = *told;
+        const struct kz_told *summary = &recent->places[(first + count) % SLOTS];
+        if (summary->index != first + count) break;
+        out[count++] = *summary;
     }
-    if (count > 0 || first > kz_mirror_applied(follower)) return count;
-    return read_stored(follower, first, out, capacity);
+    if (count > 0 || first > kz_mirror_applied(mirror)) return count;
+    return read_stored(mirror, first, out, capacity);
 }

@@ -1,17 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Entries as listeners are told of them: the last ones from memory, older ones from the gateway's
- * copy of the ledger. */
+/* Summaries of entries for event streams. The most recent ones are kept in memory, and older ones
+ * are read from the mirror's ledger. */
 #ifndef KZ_API_RECENT_ENTRIES_H
 #define KZ_API_RECENT_ENTRIES_H
 
 #include "client/replay/mirror/mirror.h"
 
-/* What is told of an entry: of a claim no kindergarten. */
+/* The public summary of an entry. It deliberately omits the kindergarten of a claim. */
 struct kz_told {
     uint64_t index;
     int64_t time;
-    uint64_t application;     /* 0: none */
-    struct kz_queue_id queue; /* territory 0: none; birth_year 0: the territory alone */
+    uint64_t application; /* The application that the entry concerns, or 0 if there is none. */
+    /* The queue that the entry concerns. Its `birth_year` is 0 if the entry concerns a whole
+     * territory, and its `territory` is 0 if it concerns none. */
+    struct kz_queue_id queue;
     uint8_t type;
     uint8_t result;
 };
@@ -24,9 +26,10 @@ void kz_recent_destroy(struct kz_recent *recent);
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_mirror_entry *entry);
 
-/* Writes up to CAPACITY entries from FIRST on. Returns: how many; 0 when they are not there yet, or
- * cannot be read, which is logged. */
-uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *follower, uint64_t first,
+/* Writes the summaries of up to CAPACITY entries to OUT, starting at index FIRST, and returns their
+ * number. Returns 0 if entry FIRST is not available yet or cannot be read. A read error is
+ * logged. */
+uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *mirror, uint64_t first,
                         struct kz_told *out, uint32_t capacity);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the responses to API calls: JSON bodies, downloads, cached bodies and error responses.
+ * call.h declares these functions. */
 #include "client/gateway/api/call.h"
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/response_cache.h"
@@ -37,20 +39,20 @@ bool kz_call_is_informed(const struct kz_call *call)
     return gateway->has_begun && kz_mirror_apart(gateway->follower, NULL) == KZ_OK;
 }
 
-void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *answer)
+void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *response)
 {
     struct kz_exchange *exchange = call->exchange;
 
     json_decref(call->body);
     free(call);
-    kz_exchange_answer(exchange, answer);
+    kz_exchange_answer(exchange, response);
 }
 
 static void reply_json(struct kz_call *call, unsigned status, const char *type, const char *headers,
                        json_t *json)
 {
     char *text = json_dumps(json, JSON_COMPACT);
-    const struct kz_http_answer answer = {
+    const struct kz_http_answer response = {
         .status = status,
         .type = type,
         .headers = headers,
@@ -58,12 +60,12 @@ static void reply_json(struct kz_call *call, unsigned status, const char *type, 
         .size = text == NULL ? 0 : strlen(text),
     };
     json_decref(json);
-    kz_reply_bytes(call, &answer);
+    kz_reply_bytes(call, &response);
     free(text);
 }
 
-/* Writes the headers of what is not for everybody. */
-static void write_own_headers(const struct kz_call *call, char out[static HEADERS_SIZE])
+/* Writes the headers of a private response, which must not be cached. */
+static void write_private_headers(const struct kz_call *call, char out[static HEADERS_SIZE])
 {
     (void)snprintf(out, HEADERS_SIZE, "Cache-Control: no-store\r\nKezek-Index: %" PRIu64 "\r\n",
                    kz_mirror_applied(call->gateway->follower));
@@ -74,10 +76,10 @@ void kz_reply(struct kz_call *call, unsigned status, json_t *json)
     char headers[HEADERS_SIZE];
 
     if (json == NULL) {
-        kz_reply_word(call, "not_found", "there is nothing with this number");
+        kz_reply_word(call, "not_found", "no resource has this number");
         return;
     }
-    write_own_headers(call, headers);
+    write_private_headers(call, headers);
     reply_json(call, status, "application/json", headers, json);
 }
 
@@ -93,7 +95,7 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
                                             .body = text});
         return;
     }
-    write_own_headers(call, headers);
+    write_private_headers(call, headers);
     kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
                                                   .type = "application/json",
                                                   .headers = headers,
@@ -106,7 +108,7 @@ void kz_reply_file(struct kz_call *call, const char *type, const char *name, cha
 {
     char headers[HEADERS_SIZE];
 
-    write_own_headers(call, headers);
+    write_private_headers(call, headers);
     size_t used = strlen(headers);
     (void)snprintf(headers + used, sizeof headers - used,
                    "Content-Disposition: attachment; filename=\"%s\"\r\n", name);
@@ -120,7 +122,7 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
 {
     char headers[HEADERS_SIZE];
     char tag[24];
-    const char *known = kz_http_request_header(call->request, "If-None-Match");
+    const char *client_tags = kz_http_request_header(call->request, "If-None-Match");
 
     (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"", cached->hash);
     (void)snprintf(
@@ -128,15 +130,16 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
         "Cache-Control: max-age=1\r\nETag: %s\r\nVary: Accept-Language, Authorization\r\n"
         "Kezek-Index: %" PRIu64 "\r\n",
         tag, cached->index);
-    bool is_known = known != NULL && strstr(known, tag) != NULL; /* a proxy adds W/ */
-    const struct kz_http_answer answer = {
-        .status = is_known ? 304 : 200,
+    /* A proxy may prefix the tag with W/. */
+    bool is_unmodified = client_tags != NULL && strstr(client_tags, tag) != NULL;
+    const struct kz_http_answer response = {
+        .status = is_unmodified ? 304 : 200,
         .type = "application/json",
         .headers = headers,
         .body = cached->body,
-        .size = is_known ? 0 : cached->size,
+        .size = is_unmodified ? 0 : cached->size,
     };
-    kz_reply_bytes(call, &answer);
+    kz_reply_bytes(call, &response);
 }
 
 void kz_reply_public(struct kz_call *call, json_t *json)
@@ -144,7 +147,7 @@ void kz_reply_public(struct kz_call *call, json_t *json)
     struct kz_gateway *gateway = call->gateway;
 
     if (json == NULL) {
-        kz_reply_word(call, "not_found", "there is nothing with this number");
+        kz_reply_word(call, "not_found", "no resource has this number");
         return;
     }
     char *text = json_dumps(json, JSON_COMPACT);
@@ -156,12 +159,12 @@ void kz_reply_public(struct kz_call *call, json_t *json)
     kz_reply_cached(call, cached);
 }
 
-/* ---- Problems ---- */
+/* ---- Error responses ---- */
 
-static unsigned status_of(const char *word)
+static unsigned status_of(const char *code)
 {
     static const struct {
-        const char *word;
+        const char *code;
         unsigned status;
     } table[] = {
         {"invalid", 400},  {"unauthorized", 401}, {"not_allowed", 403}, {"not_found", 404},
@@ -169,47 +172,49 @@ static unsigned status_of(const char *word)
         {"checking", 503}, {"unknown", 504},
     };
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-        if (strcmp(table[i].word, word) == 0) return table[i].status;
-    return strncmp(word, "unknown_", 8) == 0 ? 404 : 409;
+        if (strcmp(table[i].code, code) == 0) return table[i].status;
+    return strncmp(code, "unknown_", 8) == 0 ? 404 : 409;
 }
 
-/* Returns: for developers, what to do about WORD when the call did not say it. */
-static const char *detail_of(const char *word)
+/* Returns the default `detail` for the error CODE, or NULL if it has none. */
+static const char *detail_of(const char *code)
 {
     static const struct {
-        const char *word;
+        const char *code;
         const char *detail;
     } table[] = {
-        {"unauthorized",
-         "Authorization: the code is not this application's, or the line was signed "
-         "for another request, or more than 5 minutes ago"},
-        {"not_allowed", "/api/v1/staff says what this device may do"},
+        {"unauthorized", "Authorization: the code does not belong to this application, or the JWS "
+                         "was signed for another request or more than 5 minutes ago"},
+        {"not_allowed", "this device lacks the required role; /api/v1/staff lists its roles"},
         {"unknown_application", "no application has this number"},
-        {"unknown_territory", "/api/v1/territories has all numbers"},
-        {"unknown_kindergarten", "/api/v1/territories/NUMBER/kindergartens has all numbers"},
-        {"conflict", "Idempotency-Key: it was used for another body; draw a new one"},
+        {"unknown_territory", "no territory has this number; see /api/v1/territories"},
+        {"unknown_kindergarten",
+         "no kindergarten has this number; see /api/v1/territories/NUMBER/kindergartens"},
+        {"conflict", "Idempotency-Key: already used with a different body; generate a new key"},
     };
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-        if (strcmp(table[i].word, word) == 0) return table[i].detail;
+        if (strcmp(table[i].code, code) == 0) return table[i].detail;
     return NULL;
 }
 
-/* Writes the sentence for WORD: the family's answers have a group of their own. */
-static void say(const struct kz_call *call, const char *word, const char *date, const char *hour,
-                char *out, size_t capacity)
+/* Writes the localized title for the error CODE. The refusals that families commonly see are in the
+ * catalogue's group `answer`, and all other codes are in the group `problem`. */
+static void write_title(const struct kz_call *call, const char *code, const char *date,
+                        const char *hour, char *out, size_t capacity)
 {
     static const char *const answers[] = {"not_yet", "no_access", "no_place", "duplicate"};
     const struct kz_filling fillings[] = {{"date", date}, {"hour", hour}};
     const char *group = "problem";
 
     for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++)
-        if (strcmp(answers[i], word) == 0) group = "answer";
-    if (strncmp(word, "unknown_", 8) == 0) word = "not_found";
-    kz_catalogue_say(call->gateway->catalogues[call->language], group, word, fillings, 2, out,
+        if (strcmp(answers[i], code) == 0) group = "answer";
+    if (strncmp(code, "unknown_", 8) == 0) code = "not_found";
+    kz_catalogue_say(call->gateway->catalogues[call->language], group, code, fillings, 2, out,
                      capacity);
 }
 
-/* Adds the sentence, and the time in it for pages that say it again. */
+/* Adds the localized title to JSON. The date and hour in the title are also added as separate
+ * members, for pages that build their own text. */
 static void add_title(const struct kz_call *call, const struct kz_problem *problem, json_t *json)
 {
     const struct kz_view view = kz_call_view(call);
@@ -226,8 +231,8 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
         (void)json_object_set_new(json, "date", kz_json_date(day));
         (void)json_object_set_new(json, "hour", json_string(hour));
     }
-    say(call, problem->said != NULL ? problem->said : problem->word, date, hour, title,
-        sizeof title);
+    write_title(call, problem->said != NULL ? problem->said : problem->word, date, hour, title,
+                sizeof title);
     (void)json_object_set_new(json, "title", json_string(title));
 }
 
@@ -246,8 +251,9 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         (void)json_object_set_new(json, "request", json_string(request));
     }
     if (problem->now != NULL) (void)json_object_set_new(json, "now", problem->now);
-    /* Before it runs, a call has not waited for what the client has seen. */
-    if (call->run != NULL && status < 500) write_own_headers(call, headers);
+    /* Omit Kezek-Index if the request was not routed to a handler, because the gateway has then not
+     * waited for the entry that the client has seen. */
+    if (call->run != NULL && status < 500) write_private_headers(call, headers);
     size_t size = strlen(headers);
     if (problem->allow != NULL)
         (void)snprintf(headers + size, sizeof headers - size, "Allow: %s\r\n", problem->allow);
@@ -258,8 +264,8 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
     reply_json(call, status, "application/problem+json", headers, json);
 }
 
-void kz_reply_word(struct kz_call *call, const char *word, const char *detail)
+void kz_reply_word(struct kz_call *call, const char *code, const char *detail)
 {
-    const struct kz_problem problem = {.word = word, .detail = detail};
+    const struct kz_problem problem = {.word = code, .detail = detail};
     kz_reply_problem(call, &problem);
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A direct-mapped cache of response bodies, keyed by language, path and query. */
 #include "client/gateway/api/response_cache.h"
 
 #include "statemachine/base/allocator.h"
@@ -8,17 +9,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLACES      4096 /* one body each: a newer one takes the place */
-#define TARGET_SIZE 160  /* longer ones are not kept for others */
+#define SLOTS       4096 /* Each slot holds one body. A newer body replaces it. */
+#define TARGET_SIZE 160  /* Responses with a longer key are not shared. */
 
-struct place {
-    char target[TARGET_SIZE]; /* language, path and query */
+struct slot {
+    char target[TARGET_SIZE]; /* The cache key: language, path and query. */
     uint64_t made_ms;
     struct kz_cached cached;
 };
 
 struct kz_cache {
-    struct place places[PLACES];
+    struct slot places[SLOTS];
 };
 
 struct kz_cache *kz_cache_create(void)
@@ -28,12 +29,12 @@ struct kz_cache *kz_cache_create(void)
 
 void kz_cache_destroy(struct kz_cache *cache)
 {
-    for (unsigned i = 0; i < PLACES; i++)
+    for (unsigned i = 0; i < SLOTS; i++)
         free(cache->places[i].cached.body);
     free(cache);
 }
 
-/* Writes what makes a question equal to another. Returns: false if it is too long to be kept. */
+/* Writes the cache key of REQUEST. Returns false if the key is too long. */
 static bool write_target(const struct kz_http_request *request, enum kz_language language,
                          char out[static TARGET_SIZE])
 {
@@ -41,9 +42,9 @@ static bool write_target(const struct kz_http_request *request, enum kz_language
     return size < TARGET_SIZE;
 }
 
-static unsigned place_of(const char *target)
+static unsigned slot_of(const char *target)
 {
-    return (unsigned)(kz_hash64(target, strlen(target), 0) % PLACES);
+    return (unsigned)(kz_hash64(target, strlen(target), 0) % SLOTS);
 }
 
 const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
@@ -53,9 +54,9 @@ const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
     char target[TARGET_SIZE];
 
     if (!write_target(request, language, target)) return NULL;
-    const struct place *place = &cache->places[place_of(target)];
-    bool is_it = place->cached.body != NULL && strcmp(place->target, target) == 0;
-    return is_it && now_ms - place->made_ms < age_ms ? &place->cached : NULL;
+    const struct slot *slot = &cache->places[slot_of(target)];
+    bool is_match = slot->cached.body != NULL && strcmp(slot->target, target) == 0;
+    return is_match && now_ms - slot->made_ms < age_ms ? &slot->cached : NULL;
 }
 
 const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_http_request *request,
@@ -64,8 +65,8 @@ const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_htt
 {
     char target[TARGET_SIZE];
     bool is_kept = write_target(request, language, target);
-    struct place *place = &cache->places[place_of(target)];
-    struct kz_cached *cached = &place->cached;
+    struct slot *slot = &cache->places[slot_of(target)];
+    struct kz_cached *cached = &slot->cached;
 
     free(cached->body);
     cached->size = strlen(body);
@@ -73,7 +74,7 @@ const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_htt
     memcpy(cached->body, body, cached->size + 1);
     cached->index = index;
     cached->hash = kz_hash64(body, cached->size, 0);
-    memcpy(place->target, is_kept ? target : "", is_kept ? TARGET_SIZE : 1);
-    place->made_ms = now_ms;
+    memcpy(slot->target, is_kept ? target : "", is_kept ? TARGET_SIZE : 1);
+    slot->made_ms = now_ms;
     return cached;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Bodies of public answers: for some seconds equal questions share one. */
+/* A cache of public response bodies, which lets identical requests share one body for a few
+ * seconds. */
 #ifndef KZ_API_RESPONSE_CACHE_H
 #define KZ_API_RESPONSE_CACHE_H
 
@@ -8,7 +9,7 @@
 struct kz_cache;
 
 struct kz_cached {
-    uint64_t index; /* the last entry that it reflects */
+    uint64_t index; /* The index of the last entry that the body reflects. */
     uint64_t hash;
     size_t size;
     char *body;
@@ -17,13 +18,13 @@ struct kz_cached {
 struct kz_cache *kz_cache_create(void);
 void kz_cache_destroy(struct kz_cache *cache);
 
-/* Returns: the body that was made for an equal request less than AGE_MS before NOW_MS; NULL: none.
- * It stays until the next call of kz_cache_put(). */
+/* Returns the cached body for an identical request in LANGUAGE, if it is less than AGE_MS old, or
+ * else NULL. The result is valid until the next kz_cache_put(). */
 const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
                                       const struct kz_http_request *request,
                                       enum kz_language language, uint64_t now_ms, uint32_t age_ms);
 
-/* Keeps a copy of BODY, which reflects the ledger's entry INDEX. */
+/* Stores a copy of BODY, which reflects the ledger up to entry INDEX, and returns that copy. */
 const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_http_request *request,
                                      enum kz_language language, uint64_t now_ms, uint64_t index,
                                      const char *body);

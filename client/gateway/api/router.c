@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of routes, and the steps that precede every handler: readiness checks, caching, load
+ * shedding, authentication and parsing of the body. */
 #include "client/gateway/api/router.h"
 
 #include "client/gateway/api/authentication.h"
@@ -15,20 +17,23 @@
 #include <string.h>
 
 #define NUMBER_MAX INT64_MAX
-#define FRESH_MS   1000 /* equal questions share an answer so long, … */
-#define OLD_MS     5000 /* … and so long when there is much to do */
-#define READS_MS   700  /* of each second; the rest is for claims */
+#define FRESH_MS   1000 /* The maximum age of a cached response. */
+#define STALE_MS   5000 /* The maximum age under heavy load. */
+#define READS_MS   700  /* The CPU time per second for reads. The rest is for claims. */
 
-/* In a path, # stands for a number, * for the last word, and + for all that follows. */
+/* An endpoint. In `path`, # matches a number, * matches the last segment, and + matches the rest of
+ * the path. */
 struct route {
     enum kz_http_method method;
     const char *path;
     void (*run)(struct kz_call *call);
-    bool is_shared; /* without Authorization, equal questions of one second share an answer, and it
-                     * gives way to claims */
+    /* True if requests without Authorization are served from the response cache when possible, and
+     * are otherwise refused under heavy load in favour of claims. */
+    bool is_shared;
 };
 
-/* Of a child's page of data nothing is shared, since to refuse it costs as much as to make it. */
+/* GET /api/v1/applications/N is neither cached nor shed, because refusing it costs as much as
+ * building its response. */
 static const struct route routes[] = {
     {KZ_HTTP_GET, "/livez", kz_get_livez, false},
     {KZ_HTTP_GET, "/readyz", kz_get_readyz, false},
@@ -89,7 +94,8 @@ static const struct route routes[] = {
     {KZ_HTTP_POST, "/api/v1/demo/clock", kz_post_demo_clock, false},
 };
 
-/* Reads a number of the path up to its next slash. Returns: what stands behind it; NULL: none. */
+/* Parses a positive decimal number at the start of TEXT. Returns a pointer to the character after
+ * it, or NULL if there is no valid number. */
 static const char *read_number(const char *text, uint64_t *out)
 {
     uint64_t number = 0;
@@ -103,7 +109,7 @@ static const char *read_number(const char *text, uint64_t *out)
     return next == text || number == 0 ? NULL : next;
 }
 
-/* Returns: whether PATH is PATTERN; then CALL has its parameters. */
+/* Returns true if PATH matches PATTERN. The path's parameters are then stored in CALL. */
 static bool matches(const char *pattern, const char *path, struct kz_call *call)
 {
     unsigned count = 0;
@@ -123,8 +129,8 @@ static bool matches(const char *pattern, const char *path, struct kz_call *call)
     return *path == '\0';
 }
 
-/* Returns: the language that a browser asks for first; of a link with `lang`, that one.
- * KZ_LANGUAGE_END: it names none of ours. */
+/* Returns the first supported language in the query parameter `lang` if that is present, or else in
+ * the header Accept-Language. Returns KZ_LANGUAGE_END if there is none. */
 static enum kz_language find_language(const struct kz_http_request *request)
 {
     const char *text = kz_http_request_header(request, "Accept-Language");
@@ -153,11 +159,12 @@ static struct kz_call *create_call(struct kz_gateway *gateway, struct kz_exchang
     return call;
 }
 
-/* Reads the body of a POST. Returns: false after it has answered that there is none. */
+/* Parses the body of a POST request. If it is not a JSON object, sends an error response and
+ * returns false. */
 static bool read_body(struct kz_call *call)
 {
     const struct kz_http_request *request = call->request;
-    json_error_t error = {.text = "there is none"};
+    json_error_t error = {.text = "it is empty"};
     char detail[JSON_ERROR_TEXT_LENGTH + 60];
 
     if (request->method != KZ_HTTP_POST) return true;
@@ -165,30 +172,31 @@ static bool read_body(struct kz_call *call)
         call->body = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, &error);
     }
     if (json_is_object(call->body)) return true;
-    (void)snprintf(detail, sizeof detail, "the body is no JSON object: %s",
-                   call->body == NULL ? error.text : "it is something else");
+    (void)snprintf(detail, sizeof detail, "the body is not a JSON object: %s",
+                   call->body == NULL ? error.text : "it is another type of JSON value");
     kz_reply_word(call, "invalid", detail);
     return false;
 }
 
-static void run_now(void *data, bool is_there)
+static void run_now(void *data, bool is_applied)
 {
     struct kz_call *call = data;
 
-    if (!is_there) {
-        kz_reply_word(call, "busy", "the gateway has not seen the entry Kezek-Index yet");
+    if (!is_applied) {
+        kz_reply_word(call, "busy",
+                      "the gateway has not yet received the entry named in Kezek-Index");
         return;
     }
-    const char *wrong = kz_access_read(call);
-    if (wrong != NULL) {
-        kz_reply_word(call, "unauthorized", wrong);
+    const char *failure = kz_access_read(call);
+    if (failure != NULL) {
+        kz_reply_word(call, "unauthorized", failure);
     } else if (read_body(call)) {
         call->run(call);
     }
 }
 
-/* Answers with what somebody else got a moment ago. Returns: whether there was something. */
-static bool answer_again(struct kz_call *call, uint32_t age_ms)
+/* Responds with a cached body that is less than AGE_MS old. Returns false if there is none. */
+static bool reply_from_cache(struct kz_call *call, uint32_t age_ms)
 {
     const struct kz_gateway *gateway = call->gateway;
     const struct kz_cached *cached =
@@ -198,22 +206,22 @@ static bool answer_again(struct kz_call *call, uint32_t age_ms)
     return cached != NULL;
 }
 
-/* Returns: why the gateway can not take CALL now; NULL when it can. Once its copy of the ledger has
- * stopped, it still answers about what it knows, and writes nothing. */
-static const char *why_not(const struct route *route, const struct kz_call *call)
+/* Returns the reason why the gateway cannot serve CALL now, or NULL if it can. After its mirror has
+ * stopped, the gateway still serves reads from the last state, but refuses writes. */
+static const char *unavailable_reason(const struct route *route, const struct kz_call *call)
 {
-    const char *why = NULL;
-    bool is_informed = kz_call_is_informed(call);
+    const char *reason = NULL;
+    bool is_ready = kz_call_is_informed(call);
 
     if (strncmp(route->path, "/api/", 5) != 0) return NULL;
     if (kz_mirror_apart(call->gateway->follower, NULL) != KZ_OK)
-        return "the nodes do not have the ledger that this gateway has; /readyz says more";
-    if (kz_mirror_stopped(call->gateway->follower, &why) != KZ_OK)
-        return is_informed && route->method == KZ_HTTP_GET ? NULL : why;
-    return is_informed ? NULL : "the gateway has just started, and reads the ledger";
+        return "this gateway's mirror differs from the cluster's ledger; see /readyz";
+    if (kz_mirror_stopped(call->gateway->follower, &reason) != KZ_OK)
+        return is_ready && route->method == KZ_HTTP_GET ? NULL : reason;
+    return is_ready ? NULL : "the gateway has just started and is still reading the ledger";
 }
 
-/* Returns: the last entry that the client has seen; 0 when it does not say. */
+/* Returns the index of the last entry that the client has seen, or 0 if it sent none. */
 static uint64_t read_seen(const struct kz_call *call)
 {
     const char *seen = kz_http_request_header(call->request, "Kezek-Index");
@@ -225,48 +233,50 @@ static uint64_t read_seen(const struct kz_call *call)
 static void run(const struct route *route, struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
-    bool is_anybody = kz_http_request_header(call->request, "Authorization") == NULL;
+    bool is_anonymous = kz_http_request_header(call->request, "Authorization") == NULL;
     bool is_busy = kz_load_is_over(&gateway->load, READS_MS);
 
-    const char *why = why_not(route, call);
+    const char *reason = unavailable_reason(route, call);
     call->run = route->run;
-    if (why != NULL) {
-        bool is_apart = kz_mirror_apart(gateway->follower, NULL) != KZ_OK;
-        kz_reply_word(call, is_apart ? "checking" : "busy", why);
-    } else if (route->is_shared && is_anybody) {
-        if (answer_again(call, is_busy ? OLD_MS : FRESH_MS)) return;
+    if (reason != NULL) {
+        bool has_diverged = kz_mirror_apart(gateway->follower, NULL) != KZ_OK;
+        kz_reply_word(call, has_diverged ? "checking" : "busy", reason);
+    } else if (route->is_shared && is_anonymous) {
+        if (reply_from_cache(call, is_busy ? STALE_MS : FRESH_MS)) return;
         if (is_busy) {
-            kz_reply_word(call, "busy", "reads give way to families who choose");
+            kz_reply_word(call, "busy",
+                          "the gateway is overloaded and gives priority to claims; retry later");
         } else {
             run_now(call, true);
         }
-    } else { /* nobody sees his own affairs go back in time */
+    } else { /* Wait, so that a client never sees its own data go back in time. */
         kz_await_seen(gateway, read_seen(call), run_now, call);
     }
 }
 
-/* Answers what is no call of the interface: pages, or nothing. */
-static void take_page(struct kz_call *call)
+/* Handles a request that matches no endpoint. It serves a page of the portal, or responds with
+ * 404. */
+static void serve_page(struct kz_call *call)
 {
     const struct kz_http_request *request = call->request;
     bool is_api = strncmp(request->path, "/api/", 5) == 0;
 
     if (is_api || call->gateway->pages == NULL) {
-        kz_reply_word(call, "not_found", "there is no such call; see /api/v1/openapi.json");
+        kz_reply_word(call, "not_found", "unknown endpoint; see /api/v1/openapi.json");
     } else {
         kz_pages_answer(call);
     }
 }
 
-/* Says which methods the address takes. OPTIONS asks for that: a browser does, before the page of
- * another site may call. */
+/* Responds with the METHODS that the path supports. The status is 204 for OPTIONS, which browsers
+ * send as a CORS preflight, and 405 for any other method. */
 static void reply_methods(struct kz_call *call, const char *methods)
 {
     char headers[60];
     const struct kz_problem problem = {
         .word = "invalid",
         .status = 405,
-        .detail = "this address does not take this method; see /api/v1/openapi.json",
+        .detail = "this path does not support this method; see /api/v1/openapi.json",
         .allow = methods,
     };
 
@@ -282,39 +292,40 @@ void kz_router_take(void *gateway, struct kz_exchange *exchange)
 {
     struct kz_call *call = create_call(gateway, exchange);
     enum kz_http_method method = call->request->method;
-    bool takes_get = false;
-    bool takes_post = false;
+    bool allows_get = false;
+    bool allows_post = false;
 
     if (method == KZ_HTTP_HEAD) method = KZ_HTTP_GET;
     for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
         if (!matches(routes[i].path, call->request->path, call)) continue;
-        takes_get = takes_get || routes[i].method == KZ_HTTP_GET;
-        takes_post = takes_post || routes[i].method == KZ_HTTP_POST;
+        allows_get = allows_get || routes[i].method == KZ_HTTP_GET;
+        allows_post = allows_post || routes[i].method == KZ_HTTP_POST;
         if (routes[i].method != method) continue;
         run(&routes[i], call);
         return;
     }
-    if (takes_get || takes_post || method != KZ_HTTP_GET) {
-        reply_methods(call, !takes_post ? "GET, HEAD, OPTIONS"
-                            : takes_get ? "GET, HEAD, POST, OPTIONS"
-                                        : "POST, OPTIONS");
+    if (allows_get || allows_post || method != KZ_HTTP_GET) {
+        reply_methods(call, !allows_post ? "GET, HEAD, OPTIONS"
+                            : allows_get ? "GET, HEAD, POST, OPTIONS"
+                                         : "POST, OPTIONS");
     } else {
-        take_page(call);
+        serve_page(call);
     }
 }
 
-/* Nothing of the request is used, not even its language. */
+/* The request is malformed, so no part of it is used, not even its language. */
 void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned status)
 {
     static const struct {
         unsigned status;
         const char *detail;
     } details[] = {
-        {400, "this is not HTTP/1.1 as RFC 9112 has it: one Host, lines that end with CR and LF"},
-        {411, "a POST has a Content-Length, or is sent in chunks"},
-        {413, "a body has at most 65536 bytes"},
-        {431, "a request's first line and headers have at most 8192 bytes, and 64 headers"},
-        {505, "HTTP/1.1 is spoken here"},
+        {400, "malformed HTTP/1.1 request (RFC 9112): it must have one Host header, and its lines "
+              "must end with CR LF"},
+        {411, "a POST request must have a Content-Length or use chunked encoding"},
+        {413, "the body must not exceed 65536 bytes"},
+        {431, "the request line and headers must not exceed 8192 bytes or 64 headers"},
+        {505, "unsupported HTTP version; use HTTP/1.1"},
     };
     struct kz_call *call = kz_allocator_system.allocate(NULL, sizeof *call);
     const char *detail = NULL;

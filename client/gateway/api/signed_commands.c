@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses, verifies and submits commands that staff have signed. */
 #include "client/gateway/api/signed_commands.h"
 
 #include "client/common/crypto/signature.h"
@@ -30,15 +31,15 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
 
     if (!read_base64(call, "record", record, KZ_RECORD_SIZE_MAX - KZ_TRAILER_SIZE_MAX, &size) ||
         size < KZ_RECORD_HEADER_SIZE)
-        return "record: the signed bytes of a record, in base64";
+        return "record: must be the signed bytes of a record, in base64";
     if (!read_base64(call, "key", key, sizeof key, &key_size) || key_size == 0)
-        return "key: a SubjectPublicKeyInfo, in base64";
+        return "key: must be a SubjectPublicKeyInfo, in base64";
     if (!read_base64(call, "signature", signature, sizeof signature, &signature_size) ||
         signature_size != sizeof signature)
-        return "signature: 64 bytes, in base64";
+        return "signature: must be 64 bytes, in base64";
 
-    /* The time that was signed goes to the record's end: docs/reference/ledger-format.md, The
-     * signature. */
+    /* Move the signed time from the record's header to its trailer. See "The signature" in
+     * docs/reference/ledger-format.md. */
     struct kz_writer tail = kz_writer_init(record + size, KZ_TRAILER_SIZE_MAX);
     kz_write_u64(&tail, (uint64_t)kz_record_time(record));
     kz_write_u8(&tail, (uint8_t)key_size);
@@ -47,13 +48,13 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
     kz_record_set_time(record, 0);
     out_command->size = size + kz_writer_size(&tail);
     if (kz_record_decode(record, out_command->size, &out_command->entry) != KZ_OK)
-        return "record: it is none, or is not marked as signed";
-    if (out_command->entry.type != type) return "record: its type belongs to another call";
+        return "record: is malformed, or is not marked as signed";
+    if (out_command->entry.type != type) return "record: its type does not match this endpoint";
     if (type == KZ_ACTOR && kz_actor_lacks_key(&out_command->entry.actor_entry))
-        return "record: its key_hash is missing; every role but none needs a key";
+        return "record: its key_hash is missing; every role except none needs a key";
     uint64_t application = kz_record_application(&out_command->entry);
     if (application != 0 && application != call->numbers[0])
-        return "record: it is about another application";
+        return "record: its application differs from the one in the path";
     return NULL;
 }
 
@@ -73,7 +74,7 @@ bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command)
     return true;
 }
 
-/* Returns: whether the town's settings are still what the administrator had on the screen. */
+/* Returns true if the territory's settings still match what the administrator saw on the screen. */
 static bool are_settings_as_seen(const struct kz_call *call, const struct kz_policy_fields *policy)
 {
     const struct kz_view view = kz_call_view(call);
@@ -91,8 +92,8 @@ static bool are_settings_as_seen(const struct kz_call *call, const struct kz_pol
     return is_same;
 }
 
-/* Returns: whether the application is still what its author had on the screen. A family may say its
- * wishes alone. */
+/* Returns true if the application still matches what the client saw on the screen. Staff must
+ * include the required fields in `seen`, whereas a family may send only its wishes. */
 static bool is_as_seen(const struct kz_call *call)
 {
     static const struct {
@@ -142,23 +143,24 @@ void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_signed command;
-    const char *wrong = kz_signed_read(call, type, &command);
+    const char *failure = kz_signed_read(call, type, &command);
 
-    if (wrong != NULL) {
-        kz_reply_word(call, "invalid", wrong);
+    if (failure != NULL) {
+        kz_reply_word(call, "invalid", failure);
         return;
     }
     if (!kz_signed_is_right(call, &command)) {
-        kz_reply_word(call, "unauthorized",
-                      "signature: it is not that of this record and this key");
+        kz_reply_word(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
-        kz_write_reply_word(write, "invalid", "Idempotency-Key: is not the record's request id");
+        kz_write_reply_word(write, "invalid",
+                            "Idempotency-Key: must equal the record's request id");
     } else if (kz_record_rules(&command.entry) > kz_machine_rules(machine)) {
-        kz_write_reply_word(write, "older_rules", "it needs a version of all nodes that knows it");
+        kz_write_reply_word(write, "older_rules",
+                            "this command needs newer rules; all nodes must be upgraded first");
     } else if (!kz_signed_refuse_changed(write, type == KZ_POLICY ? &command.entry.policy : NULL)) {
         if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;
         kz_write_submit_record(write, command.record, command.size, done);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Commands that staff signed in the browser: {record, key, signature}. The gateway only carries
- * them. It checks the signature to tell a stranger nothing; what counts is the node's own check. */
+/* Commands that staff sign in the browser and send as {record, key, signature}. The gateway only
+ * forwards them, and the node's check of the signature is the one that authorizes the write. The
+ * gateway also verifies the signature, so that its responses reveal nothing to an unauthenticated
+ * client. */
 #ifndef KZ_API_SIGNED_COMMANDS_H
 #define KZ_API_SIGNED_COMMANDS_H
 
@@ -8,26 +10,28 @@
 
 struct kz_signed {
     size_t size;
-    uint8_t record[KZ_RECORD_SIZE_MAX]; /* as it is sent */
-    struct kz_entry entry;              /* points into it */
+    /* The record with its signature trailer, as it is sent to the cluster. */
+    uint8_t record[KZ_RECORD_SIZE_MAX];
+    struct kz_entry entry; /* The decoded record, which points into `record`. */
 };
 
-/* Reads the command of CALL's body, which has to be of TYPE and about the application of the path,
- * if the path has one. Returns: what is wrong with it, for developers; NULL when it is right. */
+/* Parses the signed command in CALL's body. It must be of TYPE, and if it names an application,
+ * that must be the one in the path. Returns NULL on success, or an error message for developers. */
 const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
                            struct kz_signed *out_command);
 
-/* Checks the signature, for answers that only its owner may have. From then on CALL's asker is the
- * key that signed. */
+/* Returns true if COMMAND's signature is valid, and then makes the signing key the principal of
+ * CALL. Call this before responding with anything that only the signer may see. */
 bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command);
 
-/* Answers if what the body's `seen` says has changed: the town's settings when POLICY is there,
- * else the application. Returns: false if it has not, or if the command was sent before: a repeat
- * is no change. */
+/* Refuses a write that is based on outdated data. It compares the body's member `seen` with the
+ * territory's current settings if POLICY is not NULL, and otherwise with the current application.
+ * If they differ, it responds with the error `changed` and returns true. It returns false if they
+ * match, or if the write is a retry of a command that is already in the ledger. */
 bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy);
 
-/* Checks and sends it, unless the application, or the town's settings, are no longer what `seen`
- * says. DONE answers. */
+/* Verifies the signed command in CALL's body and submits it, unless kz_signed_refuse_changed()
+ * refuses it. DONE sends the response after a successful write. */
 void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
                       void (*done)(struct kz_write *write));
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Submits commands through libkezek, and converts their outcomes to HTTP responses. */
 #include "client/gateway/api/submit.h"
 
 #include "client/gateway/api/opening_times.h"
@@ -30,7 +31,7 @@ struct kz_write *kz_write_begin(struct kz_call *call)
 
     if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request)) {
         kz_reply_word(call, "invalid",
-                      "Idempotency-Key: 32 hexadecimal digits or a UUID, drawn at random");
+                      "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
         return NULL;
     }
     struct kz_write *write = kz_allocator_system.allocate(NULL, sizeof *write);
@@ -46,7 +47,8 @@ struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client
 
     write->call = call;
     write->client = client;
-    (void)kezek_draw_request(write->request, NULL); /* left zero, it is drawn when it is sent */
+    /* On failure, libkezek generates an id later. */
+    (void)kezek_draw_request(write->request, NULL);
     return write;
 }
 
@@ -63,7 +65,7 @@ bool kz_write_is_known(const struct kz_call *call, const uint8_t request[static 
     return true;
 }
 
-/* ---- The end ---- */
+/* ---- Responses ---- */
 
 void kz_write_reply(struct kz_write *write, unsigned status, json_t *json)
 {
@@ -75,16 +77,16 @@ void kz_write_reply(struct kz_write *write, unsigned status, json_t *json)
 void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *problem)
 {
     struct kz_call *call = write->call;
-    struct kz_problem whole = *problem;
+    struct kz_problem complete = *problem;
 
-    whole.request = write->request;
-    kz_reply_problem(call, &whole);
+    complete.request = write->request;
+    kz_reply_problem(call, &complete);
     free(write);
 }
 
-void kz_write_reply_word(struct kz_write *write, const char *word, const char *detail)
+void kz_write_reply_word(struct kz_write *write, const char *code, const char *detail)
 {
-    const struct kz_problem problem = {.word = word, .detail = detail};
+    const struct kz_problem problem = {.word = code, .detail = detail};
     kz_write_reply_problem(write, &problem);
 }
 
@@ -110,25 +112,27 @@ void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *
     kz_write_reply_problem(write, &problem);
 }
 
-/* ---- The cluster's answer ---- */
+/* ---- Submitting ---- */
 
-static void on_applied(void *data, bool is_there)
+static void on_applied(void *data, bool is_applied)
 {
     struct kz_write *write = data;
 
-    if (is_there) {
+    if (is_applied) {
         write->done(write);
     } else {
-        kz_write_reply_word(write, "unknown", "it is written, and not read back yet");
+        kz_write_reply_word(
+            write, "unknown",
+            "the cluster stored the entry, but the gateway has not received it yet");
     }
 }
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct kz_write *write = data;
-    bool is_judged = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
+    bool is_decided = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
 
-    if (is_judged && !outcome->repeated && write->judged != NULL) write->judged(write);
+    if (is_decided && !outcome->repeated && write->judged != NULL) write->judged(write);
     if (outcome->code != KEZEK_OK) {
         kz_write_reply_outcome(write, outcome);
         return;

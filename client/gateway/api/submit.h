@@ -1,56 +1,62 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What calls that write share: the key of the request, the cluster's answer, and the wait until the
- * entry is in the gateway's own copy. */
+/* The write path that all handlers share. It reads the idempotency key, submits a command to the
+ * cluster, and waits until the gateway's mirror has applied the entry. */
 #ifndef KZ_API_SUBMIT_H
 #define KZ_API_SUBMIT_H
 
 #include "client/gateway/api/call.h"
 
-/* A call that writes. It lives until its answer. */
+/* The state of an API call that submits a command. It is freed when the response is sent. */
 struct kz_write {
     struct kz_call *call;
-    struct kezek_client *client; /* who writes */
+    struct kezek_client *client; /* The libkezek client that submits the command. */
     uint8_t request[KZ_ID_SIZE];
-    uint64_t index;   /* of the entry */
-    bool is_repeated; /* it was there already */
+    uint64_t index;   /* The index of the resulting entry. */
+    bool is_repeated; /* True if this is a retry, and the entry already existed. */
     void (*done)(struct kz_write *write);
-    void (*judged)(
-        struct kz_write *write); /* the rules said yes or no for the first time; or NULL */
-    uint8_t child[KZ_ID_SIZE];   /* of an application */
-    uint32_t number;             /* of an actor */
-    uint32_t kindergarten;       /* that a clerk claims; 0: it is no claim */
+    /* Called when the rules accept or refuse the command, but not for a retry. May be NULL. */
+    void (*judged)(struct kz_write *write);
+    uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
+    uint32_t number;           /* The actor's number, if the command creates an actor. */
+    /* The kindergarten of a claim that a clerk signed, or 0 for any other command. */
+    uint32_t kindergarten;
 };
 
-/* Reads a request id as people write it: 32 hexadecimal digits, or a UUID. */
+/* Parses a request id, given as 32 hexadecimal digits or as a UUID. Returns false if it is
+ * invalid. */
 bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE]);
 
-/* Reads the Idempotency-Key. Returns: NULL after it has answered that there is none. */
+/* Begins a write whose request id is CALL's Idempotency-Key. If that header is missing or invalid,
+ * sends an error response and returns NULL. */
 struct kz_write *kz_write_begin(struct kz_call *call);
 
-/* Begins one that nobody repeats: CLIENT writes it, with a new request id. */
+/* Begins a write that the HTTP client cannot retry. It gets a random request id, and is submitted
+ * through CLIENT. */
 struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client);
 
-/* Sends COMMAND with the write's request id. When its entry is applied here, DONE is called; it
- * answers with kz_write_reply(). Whatever else happens is answered. */
+/* Submits COMMAND with the write's request id. When the mirror has applied the entry, DONE is
+ * called, and must respond with kz_write_reply(). On any failure, an error response is sent
+ * instead. */
 void kz_write_submit(struct kz_write *write, struct kezek_command *command,
                      void (*done)(struct kz_write *write));
 
-/* The same for a record that staff signed, which has its own request id. */
+/* Like kz_write_submit(), for a record that staff signed. The record contains its own request
+ * id. */
 void kz_write_submit_record(struct kz_write *write, const uint8_t *record, size_t size,
                             void (*done)(struct kz_write *write));
 
-/* Each answers, and ends the write. */
+/* Each of these functions sends a response and frees WRITE. */
 void kz_write_reply(struct kz_write *write, unsigned status, json_t *json);
-void kz_write_reply_word(struct kz_write *write, const char *word, const char *detail);
+void kz_write_reply_word(struct kz_write *write, const char *code, const char *detail);
 
 void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *problem);
 
-/* Returns: whether the ledger has an entry with this request id. Its index and result are told when
- * the pointers are not NULL. */
+/* Returns true if the mirror has an entry with the request id REQUEST. It then writes the entry's
+ * index and result to OUT_INDEX and OUT_RESULT, each of which may be NULL. */
 bool kz_write_is_known(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
                        uint64_t *out_index, enum kz_result *out_result);
 
-/* Answers what the cluster said when that was no success. */
+/* Sends the error response for an unsuccessful OUTCOME, and frees WRITE. */
 void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome);
 
 #endif

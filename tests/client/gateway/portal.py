@@ -35,7 +35,8 @@ DAMM = ["0317598642", "7092154863", "4206871359", "1750983426", "6123045978", "3
         "9438617205", "2581436790"]
 
 LISTENERS_MAX = 5000
-NO_TIME = b"reads give way to families who choose", b"whole queues come when there is little else to do"
+NO_TIME = (b"the gateway is overloaded and gives priority to claims; retry later",
+           b"the gateway is too busy to export a whole queue; retry later")
 """What the gateway says to readers when it worked for most of a second."""
 
 

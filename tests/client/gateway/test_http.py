@@ -73,7 +73,7 @@ class Http(unittest.TestCase):
                                "--key", town.directory / "gateway/kezek/key", "--data", town.directory / "second"],
                               capture_output=True, text=True, timeout=60)
         self.assertEqual(done.returncode, 1)
-        self.assertIn(f"can not listen at 127.0.0.1:{town.port}: address already in use; give another port with --listen", done.stderr)
+        self.assertIn(f"cannot listen on 127.0.0.1:{town.port}: address already in use; choose another port with --listen", done.stderr)
 
     def check_rare(self, town: portal.Town) -> None:
         """What HTTP allows and browsers do not do."""
@@ -126,9 +126,11 @@ class Http(unittest.TestCase):
     def check_calls(self, town: portal.Town) -> None:
         """Calls that are right as HTTP, and wrong otherwise."""
         queue = {"territory": 1, "birth_year": 2022, "kind": "ordinary", "iin": portal.iin(1), "secret_hash": "00" * 32}
-        for name, value, detail in (("territory", 0, "territory: its number"), ("birth_year", "x", "birth_year: from 2000 to 2199"),
-                                    ("kind", "odd", "kind: ordinary or correctional"), ("iin", "229999500016", "iin: nobody has this identity number"),
-                                    ("secret_hash", "0", "secret_hash: 64 hexadecimal digits")):
+        for name, value, detail in (("territory", 0, "territory: must be a territory number"),
+                                    ("birth_year", "x", "birth_year: must be between 2000 and 2199"),
+                                    ("kind", "odd", "kind: must be ordinary or correctional"),
+                                    ("iin", "229999500016", "iin: is not a valid identity number"),
+                                    ("secret_hash", "0", "secret_hash: must be 64 hexadecimal digits")):
             status, problem = town.post("/api/v1/applications", queue | {name: value})
             self.assertEqual((status, problem["type"], problem["detail"]), (400, "invalid", detail))
         self.assertEqual(town.post("/api/v1/applications", queue | {"territory": 9})[1]["type"], "unknown_territory")

@@ -53,8 +53,8 @@ class Partners(unittest.TestCase):
         many = {"iin": [portal.iin(n) for n in range(100)]}
         wrong = {"Kezek-Partner": partner.introduce("POST", "/api/v1/other")["Kezek-Partner"]}
         auditor = self.partner(21, "auditor")
-        for headers, said in (({}, "Authorization: Staff"), (wrong, "the line was signed for another request"),
-                              (auditor.introduce("POST", PSEUDONYMS), "no portal has this key")):
+        for headers, said in (({}, "Authorization: Staff"), (wrong, "the JWS was signed for another request"),
+                              (auditor.introduce("POST", PSEUDONYMS), "no actor with the role portal has this key")):
             status, problem, _ = self.ask(PSEUDONYMS, many, headers)
             self.assertEqual(status, 401)
             self.assertIn(said, problem["detail"])
@@ -64,7 +64,7 @@ class Partners(unittest.TestCase):
         # Of 150 a day two were told, and one came with an application; numbers that nobody has count for nothing.
         self.assertEqual(self.ask(PSEUDONYMS, many, partner.introduce("POST", PSEUDONYMS))[0], 200)
         status, problem, answered = self.ask(PSEUDONYMS, many, partner.introduce("POST", PSEUDONYMS))
-        self.assertEqual((status, problem["detail"]), (429, "150 identity numbers a day; the operator may allow more"))
+        self.assertEqual((status, problem["detail"]), (429, "the limit is 150 identity numbers per day; the operator can raise it"))
         self.assertGreater(int(answered["Retry-After"]), 23 * 3600)
         few = {"iin": many["iin"][:47]}
         self.assertEqual(self.ask(PSEUDONYMS, few, partner.introduce("POST", PSEUDONYMS))[0], 200)
@@ -80,7 +80,7 @@ class Partners(unittest.TestCase):
             return status, answer.get("detail")
 
         self.assertEqual([apply(number, {})[0] for number in range(1, 71)], 70 * [201])
-        self.assertEqual(apply(71, {}), (429, "70 an hour from an address; the operator may allow more"))
+        self.assertEqual(apply(71, {}), (429, "the limit is 70 applications per hour from one address; the operator can raise it"))
         self.assertEqual([apply(number, partner.introduce("POST", path))[0] for number in range(71, 81)], 10 * [201])
 
     def test_nobody_can_try_all_numbers(self):

@@ -65,7 +65,7 @@ class Staff(unittest.TestCase):
         status, staff = self.ask(town, head, "/api/v1/staff")
         self.assertEqual((status, staff["key_hash"], staff["actors"][0]["number"]), (200, head.key_hash, 10))
         status, problem = self.ask(town, head, "/api/v1/staff", ago_s=360)
-        self.assertEqual((status, problem["detail"][:48]), (401, "iat is not within 5 minutes of this answer's Date"[:48]))
+        self.assertEqual((status, problem["detail"][:48]), (401, "iat is not within 5 minutes of this response's Date"[:48]))
         self.assertEqual(self.ask(town, head, "/api/v1/actors")[0], 403)
         self.assertEqual(self.ask(town, head, "/api/v1/applications/search", {"iin": portal.iin(1)})[0], 403)
         status, found = self.ask(town, clerk, "/api/v1/applications/search", {"iin": portal.iin(1)})
@@ -267,7 +267,7 @@ class Staff(unittest.TestCase):
         self.assertEqual(self.ask(town, head, "/api/v1/kindergartens/1")[0], 200)
         status, problem = self.write(town, head, "/api/v1/actors", "actor", number=10, role="clerk", territory=1, kindergarten=0,
                                      key_hash="00" * 32)
-        self.assertEqual((status, problem["detail"]), (400, "record: its key_hash is missing; every role but none needs a key"))
+        self.assertEqual((status, problem["detail"]), (400, "record: its key_hash is missing; every role except none needs a key"))
         town.kezek("actor", "set", 10, "--role", "none", "--territory", 1, "--key-hash", head.key_hash)
         town.wait_for(lambda: self.ask(town, head, "/api/v1/kindergartens/1")[0] == 403)
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Handles POST /api/v1/applications/N/claim. A claim that arrives at the morning hour first waits
+ * until the leader has called that morning's families. */
 #include "client/gateway/api/handlers/claims.h"
 
 #include "client/gateway/api/opening_times.h"
@@ -12,30 +14,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOOK_MS  10 /* how often waiting claims look whether the morning's calls are done */
+#define POLL_MS  10 /* How often waiting claims check whether they can start. */
 #define EARLY_MS 1000
-#define WAIT_MS  5000 /* at most; then the cluster decides */
+#define WAIT_MS  5000 /* The longest wait. The claim is then submitted anyway. */
 
 struct claim {
     struct kz_write *write;
     uint64_t application;
     unsigned count;
-    unsigned at; /* the wish that is tried */
+    unsigned at; /* The index in `wishes` of the wish that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
-    const char *refusal; /* the most hopeful one so far; NULL: none yet */
-    uint32_t refused_by; /* that kindergarten */
+    /* The error code of the most promising refusal so far, or NULL if there was none. */
+    const char *refusal;
+    uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
     uint64_t since_ms;
     uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
     struct kezek_command command;
-    bool is_waiting; /* for the morning */
+    bool is_waiting; /* True while the claim waits for the morning's entries. */
     struct claim *next;
     struct claim *previous;
 };
 
-/* In the order of arrival. */
+/* The claims in flight, in order of arrival. */
 struct kz_claims {
     struct kz_gateway *gateway;
-    uv_timer_t timer; /* runs while a claim waits */
+    uv_timer_t timer; /* A timer that runs while any claim is waiting. */
     struct claim *first;
     struct claim *last;
     unsigned waiting;
@@ -43,10 +46,10 @@ struct kz_claims {
 
 static void try_wish(struct claim *claim);
 
-/* ---- The end of a claim ---- */
+/* ---- Finishing a claim ---- */
 
-/* Takes the claim from the list. Returns: its write, to be answered. */
-static struct kz_write *end(struct claim *claim)
+/* Removes CLAIM from the list and frees it. Returns its write, to which the caller must respond. */
+static struct kz_write *finish(struct claim *claim)
 {
     struct kz_claims *claims = claim->write->call->gateway->claims;
     struct kz_write *write = claim->write;
@@ -65,7 +68,7 @@ static struct kz_write *end(struct claim *claim)
     return write;
 }
 
-/* Answers with the wish AT, whose entry is INDEX. */
+/* Sends the response for a claim whose wish at offset AT succeeded with entry INDEX. */
 static void succeed(struct claim *claim, unsigned at, uint64_t index)
 {
     const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->follower);
@@ -73,22 +76,23 @@ static void succeed(struct claim *claim, unsigned at, uint64_t index)
     uint32_t kindergarten = claim->wishes[at];
 
     (void)kz_machine_application(machine, claim->application, &application);
-    bool is_still = application.state == KZ_REFERRED && application.referral == index;
-    if (is_still && application.kindergarten != kindergarten) {
-        kz_write_reply_word(end(claim), "conflict", "this key was used for other wishes");
+    bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
+    if (is_still_referred && application.kindergarten != kindergarten) {
+        kz_write_reply_word(finish(claim), "conflict",
+                            "Idempotency-Key: already used with different kindergartens");
         return;
     }
-    json_t *answer =
-        json_pack("{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
-                  kz_enum_name(&kz_application_state_words, application.state), "kindergarten",
-                  (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral",
-                  (json_int_t)index, "last_day", kz_json_date(is_still ? application.last_day : 0));
-    kz_write_reply(end(claim), 200, answer);
+    json_t *response = json_pack(
+        "{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
+        kz_enum_name(&kz_application_state_words, application.state), "kindergarten",
+        (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral", (json_int_t)index,
+        "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
+    kz_write_reply(finish(claim), 200, response);
 }
 
-/* Looks for an entry that an earlier attempt made. Returns: whether there was one and the claim has
- * its answer. */
-static bool finds_earlier(struct claim *claim)
+/* Looks for a successful entry from an earlier attempt of the same claim. If there is one, sends
+ * the response and returns true. */
+static bool reply_if_succeeded_before(struct claim *claim)
 {
     for (unsigned i = 0; i < claim->count; i++) {
         enum kz_result result;
@@ -102,44 +106,45 @@ static bool finds_earlier(struct claim *claim)
     return false;
 }
 
-static void fail(struct claim *claim, const char *word)
+static void fail(struct claim *claim, const char *code)
 {
     struct kz_call *call = claim->write->call;
     const struct kz_view view = kz_call_view(call);
     struct kz_gateway *gateway = call->gateway;
-    struct kz_problem problem = {.word = word};
+    struct kz_problem problem = {.word = code};
 
     kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
                         sizeof claim->application, uv_now(gateway->loop));
     kz_opening_describe(&view, claim->application, claim->refused_by, &problem);
-    kz_write_reply_problem(end(claim), &problem);
+    kz_write_reply_problem(finish(claim), &problem);
 }
 
 /* ---- Wishes ---- */
 
-/* Returns: whether another kindergarten may still have a place after this refusal. */
-static bool may_go_on(const char *word)
+/* Returns true if the next wish may still succeed after a refusal with CODE. */
+static bool can_try_next(const char *code)
 {
-    static const char *const words[] = {
+    static const char *const codes[] = {
         "no_place", "no_access", "not_yet", "closed", "unknown_kindergarten", "wrong_territory"};
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-        if (strcmp(words[i], word) == 0) return true;
+    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++)
+        if (strcmp(codes[i], code) == 0) return true;
     return false;
 }
 
-/* Returns: how much a refusal lets a family hope. */
-static int hope_of(const char *word)
+/* Ranks the refusal CODE by the family's chance of getting the place later. Higher is better. */
+static int refusal_rank(const char *code)
 {
-    if (strcmp(word, "not_yet") == 0) return 2;
-    return strcmp(word, "no_access") == 0;
+    if (strcmp(code, "not_yet") == 0) return 2;
+    return strcmp(code, "no_access") == 0;
 }
 
-static void refuse_wish(struct claim *claim, const char *word)
+static void refuse_wish(struct claim *claim, const char *code)
 {
-    bool is_last = !may_go_on(word) || claim->at + 1 == claim->count;
+    bool is_last = !can_try_next(code) || claim->at + 1 == claim->count;
 
-    if (claim->refusal == NULL || !may_go_on(word) || hope_of(word) > hope_of(claim->refusal)) {
-        claim->refusal = word;
+    if (claim->refusal == NULL || !can_try_next(code) ||
+        refusal_rank(code) > refusal_rank(claim->refusal)) {
+        claim->refusal = code;
         claim->refused_by = claim->wishes[claim->at];
     }
     if (is_last) {
@@ -150,32 +155,34 @@ static void refuse_wish(struct claim *claim, const char *word)
     }
 }
 
-/* Answers a claim that waited too long for its entry. */
+/* Responds to a claim whose entry did not reach the mirror in time. */
 static void give_up(struct claim *claim)
 {
-    kz_write_reply_word(end(claim), "unknown", "it is written, and not read back yet");
+    kz_write_reply_word(finish(claim), "unknown",
+                        "the cluster stored the entry, but the gateway has not received it yet");
 }
 
-static void on_taken(void *data, bool is_there)
+static void on_claim_applied(void *data, bool is_applied)
 {
     struct claim *claim = data;
 
-    if (is_there) {
+    if (is_applied) {
         succeed(claim, claim->at, claim->write->index);
     } else {
         give_up(claim);
     }
 }
 
-/* The refusal is known here, too. If an earlier attempt got a place meanwhile, that is the answer.
- */
-static void on_refusal_applied(void *data, bool is_there)
+/* Runs when the mirror has reached the state in which the leader refused a wish with `wrong_state`.
+ * An earlier attempt of the same claim may have succeeded in the meantime, and that success is then
+ * the response. */
+static void on_refusal_applied(void *data, bool is_applied)
 {
     struct claim *claim = data;
 
-    if (!is_there) {
+    if (!is_applied) {
         give_up(claim);
-    } else if (!finds_earlier(claim)) {
+    } else if (!reply_if_succeeded_before(claim)) {
         refuse_wish(claim, "wrong_state");
     }
 }
@@ -187,9 +194,9 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
 
     if (outcome->code == KEZEK_OK) {
         claim->write->index = outcome->index;
-        kz_await_written(gateway, outcome, on_taken, claim);
+        kz_await_written(gateway, outcome, on_claim_applied, claim);
     } else if (outcome->code != KEZEK_REFUSED || outcome->result == NULL) {
-        kz_write_reply_outcome(end(claim), outcome);
+        kz_write_reply_outcome(finish(claim), outcome);
     } else if (strcmp(outcome->result, "wrong_state") == 0) {
         kz_await_entry(gateway, outcome->as_of, on_refusal_applied, claim);
     } else {
@@ -221,12 +228,13 @@ static void try_wish(struct claim *claim)
     if (kezek_client_submit(client, &claim->command, on_outcome, claim, &error) == KEZEK_OK) return;
     struct kezek_outcome outcome = {.code = error.code, .retry_ms = error.retry_ms};
     memcpy(outcome.text, error.text, sizeof outcome.text);
-    kz_write_reply_outcome(end(claim), &outcome);
+    kz_write_reply_outcome(finish(claim), &outcome);
 }
 
-/* ---- The morning ---- */
+/* ---- Waiting for the morning ---- */
 
-/* Who taps at the first stroke may be early by some clock, and is not sent away for that. */
+/* Returns true if the morning's entries are due now or within EARLY_MS. Clocks differ slightly, and
+ * a family that claims exactly on the hour must not be refused for being early. */
 static bool is_morning_due(const struct claim *claim)
 {
     struct kz_view view = kz_call_view(claim->write->call);
@@ -235,7 +243,8 @@ static bool is_morning_due(const struct claim *claim)
     return kz_opening_is_due(&view);
 }
 
-/* After the hour claims wait until the morning's calls are in the ledger. */
+/* Starts the waiting claims, in order of arrival, once the morning's entries are in the ledger or a
+ * claim has waited for WAIT_MS. */
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_claims *claims = timer->data;
@@ -263,10 +272,10 @@ static void begin(struct claim *claim)
     }
     claim->is_waiting = true;
     claims->waiting++;
-    (void)uv_timer_start(&claims->timer, on_timer, LOOK_MS, LOOK_MS);
+    (void)uv_timer_start(&claims->timer, on_timer, POLL_MS, POLL_MS);
 }
 
-/* ---- The call ---- */
+/* ---- The handler ---- */
 
 int kz_claims_read_wishes(const json_t *body, uint32_t out_wishes[static KZ_WISHES_MAX])
 {
@@ -346,19 +355,22 @@ void kz_post_claim(struct kz_call *call)
         return;
     }
     if (!call->asker.is_family) {
-        kz_reply_word(call, "unauthorized", "Authorization: Receipt, and the family's code");
+        kz_reply_word(call, "unauthorized",
+                      "Authorization: Receipt followed by the family code is required");
         return;
     }
     int count = kz_claims_read_wishes(call->body, wishes);
     if (count <= 0) {
-        kz_reply_word(call, "invalid", "kindergartens: 1 to 5 different numbers");
+        kz_reply_word(call, "invalid",
+                      "kindergartens: must be an array of 1 to 5 distinct numbers");
         return;
     }
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     struct kz_problem problem = {
         .word = "too_many",
-        .detail = "a child may have one claim at a time, and 20 refused ones a minute",
+        .detail =
+            "the limit is one claim at a time and 20 refused claims per minute for an application",
         .retry_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,
                                           sizeof application, uv_now(gateway->loop)),
     };
@@ -371,10 +383,10 @@ void kz_post_claim(struct kz_call *call)
     memcpy(claim->wishes, wishes, claim->count * sizeof *wishes);
     for (unsigned i = 0; i < claim->count; i++)
         kz_claims_request(write->request, i + 1, claim->requests[i]);
-    if (!finds_earlier(claim)) begin(claim);
+    if (!reply_if_succeeded_before(claim)) begin(claim);
 }
 
-/* ---- All claims ---- */
+/* ---- Setup and teardown ---- */
 
 struct kz_claims *kz_claims_create(struct kz_gateway *gateway)
 {

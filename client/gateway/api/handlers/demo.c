@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a demonstration has beside the rest: anybody may try staff's pages, and move the clock. */
+/* Handlers for the endpoints that exist only in a demonstration. They let any visitor register a
+ * staff device and move the clock forward. */
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/submit.h"
 #include "log/files/atomic_file.h"
@@ -9,20 +10,20 @@
 #include <stdio.h>
 #include <string.h>
 
-#define SHORTLY_MS 10000 /* before what comes next */
+#define LEAD_MS 10000 /* The clock jumps to this long before the next event. */
 
 /* ---- Devices ---- */
 
-static void on_allowed(struct kz_write *write)
+static void on_actor_added(struct kz_write *write)
 {
     const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
     struct kz_actor_fields actor;
-    bool is_there = kz_machine_actor(machine, write->number, &actor);
+    bool is_found = kz_machine_actor(machine, write->number, &actor);
 
-    kz_write_reply(write, 201, is_there ? kz_view_actor(&actor) : NULL);
+    kz_write_reply(write, 201, is_found ? kz_view_actor(&actor) : NULL);
 }
 
-/* Fills COMMAND from the body. Returns: what is wrong with it; NULL when all is there. */
+/* Fills COMMAND from BODY. Returns NULL on success, or an error message. */
 static const char *read_device(const json_t *body, struct kezek_command *command)
 {
     const char *role = json_string_value(json_object_get(body, "role"));
@@ -33,30 +34,31 @@ static const char *read_device(const json_t *body, struct kezek_command *command
     size_t size = 0;
 
     if (key == NULL || !kz_base64_read(key, strlen(key), spki, sizeof spki, &size) || size == 0)
-        return "key: a SubjectPublicKeyInfo, in base64";
+        return "key: must be a SubjectPublicKeyInfo, in base64";
     if (role == NULL || kezek_command_set(command, "role", role, NULL) != KEZEK_OK)
-        return "role: administrator, clerk or kindergarten";
+        return "role: must be administrator, clerk or kindergarten";
     if (territory < 0 || territory > UINT32_MAX || kindergarten < 0 || kindergarten > UINT32_MAX)
-        return "territory, kindergarten: their numbers";
+        return "territory, kindergarten: must be numbers between 0 and 4294967295";
     command->territory = (uint32_t)territory;
     command->kindergarten = (uint32_t)kindergarten;
     kz_sha256(spki, size, command->key_hash);
     return NULL;
 }
 
-/* Returns: a number that no actor has, nor anybody who asked a moment ago. */
+/* Returns an unused actor number. It also skips numbers given to requests that are still in
+ * flight. */
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
     const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
     struct kz_actor_fields actor;
 
-    for (uint32_t place = 1; kz_machine_actor_at(machine, place, &actor); place++)
+    for (uint32_t ordinal = 1; kz_machine_actor_at(machine, ordinal, &actor); ordinal++)
         if (actor.number > last) last = actor.number;
     return ++last;
 }
 
-/* Finds the actor that COMMAND would make again. */
+/* Finds an existing actor with the same key, role and scope as COMMAND. */
 static bool find_same(const struct kz_gateway *gateway, const struct kezek_command *command,
                       struct kz_actor_fields *out_actor)
 {
@@ -79,25 +81,27 @@ void kz_post_demo_staff(struct kz_call *call)
     struct kz_actor_fields actor;
 
     if (gateway->administrator == NULL) {
-        kz_reply_word(call, "not_found", "this is no demonstration");
+        kz_reply_word(call, "not_found", "this endpoint exists only in a demonstration");
         return;
     }
-    const char *wrong = read_device(call->body, &command);
-    if (wrong != NULL) {
-        kz_reply_word(call, "invalid", wrong);
+    const char *failure = read_device(call->body, &command);
+    if (failure != NULL) {
+        kz_reply_word(call, "invalid", failure);
     } else if (find_same(gateway, &command, &actor)) {
         kz_reply(call, 201, kz_view_actor(&actor));
     } else {
         struct kz_write *write = kz_write_draw(call, kezek_uv_client(gateway->administrator));
         command.number = write->number = next_number(gateway);
-        kz_write_submit(write, &command, on_allowed);
+        kz_write_submit(write, &command, on_actor_added);
     }
 }
 
 /* ---- The clock ---- */
 
-/* Writes the wanted time, whole or not at all, for who starts the nodes. */
-static enum kz_status write_wanted(const char *path, const char *instant, struct kz_error *error)
+/* Atomically writes the requested time to PATH. The program that runs the demonstration's nodes
+ * reads it from there. */
+static enum kz_status write_clock_file(const char *path, const char *instant,
+                                       struct kz_error *error)
 {
     char line[KZ_INSTANT_SIZE + 1];
     int size = snprintf(line, sizeof line, "%s\n", instant);
@@ -117,24 +121,25 @@ void kz_post_demo_clock(struct kz_call *call)
     struct kz_error error;
 
     if (gateway->demo_clock_file == NULL) {
-        kz_reply_word(call, "not_found", "this demonstration's clock can not be moved");
+        kz_reply_word(call, "not_found", "this demonstration's clock cannot be moved");
         return;
     }
     if (to == NULL || (strcmp(to, "evening") != 0 && strcmp(to, "morning") != 0)) {
-        kz_reply_word(call, "invalid", "to: evening or morning");
+        kz_reply_word(call, "invalid", "to: must be evening or morning");
         return;
     }
     if (territory < 1 || territory > UINT32_MAX ||
         !kz_local_read(&view, (uint32_t)territory, &local)) {
-        kz_reply_word(call, "unknown_territory", "territory: its number");
+        kz_reply_word(call, "unknown_territory", "territory: must be a territory number");
         return;
     }
-    /* Nobody passes over an evening: its list would never come (R22). */
+    /* The clock must not skip an evening, because that day's places would never be published
+     * (R22). */
     bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
-    int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - SHORTLY_MS;
+    int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - LEAD_MS;
     if (wanted < view.now) wanted = view.now;
     kz_instant_write(wanted, local.territory.utc_offset_minutes, instant);
-    if (write_wanted(gateway->demo_clock_file, instant, &error) == KZ_OK) {
+    if (write_clock_file(gateway->demo_clock_file, instant, &error) == KZ_OK) {
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
         kz_mirror_note_disk_error(gateway->follower, &error);

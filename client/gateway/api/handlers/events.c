@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET /api/v1/events. A listener is a client with an open event stream. On each tick, a
+ * timer sends every listener the new entries and any state that has changed. */
 #include "client/gateway/api/handlers/events.h"
 
 #include "client/gateway/api/application_details.h"
@@ -11,24 +13,28 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TURN_MS  100  /* entries are sent so often, … */
-#define STATE_MS 1000 /* … and states, … */
+#define TICK_MS  100  /* The interval for sending entries. */
+#define STATE_MS 1000 /* The interval for sending state events. */
 
-#define BUSY_STATE_MS 5000  /* … but seldom, … */
-#define BUSY_MS       300   /* … when the gateway worked more than this of a second */
-#define QUIET_MS      15000 /* after so long `alive` tells pages and proxies that the stream lives */
-#define PIECE_MAX     128   /* entries for a listener in one turn */
+#define BUSY_STATE_MS 5000  /* The interval for state events under heavy load. */
+#define BUSY_MS       300   /* More CPU time per second than this means heavy load. */
+#define KEEP_ALIVE_MS 15000 /* The idle time before a keep-alive event. */
+#define BATCH_MAX     128   /* The most entries per listener and tick. */
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
 struct listener {
     struct kz_events *events;
     struct kz_exchange *exchange;
-    uint64_t next_index;  /* of the entries; 0: it wants states alone, as the portal's pages do */
-    uint32_t territory;   /* 0: all, and no lists */
-    uint64_t list_hash;   /* of the list that it knows */
-    uint64_t application; /* 0: none */
-    struct kz_application_view known; /* as it knows it */
+    /* The index of the next entry to send, or 0 if the listener wants only state events, as the
+     * portal's pages do. */
+    uint64_t next_index;
+    /* The territory to watch. If it is 0, the listener gets the entries of all territories, and no
+     * lists of free places. */
+    uint32_t territory;
+    uint64_t list_hash;               /* The hash of the list of free places that was sent last. */
+    uint64_t application;             /* The application to watch, or 0 for none. */
+    struct kz_application_view known; /* The application's state as it was sent last. */
     uint64_t sent_ms;
     enum kz_language language;
     struct listener *next;
@@ -38,12 +44,14 @@ struct listener {
 struct kz_events {
     struct kz_gateway *gateway;
     struct kz_recent *recent;
-    uv_timer_t timer; /* runs while somebody listens */
+    uv_timer_t timer; /* A timer that runs while there are listeners. */
     struct listener *listeners;
     uint32_t count;
-    bool is_apart;           /* the gateway's copy is not the nodes' ledger, as listeners know */
-    uint64_t states_ms;      /* when states were told last */
-    uint32_t list_territory; /* the list that was made last in this turn */
+    /* Whether the mirror had diverged from the cluster's ledger at the last tick. */
+    bool is_apart;
+    uint64_t states_ms; /* The time at which state events were last sent. */
+    /* The territory of the cached `list`, which is the last list built in this tick. */
+    uint32_t list_territory;
     uint64_t list_hash;
     char *list;
 };
@@ -65,8 +73,8 @@ static void on_gone(void *data)
     free(listener);
 }
 
-/* Sends one event. Its id is that of the last entry that was told, so that whoever comes back with
- * it misses none. Returns: false when the listener has gone. */
+/* Sends one event. Its id is the index of the last entry that was sent, so a client that reconnects
+ * with this id misses no entry. Returns false if the listener has disconnected. */
 static bool send_event(struct listener *listener, const char *name, const char *data)
 {
     const struct kz_gateway *gateway = listener->events->gateway;
@@ -78,59 +86,63 @@ static bool send_event(struct listener *listener, const char *name, const char *
         snprintf(text, capacity, "event: %s\nid: %" PRIu64 "\ndata: %s\n\n", name, last, data);
 
     listener->sent_ms = uv_now(gateway->loop);
-    bool is_there = kz_exchange_send(listener->exchange, text, (size_t)size);
+    bool is_connected = kz_exchange_send(listener->exchange, text, (size_t)size);
     free(text);
-    return is_there;
+    return is_connected;
 }
 
 /* ---- Entries ---- */
 
-/* Writes an entry's event. Returns: its size. */
-static size_t write_entry(const struct kz_machine *machine, const struct kz_told *told, char *out,
-                          size_t capacity)
+/* Formats the event for an entry into OUT, and returns its length. */
+static size_t write_entry(const struct kz_machine *machine, const struct kz_told *summary,
+                          char *out, size_t capacity)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     char time[KZ_INSTANT_SIZE];
-    char where[120] = "";
-    char who[40] = "";
-    const struct kz_queue_id *queue = &told->queue;
+    char queue_json[120] = "";
+    char application_json[40] = "";
+    const struct kz_queue_id *queue = &summary->queue;
     bool is_local = queue->territory != 0 &&
                     kz_machine_territory(machine, queue->territory, &territory, &policy);
 
     if (queue->birth_year != 0) {
-        (void)snprintf(
-            where, sizeof where, ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
-            queue->territory, queue->birth_year, kz_enum_name(&kz_kind_words, queue->kind));
+        (void)snprintf(queue_json, sizeof queue_json,
+                       ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
+                       queue->territory, queue->birth_year,
+                       kz_enum_name(&kz_kind_words, queue->kind));
     } else if (queue->territory != 0) {
-        (void)snprintf(where, sizeof where, ",\"territory\":%" PRIu32, queue->territory);
+        (void)snprintf(queue_json, sizeof queue_json, ",\"territory\":%" PRIu32, queue->territory);
     }
-    if (told->application != 0)
-        (void)snprintf(who, sizeof who, ",\"application\":%" PRIu64, told->application);
+    if (summary->application != 0)
+        (void)snprintf(application_json, sizeof application_json, ",\"application\":%" PRIu64,
+                       summary->application);
     return (size_t)snprintf(
         out, capacity,
         "event: entry\nid: %" PRIu64 "\ndata: {\"index\":%" PRIu64
         ",\"type\":\"%s\",\"time\":\"%s\",\"result\":\"%s\"%s%s}\n\n",
-        told->index, told->index, kz_enum_name(&kz_entry_type_words, told->type),
-        kz_instant_write(told->time, is_local ? territory.utc_offset_minutes : 0, time),
-        told->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_words, told->result), where,
-        who);
+        summary->index, summary->index, kz_enum_name(&kz_entry_type_words, summary->type),
+        kz_instant_write(summary->time, is_local ? territory.utc_offset_minutes : 0, time),
+        summary->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_words, summary->result),
+        queue_json, application_json);
 }
 
-/* Sends the entries that came since the last turn. Returns: false when the listener has gone. */
+/* Sends the entries that are new since the last tick. Returns false if the listener has
+ * disconnected. */
 static bool send_entries(struct listener *listener)
 {
-    struct kz_mirror *follower = listener->events->gateway->follower;
-    const struct kz_machine *machine = kz_mirror_machine(follower);
-    struct kz_told told[PIECE_MAX];
-    char text[PIECE_MAX * 400];
+    struct kz_mirror *mirror = listener->events->gateway->follower;
+    const struct kz_machine *machine = kz_mirror_machine(mirror);
+    struct kz_told summary[BATCH_MAX];
+    char text[BATCH_MAX * 400];
     size_t size = 0;
     uint32_t count =
-        kz_recent_read(listener->events->recent, follower, listener->next_index, told, PIECE_MAX);
+        kz_recent_read(listener->events->recent, mirror, listener->next_index, summary, BATCH_MAX);
 
     for (uint32_t i = 0; i < count; i++) {
-        bool is_wanted = listener->territory == 0 || told[i].queue.territory == listener->territory;
-        if (is_wanted) size += write_entry(machine, &told[i], text + size, sizeof text - size);
+        bool is_wanted =
+            listener->territory == 0 || summary[i].queue.territory == listener->territory;
+        if (is_wanted) size += write_entry(machine, &summary[i], text + size, sizeof text - size);
     }
     listener->next_index += count;
     if (size == 0) return true;
@@ -138,7 +150,7 @@ static bool send_entries(struct listener *listener)
     return kz_exchange_send(listener->exchange, text, size);
 }
 
-/* ---- States ---- */
+/* ---- State events ---- */
 
 static struct kz_view view_for(const struct listener *listener)
 {
@@ -147,7 +159,8 @@ static struct kz_view view_for(const struct listener *listener)
     return kz_call_view(&call);
 }
 
-/* Makes the list of TERRITORY, unless it is the one made last. */
+/* Builds the list of free places for the listener's territory, unless that list is already
+ * cached. */
 static void make_list(struct listener *listener)
 {
     struct kz_events *events = listener->events;
@@ -199,17 +212,18 @@ static bool send_position(struct listener *listener)
            send_event(listener, "position", text);
 }
 
-/* ---- Turns ---- */
+/* ---- The timer ---- */
 
-/* When the gateway's copy turns out not to be the nodes' ledger, and when it is again, nothing that
- * a page shows may be right. */
-static void tell_again(struct kz_events *events)
+/* Sends the event `again`, which makes pages reload their data, when the mirror diverges from the
+ * cluster's ledger and when it agrees again. In both cases, anything that a page shows may be
+ * wrong. */
+static void report_divergence(struct kz_events *events)
 {
-    bool is_apart = kz_mirror_apart(events->gateway->follower, NULL) != KZ_OK;
+    bool has_diverged = kz_mirror_apart(events->gateway->follower, NULL) != KZ_OK;
     struct listener *next;
 
-    if (is_apart == events->is_apart) return;
-    events->is_apart = is_apart;
+    if (has_diverged == events->is_apart) return;
+    events->is_apart = has_diverged;
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
         (void)send_event(listener, "again", "{}");
@@ -222,20 +236,20 @@ static void on_timer(uv_timer_t *timer)
     uint64_t now = uv_now(timer->loop);
     struct kz_load *load = &events->gateway->load;
     uint32_t pause_ms = kz_load_is_over(load, BUSY_MS) ? BUSY_STATE_MS : STATE_MS;
-    bool is_time = now - events->states_ms >= pause_ms;
+    bool are_states_due = now - events->states_ms >= pause_ms;
     struct listener *next;
 
-    if (is_time) {
+    if (are_states_due) {
         events->states_ms = now;
         free(events->list);
         events->list = NULL;
     }
-    tell_again(events);
+    report_divergence(events);
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
         if (listener->next_index > 0 && !send_entries(listener)) continue;
-        if (is_time && (!send_list(listener) || !send_position(listener))) continue;
-        if (now - listener->sent_ms < QUIET_MS) continue;
+        if (are_states_due && (!send_list(listener) || !send_position(listener))) continue;
+        if (now - listener->sent_ms < KEEP_ALIVE_MS) continue;
         listener->sent_ms = now;
         (void)kz_exchange_send(listener->exchange, alive, sizeof alive - 1);
     }
@@ -246,14 +260,14 @@ void kz_events_take(struct kz_events *events, const struct kz_mirror_entry *entr
     kz_recent_take(events->recent, kz_mirror_machine(events->gateway->follower), entry);
 }
 
-bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_told)
+bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_summary)
 {
-    return kz_recent_read(events->recent, events->gateway->follower, index, out_told, 1) == 1;
+    return kz_recent_read(events->recent, events->gateway->follower, index, out_summary, 1) == 1;
 }
 
-/* ---- The call ---- */
+/* ---- The handler ---- */
 
-/* Reads a number of the query. Returns: 0 without one. */
+/* Returns the value of the numeric query parameter NAME, or 0 if it is absent. */
 static uint64_t read_number(const struct kz_call *call, const char *name)
 {
     char text[24];
@@ -275,15 +289,16 @@ void kz_get_events(struct kz_call *call)
     };
 
     if (events->count == KZ_HTTP_LISTENERS_MAX) {
-        kz_reply_word(call, "busy", "too many listen; ask every 10 to 20 seconds instead");
+        kz_reply_word(call, "busy",
+                      "too many event streams are open; poll every 10 to 20 seconds instead");
         return;
     }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
         if (from > kz_mirror_applied(gateway->follower) + 1) {
             kz_reply_word(call, "not_found",
-                          "Last-Event-ID: the ledger ends before it. It was put back from a "
-                          "backup, so forget what you have, and begin again");
+                          "Last-Event-ID: the ledger ends before this entry, because it was "
+                          "restored from a backup; discard your data and start again");
             return;
         }
     }
@@ -300,12 +315,12 @@ void kz_get_events(struct kz_call *call)
     };
     if (listener->next != NULL) listener->next->previous = listener;
     events->listeners = listener;
-    if (events->count++ == 0) (void)uv_timer_start(&events->timer, on_timer, 0, TURN_MS);
+    if (events->count++ == 0) (void)uv_timer_start(&events->timer, on_timer, 0, TICK_MS);
     free(call);
     kz_exchange_stream(exchange, &head, on_gone, listener);
 }
 
-/* ---- All of it ---- */
+/* ---- Setup and teardown ---- */
 
 struct kz_events *kz_events_create(struct kz_gateway *gateway)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Live events, as server-sent events: each entry without a gap, and the present state of lists and
- * of one application, once a second at most. */
+/* Live updates as server-sent events. A stream can carry every entry, without gaps. It can also
+ * carry the current state of a territory's free places and of one application, at most once per
+ * second. */
 #ifndef KZ_HANDLERS_EVENTS_H
 #define KZ_HANDLERS_EVENTS_H
 
@@ -11,14 +12,16 @@ struct kz_events;
 
 struct kz_events *kz_events_create(struct kz_gateway *gateway);
 
-/* Tells all listeners about an entry that was just applied. */
+/* Records an entry that was just applied, so that the next tick sends it to the listeners. */
 void kz_events_take(struct kz_events *events, const struct kz_mirror_entry *entry);
 
 void kz_events_close(struct kz_events *events);
-void kz_events_destroy(struct kz_events *events); /* when the loop has ended */
+/* Frees EVENTS. Call this after the event loop has stopped. */
+void kz_events_destroy(struct kz_events *events);
 
-/* Finds the entry INDEX. Returns: false when the gateway has none. */
-bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_told);
+/* Gets the summary of entry INDEX. Returns false if the mirror lacks the entry or cannot read
+ * it. */
+bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_summary);
 
 void kz_get_events(struct kz_call *call);
 

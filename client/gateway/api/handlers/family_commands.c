@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What families write, but for a claim: see claims.c. Clerks do the same for them, by signed
- * records. */
+/* Handlers for the commands that create or change an application. A family sends them with its
+ * code, and staff send them as signed records. Claims are handled in claims.c. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/code_index.h"
 #include "client/gateway/api/handlers/claims.h"
@@ -14,10 +14,11 @@
 #include <stdio.h>
 #include <string.h>
 
-/* ---- A new application ---- */
+/* ---- Creating an application ---- */
 
-/* A clerk who enters a child was right to ask for its number, though no queue had it. */
-static void forgive_search(const struct kz_write *write)
+/* A clerk searches for a child before entering it, and that search counts as a miss for the rate
+ * limit. Refunds the miss once the application is created. */
+static void refund_search(const struct kz_write *write)
 {
     const struct kz_call *call = write->call;
 
@@ -26,7 +27,7 @@ static void forgive_search(const struct kz_write *write)
                               KZ_HASH_SIZE, uv_now(call->gateway->loop));
 }
 
-static void on_entered(struct kz_write *write)
+static void on_created(struct kz_write *write)
 {
     const struct kz_view view = kz_call_view(write->call);
     struct kz_application_view application;
@@ -37,8 +38,9 @@ static void on_entered(struct kz_write *write)
         kz_write_reply_word(write, "unknown_application", NULL);
         return;
     }
-    forgive_search(write);
-    /* A repeat is answered like the first time, wherever the child stands now. */
+    refund_search(write);
+    /* A retry gets the same response as the first attempt, even if the position has changed
+     * since. */
     uint32_t position = write->is_repeated
                             ? kz_application_first_position(write->call, write->index)
                             : application.position;
@@ -51,7 +53,7 @@ static void on_entered(struct kz_write *write)
                              (json_int_t)position));
 }
 
-/* Fills COMMAND from the body. Returns: what is wrong with it; NULL when all is there. */
+/* Fills COMMAND from BODY. Returns NULL on success, or an error message. */
 static const char *read_application(const json_t *body, struct kezek_command *command)
 {
     const json_t *territory = json_object_get(body, "territory");
@@ -60,108 +62,110 @@ static const char *read_application(const json_t *body, struct kezek_command *co
     const char *secret_hash = json_string_value(json_object_get(body, "secret_hash"));
 
     if (json_integer_value(territory) < 1 || json_integer_value(territory) > UINT32_MAX)
-        return "territory: its number";
+        return "territory: must be a territory number";
     if (json_integer_value(birth_year) < KZ_BIRTH_YEAR_MIN ||
         json_integer_value(birth_year) > KZ_BIRTH_YEAR_MAX)
-        return "birth_year: from 2000 to 2199";
+        return "birth_year: must be between 2000 and 2199";
     if (kind == NULL || kezek_command_set(command, "kind", kind, NULL) != KEZEK_OK)
-        return "kind: ordinary or correctional";
+        return "kind: must be ordinary or correctional";
     if (secret_hash == NULL || !kz_hex_read(secret_hash, command->secret_hash, KZ_HASH_SIZE))
-        return "secret_hash: 64 hexadecimal digits";
+        return "secret_hash: must be 64 hexadecimal digits";
     command->territory = (uint32_t)json_integer_value(territory);
     command->birth_year = (uint16_t)json_integer_value(birth_year);
     command->category = "general";
     return NULL;
 }
 
-/* Returns: whether WHO has entered too much already; then that was answered. A request that the
- * ledger has is only answered again. */
-static bool is_over(struct kz_write *write, enum kz_limit limit, const void *who, size_t size,
-                    const char *what)
+/* If SUBJECT has reached LIMIT, responds with `too_many` and returns true. UNIT describes the limit
+ * in the error message. A retry of a request that is already in the ledger is never refused. */
+static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const void *subject,
+                              size_t size, const char *unit)
 {
     const struct kz_gateway *gateway = write->call->gateway;
     uint32_t wait_ms =
-        kz_rate_limit_wait_ms(gateway->limits, limit, who, size, uv_now(gateway->loop));
+        kz_rate_limit_wait_ms(gateway->limits, limit, subject, size, uv_now(gateway->loop));
     char detail[100];
     const struct kz_problem problem = {.word = "too_many", .detail = detail, .retry_ms = wait_ms};
 
-    (void)snprintf(detail, sizeof detail, "%u %s", kz_rate_limit_most(gateway->limits, limit),
-                   what);
+    (void)snprintf(detail, sizeof detail, "the limit is %u %s",
+                   kz_rate_limit_most(gateway->limits, limit), unit);
     if (wait_ms == 0 || kz_write_is_known(write->call, write->request, NULL, NULL)) return false;
     kz_write_reply_problem(write, &problem);
     return true;
 }
 
-/* Returns: whether the one who carries the call may enter no more; then that was answered. That is
- * a partner, or an address, behind which a mobile operator's families may stand. */
-static bool is_carrier_over(struct kz_write *write)
+/* Applies the rate limit of the request's sender: the partner if there is one, and otherwise the
+ * client address, which many families may share behind a mobile operator. Returns true if it has
+ * responded with `too_many`. */
+static bool refuse_if_sender_limited(struct kz_write *write)
 {
-    const struct kz_caller *asker = &write->call->asker;
+    const struct kz_caller *principal = &write->call->asker;
     const char *address = kz_exchange_address(write->call->exchange);
 
-    if (asker->is_partner)
-        return is_over(write, KZ_LIMIT_PSEUDONYMS, asker->partner, sizeof asker->partner,
-                       "identity numbers a day; the operator may allow more");
-    return is_over(write, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address, strlen(address),
-                   "an hour from an address; the operator may allow more");
+    if (principal->is_partner)
+        return refuse_if_limited(write, KZ_LIMIT_PSEUDONYMS, principal->partner,
+                                 sizeof principal->partner,
+                                 "identity numbers per day; the operator can raise it");
+    return refuse_if_limited(write, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address, strlen(address),
+                             "applications per hour from one address; the operator can raise it");
 }
 
-static void count(struct kz_write *write)
+static void count_application(struct kz_write *write)
 {
     const struct kz_gateway *gateway = write->call->gateway;
-    const struct kz_caller *asker = &write->call->asker;
+    const struct kz_caller *principal = &write->call->asker;
     const char *address = kz_exchange_address(write->call->exchange);
     uint64_t now_ms = uv_now(gateway->loop);
 
     kz_rate_limit_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child,
                         sizeof write->child, now_ms);
-    if (asker->is_partner) {
-        kz_rate_limit_count(gateway->limits, KZ_LIMIT_PSEUDONYMS, asker->partner,
-                            sizeof asker->partner, now_ms);
+    if (principal->is_partner) {
+        kz_rate_limit_count(gateway->limits, KZ_LIMIT_PSEUDONYMS, principal->partner,
+                            sizeof principal->partner, now_ms);
     } else {
         kz_rate_limit_count(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, address,
                             strlen(address), now_ms);
     }
 }
 
-static void enter(struct kz_write *write)
+static void submit_application(struct kz_write *write)
 {
     struct kezek_command command = {sizeof command, .type = "application"};
-    const char *wrong = read_application(write->call->body, &command);
+    const char *failure = read_application(write->call->body, &command);
 
-    if (wrong != NULL) {
-        kz_write_reply_word(write, "invalid", wrong);
+    if (failure != NULL) {
+        kz_write_reply_word(write, "invalid", failure);
         return;
     }
-    if (is_over(write, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child, sizeof write->child,
-                "a day for a child"))
+    if (refuse_if_limited(write, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child, sizeof write->child,
+                          "applications per day for one child"))
         return;
     memcpy(command.child, write->child, sizeof command.child);
-    write->judged = count;
-    kz_write_submit(write, &command, on_entered);
+    write->judged = count_application;
+    kz_write_submit(write, &command, on_created);
 }
 
-/* Answers instead of a call that needs the pseudonym and did not get it. */
-static void reply_without_child(struct kz_write *write, enum kz_pseudonym_answer answer)
+/* Sends the error response for a write that could not get the child's pseudonym. */
+static void reply_pseudonym_error(struct kz_write *write, enum kz_pseudonym_answer answer)
 {
     if (answer == KZ_PSEUDONYM_NONE) {
-        kz_write_reply_word(write, "invalid", "iin: nobody has this identity number");
+        kz_write_reply_word(write, "invalid", "iin: is not a valid identity number");
     } else {
-        kz_write_reply_word(write, "busy", "identity numbers can not be taken now");
+        kz_write_reply_word(write, "busy", "the pseudonym server is busy or unavailable");
     }
 }
 
-static void on_child(void *data, enum kz_pseudonym_answer answer,
-                     const uint8_t child[static KZ_PSEUDONYM_SIZE])
+static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
+                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_write *write = data;
 
     if (answer != KZ_PSEUDONYM_OK) {
-        reply_without_child(write, answer);
+        reply_pseudonym_error(write, answer);
         return;
     }
     memcpy(write->child, child, sizeof write->child);
-    enter(write);
+    submit_application(write);
 }
 
 void kz_post_application(struct kz_call *call)
@@ -170,21 +174,21 @@ void kz_post_application(struct kz_call *call)
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
     if (json_object_get(call->body, "record") != NULL) {
-        kz_signed_submit(call, KZ_APPLICATION, on_entered);
+        kz_signed_submit(call, KZ_APPLICATION, on_created);
         return;
     }
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     if (iin == NULL) {
-        kz_write_reply_word(write, "invalid", "iin: 12 digits");
+        kz_write_reply_word(write, "invalid", "iin: must be a string of 12 digits");
     } else if (gateway->pseudonyms == NULL) {
-        kz_write_reply_word(write, "busy", "this gateway has no keys process");
-    } else if (!is_carrier_over(write)) {
-        kz_pseudonyms_ask(gateway->pseudonyms, iin, on_child, write);
+        kz_write_reply_word(write, "busy", "this gateway has no pseudonym server");
+    } else if (!refuse_if_sender_limited(write)) {
+        kz_pseudonyms_ask(gateway->pseudonyms, iin, on_pseudonym, write);
     }
 }
 
-/* ---- The number of a family that has its code alone ---- */
+/* ---- Finding an application by its family code ---- */
 
 void kz_post_find(struct kz_call *call)
 {
@@ -193,7 +197,7 @@ void kz_post_find(struct kz_call *call)
     uint8_t hash[KZ_HASH_SIZE];
 
     if (text == NULL || !kz_hex_read(text, hash, sizeof hash)) {
-        kz_reply_word(call, "invalid", "secret_hash: 64 hexadecimal digits");
+        kz_reply_word(call, "invalid", "secret_hash: must be 64 hexadecimal digits");
         return;
     }
     uint64_t number = kz_codes_find(gateway->codes, kz_mirror_machine(gateway->follower), hash);
@@ -204,7 +208,7 @@ void kz_post_find(struct kz_call *call)
     }
 }
 
-/* ---- What changes an application ---- */
+/* ---- Changing an application ---- */
 
 static void on_changed(struct kz_write *write)
 {
@@ -222,7 +226,9 @@ static void on_changed(struct kz_write *write)
                              (json_int_t)write->index));
 }
 
-/* Writes COMMAND, whose fields beside the application's number are set, as the family. */
+/* Submits a command of TYPE for the application in the path. A family's request uses COMMAND, in
+ * which the caller has set the fields specific to TYPE. A request from staff contains a signed
+ * record instead. */
 static void write_change(struct kz_call *call, enum kz_entry_type type,
                          struct kezek_command *command)
 {
@@ -233,7 +239,8 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
     if (json_object_get(call->body, "record") != NULL) {
         kz_signed_submit(call, type, on_changed);
     } else if (!call->asker.is_family) {
-        kz_reply_word(call, "unauthorized", "Authorization: Receipt, and the family's code");
+        kz_reply_word(call, "unauthorized",
+                      "Authorization: Receipt followed by the family code is required");
     } else {
         struct kz_write *write = kz_write_begin(call);
         if (write != NULL && !kz_signed_refuse_changed(write, NULL))
@@ -241,7 +248,7 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
     }
 }
 
-/* Writes an entry that has only the application's number. */
+/* Submits a command of TYPE whose only field is the application number. */
 static void change(struct kz_call *call, enum kz_entry_type type)
 {
     struct kezek_command command = {.size = 0};
@@ -276,14 +283,16 @@ void kz_post_wish(struct kz_call *call)
 
     if (!kz_view_has_wishes(&view)) {
         kz_reply_problem(
-            call, &(struct kz_problem){.word = "busy",
-                                       .said = "no_changes",
-                                       .detail = "not all nodes know the rules for wishes yet"});
+            call, &(struct kz_problem){
+                      .word = "busy",
+                      .said = "no_changes",
+                      .detail = "wishes need newer rules; all nodes must be upgraded first"});
         return;
     }
     if (!is_signed && kz_claims_read_wishes(call->body, wishes) < 0) {
         kz_reply_word(call, "invalid",
-                      "kindergartens: up to 5 different numbers, the best first; [] for none");
+                      "kindergartens: must be an array of up to 5 distinct numbers in order of "
+                      "preference, or [] for none");
         return;
     }
     struct kezek_command command = {
@@ -296,7 +305,7 @@ void kz_post_wish(struct kz_call *call)
     write_change(call, KZ_WISH, &command);
 }
 
-/* Clerks alone write these: always signed. */
+/* Only clerks and administrators may send the following commands, so they are always signed. */
 void kz_post_reclassify(struct kz_call *call)
 {
     kz_signed_submit(call, KZ_RECLASSIFY, on_changed);
@@ -332,7 +341,7 @@ void kz_post_revoke(struct kz_call *call)
     kz_signed_submit(call, KZ_REVOKE, on_changed);
 }
 
-/* An administrator's. */
+/* Only an administrator may send this command. */
 void kz_post_redate(struct kz_call *call)
 {
     kz_signed_submit(call, KZ_REDATE, on_changed);

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The calls of openapi.json. Each answers CALL, now or later. */
+/* The handlers of the endpoints in openapi.json, grouped by source file. Each handler responds to
+ * CALL, either immediately or from a later callback. */
 #ifndef KZ_HANDLERS_HANDLERS_H
 #define KZ_HANDLERS_HANDLERS_H
 
 #include "client/gateway/api/call.h"
 
-/* health.c */
+/* Health checks and metrics (health.c). */
 void kz_get_livez(struct kz_call *call);
 void kz_get_readyz(struct kz_call *call);
 void kz_get_metrics(struct kz_call *call);
 
-/* queries.c */
+/* Public reads (queries.c). kz_get_changes() is in client/gateway/api/application_details.c. */
 void kz_get_openapi(struct kz_call *call);
 void kz_get_config(struct kz_call *call);
 void kz_get_sentences(struct kz_call *call);
@@ -26,26 +27,26 @@ void kz_get_reminder(struct kz_call *call);
 void kz_get_request(struct kz_call *call);
 void kz_get_cluster(struct kz_call *call);
 
-/* pseudonyms.c */
+/* Pseudonyms for register imports and partners (pseudonyms.c). */
 void kz_post_pseudonyms(struct kz_call *call);
 void kz_post_known(struct kz_call *call);
 
-/* preview.c */
+/* The preview of a new or changed application (preview.c). */
 void kz_get_joining(struct kz_call *call);
 
-/* whatif.c */
+/* What-if simulations (whatif.c). */
 void kz_post_trial(struct kz_call *call);
 
-/* proofs.c */
+/* Checkpoints, Merkle tiles and proofs (proofs.c). */
 void kz_get_checkpoint(struct kz_call *call);
 void kz_get_tile(struct kz_call *call);
 void kz_get_proof(struct kz_call *call);
 
-/* demo.c */
+/* Endpoints that exist only in a demonstration (demo.c). */
 void kz_post_demo_staff(struct kz_call *call);
 void kz_post_demo_clock(struct kz_call *call);
 
-/* family_commands.c; a claim is in claims.h */
+/* Commands that create or change an application (family_commands.c). For claims, see claims.h. */
 void kz_post_application(struct kz_call *call);
 void kz_post_find(struct kz_call *call);
 void kz_post_decline(struct kz_call *call);
@@ -62,13 +63,13 @@ void kz_post_extend(struct kz_call *call);
 void kz_post_revoke(struct kz_call *call);
 void kz_post_redate(struct kz_call *call);
 
-/* subscriptions.c */
+/* Families' notification addresses (subscriptions.c). */
 void kz_get_addresses(struct kz_call *call);
 void kz_post_address(struct kz_call *call);
 void kz_post_address_erase(struct kz_call *call);
 void kz_post_address_confirm(struct kz_call *call);
 
-/* staff.c */
+/* Endpoints for staff (staff.c). */
 void kz_get_staff(struct kz_call *call);
 void kz_get_actors(struct kz_call *call);
 void kz_post_actor(struct kz_call *call);

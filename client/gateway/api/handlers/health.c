@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For whoever watches the gateway: /livez, /readyz, /metrics. The proxy in front keeps the last one
- * from the public. */
+/* Handlers for the monitoring endpoints /livez, /readyz and /metrics. The reverse proxy is
+ * responsible for hiding /metrics from the public. */
 #include "client/gateway/api/cluster_clock.h"
 #include "client/gateway/api/handlers/handlers.h"
 
@@ -27,25 +27,25 @@ void kz_get_livez(struct kz_call *call)
 void kz_get_readyz(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
-    const char *why = NULL;
+    const char *reason = NULL;
 
     if (gateway->is_stopping) {
         reply_text(call, 503, "stopping\n");
-    } else if (kz_mirror_stopped(gateway->follower, &why) != KZ_OK ||
-               kz_mirror_apart(gateway->follower, &why) != KZ_OK) {
-        reply_text(call, 503, why);
+    } else if (kz_mirror_stopped(gateway->follower, &reason) != KZ_OK ||
+               kz_mirror_apart(gateway->follower, &reason) != KZ_OK) {
+        reply_text(call, 503, reason);
     } else if (!kz_mirror_is_current(gateway->follower)) {
         reply_text(
             call, 503,
-            "its copy of the ledger is not current yet; `journalctl -u kezek-gateway` says why\n");
+            "the mirror of the ledger is not current yet; see `journalctl -u kezek-gateway`\n");
     } else if (!kz_cluster_clock_is_known(gateway->clock)) {
-        reply_text(call, 503, "no node has told the time yet\n");
+        reply_text(call, 503, "no node has reported its time yet\n");
     } else {
         reply_text(call, 200, "ready\n");
     }
 }
 
-static void write_figure(FILE *out, const char *name, const char *type, const char *help,
+static void write_metric(FILE *out, const char *name, const char *type, const char *help,
                          uint64_t value)
 {
     (void)fprintf(out, "# HELP %s %s\n# TYPE %s %s\n%s %" PRIu64 "\n", name, help, name, type, name,
@@ -62,29 +62,30 @@ void kz_get_metrics(struct kz_call *call)
     FILE *out = open_memstream(&text, &size);
 
     if (out == NULL) {
-        reply_text(call, 503, "no memory\n");
+        reply_text(call, 503, "out of memory\n");
         return;
     }
-    write_figure(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
-    write_figure(out, "kezek_gateway_listeners", "gauge", "Of them, those that are sent events.",
-                 http->listeners);
-    write_figure(out, "kezek_gateway_connections_refused_total", "counter",
-                 "Connections refused over a bound.", http->refused);
-    write_figure(out, "kezek_gateway_connections_timed_out_total", "counter",
+    write_metric(out, "kezek_gateway_connections", "gauge", "Open connections.", http->open);
+    write_metric(out, "kezek_gateway_listeners", "gauge",
+                 "Open connections that are event streams.", http->listeners);
+    write_metric(out, "kezek_gateway_connections_refused_total", "counter",
+                 "Connections refused because a connection limit was reached.", http->refused);
+    write_metric(out, "kezek_gateway_connections_timed_out_total", "counter",
                  "Connections closed because the client was too slow.", http->timed_out);
-    (void)fprintf(out, "# HELP %s Answers by the first digit of their status.\n# TYPE %s counter\n",
-                  name, name);
+    (void)fprintf(out, "# HELP %s HTTP responses by status class.\n# TYPE %s counter\n", name,
+                  name);
     for (unsigned i = 2; i < 6; i++)
         (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->answers[i]);
-    write_figure(out, "kezek_gateway_applied_index", "gauge",
-                 "The last entry of the ledger that answers reflect.",
+    write_metric(out, "kezek_gateway_applied_index", "gauge",
+                 "Index of the last entry that the gateway's mirror has applied.",
                  kz_mirror_applied(gateway->follower));
-    write_figure(out, "kezek_gateway_current", "gauge",
-                 "Whether it has all entries that there are.",
+    write_metric(out, "kezek_gateway_current", "gauge",
+                 "1 if the gateway's mirror is up to date with the cluster, otherwise 0.",
                  kz_mirror_is_current(gateway->follower));
-    write_figure(out, "kezek_gateway_disk_errors_total", "counter",
-                 "Reads, writes and syncs in its data directory that failed without stopping it.",
-                 kz_mirror_disk_error_count(gateway->follower));
+    write_metric(
+        out, "kezek_gateway_disk_errors_total", "counter",
+        "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
+        kz_mirror_disk_error_count(gateway->follower));
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Serves the portal's files, and replaces the <!--kezek:...--> placeholders in its HTML pages. */
 #include "client/gateway/api/handlers/pages.h"
 
 #include "client/gateway/api/application_details.h"
@@ -12,15 +13,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DATA_DAYS       30 /* of changes that the page of a number brings along */
+#define DATA_DAYS       30 /* A page embeds the position changes of this many days. */
 #define DEPARTMENT_SIZE 512
 #define DEPARTMENT      "<!--kezek:department-->"
 
-/* ---- Files as they are ---- */
+/* ---- Static files ---- */
 
-/* Returns: the smallest form that the client takes, and how it is packed. */
-static const struct kz_file_bytes *choose(const struct kz_file *file, const char *accepted,
-                                          const char **out_encoding)
+/* Returns the smallest variant of FILE that the Accept-Encoding header ACCEPTED allows.
+ * OUT_ENCODING receives the matching Content-Encoding header line, or "". */
+static const struct kz_file_bytes *choose_encoding(const struct kz_file *file, const char *accepted,
+                                                   const char **out_encoding)
 {
     *out_encoding = "";
     if (accepted == NULL) return &file->plain;
@@ -35,41 +37,43 @@ static const struct kz_file_bytes *choose(const struct kz_file *file, const char
     return &file->plain;
 }
 
-static void answer_file(struct kz_call *call, const struct kz_file *file, unsigned status)
+static void serve_file(struct kz_call *call, const struct kz_file *file, unsigned status)
 {
     char headers[256];
     char tag[24];
     const char *encoding;
-    const char *known = kz_http_request_header(call->request, "If-None-Match");
+    const char *client_tags = kz_http_request_header(call->request, "If-None-Match");
     const struct kz_file_bytes *bytes =
-        choose(file, kz_http_request_header(call->request, "Accept-Encoding"), &encoding);
+        choose_encoding(file, kz_http_request_header(call->request, "Accept-Encoding"), &encoding);
 
-    /* What is in /assets has a name that changes with it. */
+    /* A file in /assets gets a new name whenever its content changes, so it can be cached
+     * forever. */
     const char *age =
         strncmp(file->path, "/assets/", 8) == 0 ? "max-age=31536000, immutable" : "no-cache";
     (void)snprintf(tag, sizeof tag, "\"%016" PRIx64 "\"", file->hash);
     (void)snprintf(headers, sizeof headers,
                    "Cache-Control: %s\r\nETag: %s\r\nVary: Accept-Encoding\r\n%s", age, tag,
                    encoding);
-    bool is_known = status == 200 && known != NULL && strstr(known, tag) != NULL;
-    const struct kz_http_answer answer = {
-        .status = is_known ? 304 : status,
+    bool is_unmodified = status == 200 && client_tags != NULL && strstr(client_tags, tag) != NULL;
+    const struct kz_http_answer response = {
+        .status = is_unmodified ? 304 : status,
         .type = file->type,
         .headers = headers,
         .body = bytes->bytes,
-        .size = is_known ? 0 : bytes->size,
+        .size = is_unmodified ? 0 : bytes->size,
     };
-    kz_reply_bytes(call, &answer);
+    kz_reply_bytes(call, &response);
 }
 
-/* ---- Pages that are completed, for those without scripts ---- */
+/* ---- Placeholders, which make pages readable without scripts ---- */
 
-struct filling {
+struct placeholder {
     const char *comment;
     const char *text;
 };
 
-static void write_filled(FILE *out, const char *page, const struct filling *fillings, size_t count)
+static void write_filled(FILE *out, const char *page, const struct placeholder *placeholders,
+                         size_t count)
 {
     while (*page != '\0') {
         const char *comment = strstr(page, "<!--kezek:");
@@ -77,33 +81,34 @@ static void write_filled(FILE *out, const char *page, const struct filling *fill
         (void)fwrite(page, 1, (size_t)(comment - page), out);
         page = comment;
         size_t i = 0;
-        while (i < count && strncmp(page, fillings[i].comment, strlen(fillings[i].comment)) != 0)
+        while (i < count &&
+               strncmp(page, placeholders[i].comment, strlen(placeholders[i].comment)) != 0)
             i++;
         if (i == count) {
             (void)fputc(*page++, out);
         } else {
-            (void)fputs(fillings[i].text, out);
-            page += strlen(fillings[i].comment);
+            (void)fputs(placeholders[i].text, out);
+            page += strlen(placeholders[i].comment);
         }
     }
     (void)fputs(page, out);
 }
 
-static void answer_filled(struct kz_call *call, const struct kz_file *file, unsigned status,
-                          const struct filling *fillings, size_t count)
+static void serve_filled(struct kz_call *call, const struct kz_file *file, unsigned status,
+                         const struct placeholder *placeholders, size_t count)
 {
     struct kz_file filled = {.path = file->path, .type = file->type};
     FILE *out = open_memstream(&filled.plain.bytes, &filled.plain.size);
     if (out != NULL) {
-        write_filled(out, file->plain.bytes, fillings, count);
+        write_filled(out, file->plain.bytes, placeholders, count);
         (void)fclose(out);
         filled.hash = kz_hash64(filled.plain.bytes, filled.plain.size, 0);
     }
-    answer_file(call, &filled, status);
+    serve_file(call, &filled, status);
     free(filled.plain.bytes);
 }
 
-/* Writes what a page shows as TEXT. */
+/* Copies TEXT to OUT, escaped for HTML. Text that does not fit is truncated. */
 static void write_escaped(const char *text, char out[static DEPARTMENT_SIZE])
 {
     size_t used = 0;
@@ -116,8 +121,8 @@ static void write_escaped(const char *text, char out[static DEPARTMENT_SIZE])
     out[used] = '\0';
 }
 
-/* Writes the name and the telephone of TERRITORY's department; of the first one's, if there is no
- * such territory. */
+/* Writes the name and phone number of TERRITORY's education department. If the territory does not
+ * exist, the first territory is used instead. */
 static void write_department(const struct kz_view *view, uint32_t territory,
                              char out[static DEPARTMENT_SIZE])
 {
@@ -127,33 +132,35 @@ static void write_department(const struct kz_view *view, uint32_t territory,
     const char *phone = "";
     char text[DEPARTMENT_SIZE];
 
-    json_t *town = kz_view_territory(view, territory);
-    if (town == NULL && kz_machine_territory_at(view->machine, 1, &first, &policy))
-        town = kz_view_territory(view, first.territory);
-    (void)json_unpack(town, "{s{s?s s?s}}", "contacts", "department", &name, "phone", &phone);
+    json_t *details = kz_view_territory(view, territory);
+    if (details == NULL && kz_machine_territory_at(view->machine, 1, &first, &policy))
+        details = kz_view_territory(view, first.territory);
+    (void)json_unpack(details, "{s{s?s s?s}}", "contacts", "department", &name, "phone", &phone);
     (void)snprintf(text, sizeof text, "%s %s", name, phone);
     write_escaped(text, out);
-    json_decref(town);
+    json_decref(details);
 }
 
-/* Answers with a page that is no number's. The first figure in its path may be a territory. */
-static void answer_page(struct kz_call *call, const struct kz_file *file, unsigned status)
+/* Responds with any page other than the position page. The first number in the path, if there is
+ * one, selects the territory whose department is shown. */
+static void serve_page(struct kz_call *call, const struct kz_file *file, unsigned status)
 {
     char department[DEPARTMENT_SIZE];
-    const char *figure = strpbrk(call->request->path, "123456789");
+    const char *digit = strpbrk(call->request->path, "123456789");
 
     if (strncmp(file->type, "text/html", 9) != 0 || !kz_call_is_informed(call)) {
-        answer_file(call, file, status);
+        serve_file(call, file, status);
         return;
     }
     const struct kz_view view = kz_call_view(call);
-    write_department(&view, figure == NULL ? 0 : (uint32_t)strtoul(figure, NULL, 10), department);
-    answer_filled(call, file, status, &(struct filling){DEPARTMENT, department}, 1);
+    write_department(&view, digit == NULL ? 0 : (uint32_t)strtoul(digit, NULL, 10), department);
+    serve_filled(call, file, status, &(struct placeholder){DEPARTMENT, department}, 1);
 }
 
-/* ---- The page of a number ---- */
+/* ---- The position page ---- */
 
-/* Returns: JSON inside an HTML element, where "</" would end it. */
+/* Returns an allocated <script> element that contains DATA as JSON, and releases DATA. Each "<" is
+ * escaped, so that the JSON cannot close the element. */
 static char *write_data(json_t *data)
 {
     char *text = json_dumps(data, JSON_COMPACT);
@@ -180,18 +187,19 @@ static char *write_data(json_t *data)
     return block;
 }
 
-/* Writes a number as large as the page's script does, and the word of who has none smaller. */
+/* Writes the HTML element for POSITION, with the same style as the page's script gives it. A number
+ * is shown large, and the name of a state smaller. */
 static void write_large(const char *position, char out[static 128])
 {
     bool is_number = position[0] >= '1' && position[0] <= '9';
-    const char *look = is_number ? strlen(position) > 3 ? "number long" : "number" : "word";
-    (void)snprintf(out, 128, "<span class=\"%s\">%s</span>", look, position);
+    const char *css_class = is_number ? strlen(position) > 3 ? "number long" : "number" : "word";
+    (void)snprintf(out, 128, "<span class=\"%s\">%s</span>", css_class, position);
 }
 
-static void answer_number(struct kz_call *call, const struct kz_file *file, uint64_t number)
+static void serve_position_page(struct kz_call *call, const struct kz_file *file, uint64_t number)
 {
     const struct kz_view view = kz_call_view(call);
-    char own[24] = "";
+    char number_text[24] = "";
     char position[64] = "";
     char large[128] = "";
     char next[512] = "";
@@ -205,7 +213,7 @@ static void answer_number(struct kz_call *call, const struct kz_file *file, uint
         (void)json_object_set_new(data, "application", json_null());
     } else {
         territory = (uint32_t)json_integer_value(json_object_get(application, "territory"));
-        (void)snprintf(own, sizeof own, "%" PRIu64, number);
+        (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
         kz_application_say(call, application, position, next);
         write_large(position, large);
         (void)json_object_set_new(data, "changes", kz_application_changes(call, number, DATA_DAYS));
@@ -213,18 +221,21 @@ static void answer_number(struct kz_call *call, const struct kz_file *file, uint
     }
     write_department(&view, territory, department);
     char *block = write_data(data);
-    const struct filling fillings[] = {
-        {"<!--kezek:application-->", own}, {"<!--kezek:number-->", large},
-        {"<!--kezek:next-->", next},       {"<!--kezek:data-->", block == NULL ? "" : block},
+    const struct placeholder placeholders[] = {
+        {"<!--kezek:application-->", number_text},
+        {"<!--kezek:number-->", large},
+        {"<!--kezek:next-->", next},
+        {"<!--kezek:data-->", block == NULL ? "" : block},
         {DEPARTMENT, department},
     };
-    answer_filled(call, file, status, fillings, sizeof fillings / sizeof fillings[0]);
+    serve_filled(call, file, status, placeholders, sizeof placeholders / sizeof placeholders[0]);
     free(block);
 }
 
-/* ---- Which page ---- */
+/* ---- Selecting the page ---- */
 
-/* Reads the language and the number of "/kk/n/97188". */
+/* Returns true if PATH is that of a position page, such as "/kk/n/97188". OUT_NUMBER then receives
+ * the application number. */
 static bool is_number(const char *path, uint64_t *out_number)
 {
     char *end = NULL;
@@ -234,7 +245,7 @@ static bool is_number(const char *path, uint64_t *out_number)
     return path[6] >= '1' && path[6] <= '9' && *end == '\0' && end - path < 6 + 19;
 }
 
-/* The language of a page is that of its path. */
+/* Sets CALL's language from the prefix of its path, if the path has one. */
 static void read_language(struct kz_call *call)
 {
     const char *path = call->request->path;
@@ -244,14 +255,14 @@ static void read_language(struct kz_call *call)
             call->language = i;
 }
 
-static void answer_missing(struct kz_call *call)
+static void serve_not_found(struct kz_call *call)
 {
     char path[] = "/kk/404.html";
 
     memcpy(path + 1, kz_languages[call->language], 2);
     const struct kz_file *file = kz_files_find(call->gateway->pages, path);
     if (file != NULL) {
-        answer_page(call, file, 404);
+        serve_page(call, file, 404);
     } else {
         kz_reply_word(call, "not_found", NULL);
     }
@@ -272,12 +283,12 @@ void kz_pages_answer(struct kz_call *call)
     read_language(call);
     const struct kz_file *file = kz_files_find(call->gateway->pages, path);
     if (file == NULL) {
-        answer_missing(call);
+        serve_not_found(call);
     } else if (is_number(path, &number) && !kz_call_is_informed(call)) {
-        answer_file(call, file, 503); /* the page asks again */
+        serve_file(call, file, 503); /* The page's script will retry. */
     } else if (is_number(path, &number)) {
-        answer_number(call, file, number);
+        serve_position_page(call, file, number);
     } else {
-        answer_page(call, file, 200);
+        serve_page(call, file, 200);
     }
 }

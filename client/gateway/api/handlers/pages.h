@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The portal's pages. That of a number is completed, so that it can be read without scripts, and
- * needs no second question. */
+/* The handler for the portal's pages. It fills an application's data into the position page, so
+ * that the page needs neither a script nor a second request. */
 #ifndef KZ_HANDLERS_PAGES_H
 #define KZ_HANDLERS_PAGES_H
 
 #include "client/gateway/api/call.h"
 
-/* Answers with the file that the path names; without one, with 404 and the language's page
- * "404.html". "/" leads to the pages of a language. */
+/* Responds with the file that CALL's path names. If there is no such file, responds with status 404
+ * and the page 404.html in the client's language. The path "/" redirects to the home page in that
+ * language. */
 void kz_pages_answer(struct kz_call *call);
 
 #endif

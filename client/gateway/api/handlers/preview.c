@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a date, a category or another queue does, before it is written. */
+/* Handles GET /api/v1/territories/N/joining. It previews the position that an application would get
+ * with a given date, category and queue, without writing anything. */
 #include "client/gateway/api/handlers/handlers.h"
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* Reads a field of the query that is one of WORDS. */
-static bool read_word(const struct kz_call *call, const char *name,
-                      const struct kz_enum_names *words, uint8_t *out)
+/* Reads the query parameter NAME as an enum value. Returns false if it is missing or not in
+ * NAMES. */
+static bool read_enum(const struct kz_call *call, const char *name,
+                      const struct kz_enum_names *names, uint8_t *out)
 {
     char text[24];
     return kz_http_request_field(call->request, name, text, sizeof text) &&
-           kz_enum_name_find(words, text, strlen(text), out);
+           kz_enum_name_find(names, text, strlen(text), out);
 }
 
 static bool read_number(const struct kz_call *call, const char *name, int64_t *out)
@@ -25,8 +27,9 @@ static bool read_number(const struct kz_call *call, const char *name, int64_t *o
     return end != text && *end == '\0';
 }
 
-/* Reads the time of the application: `applied_ms`, or the beginning of the day `date`, or that of
- * the one that moves. */
+/* Reads the time of application from the parameter `applied_ms`, or else uses the start of the day
+ * in `date`. If both are absent, an existing application keeps its own time. Returns false if no
+ * valid time results. */
 static bool read_time(const struct kz_call *call, const struct kz_view *view,
                       struct kz_joining *joining)
 {
@@ -58,13 +61,15 @@ void kz_get_joining(struct kz_call *call)
         kz_reply_word(call, "unknown_application", NULL);
     } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
                birth_year > KZ_BIRTH_YEAR_MAX) {
-        kz_reply_word(call, "invalid", "birth_year: from 2000 to 2199");
-    } else if (!read_word(call, "kind", &kz_kind_words, &joining.queue.kind)) {
-        kz_reply_word(call, "invalid", "kind: ordinary or correctional");
-    } else if (!read_word(call, "category", &kz_category_words, &joining.category)) {
-        kz_reply_word(call, "invalid", "category: out_of_turn, first_priority or general");
+        kz_reply_word(call, "invalid", "birth_year: must be between 2000 and 2199");
+    } else if (!read_enum(call, "kind", &kz_kind_words, &joining.queue.kind)) {
+        kz_reply_word(call, "invalid", "kind: must be ordinary or correctional");
+    } else if (!read_enum(call, "category", &kz_category_words, &joining.category)) {
+        kz_reply_word(call, "invalid", "category: must be out_of_turn, first_priority or general");
     } else if (!read_time(call, &view, &joining)) {
-        kz_reply_word(call, "invalid", "date: as 2020-05-05; or applied_ms, since 1970 UTC");
+        kz_reply_word(call, "invalid",
+                      "date: must be a date such as 2020-05-05; or give applied_ms in milliseconds "
+                      "since 1970 UTC");
     } else {
         joining.queue.birth_year = (uint16_t)birth_year;
         kz_reply_public(call, kz_view_joining(&view, &joining));

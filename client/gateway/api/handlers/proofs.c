@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Handles GET /checkpoint, GET /tile/... and GET /api/v1/applications/N/proof. */
 #include "client/gateway/api/handlers/proofs.h"
 
 #include "client/gateway/api/authentication.h"
@@ -11,13 +12,13 @@
 
 #define READ_SIZE 4096
 
-/* A tile never changes, as its width is part of its name. */
-#define FOR_EVER "Cache-Control: max-age=31536000, immutable\r\n"
+/* A tile never changes, because its width is part of its name. */
+#define CACHE_FOREVER "Cache-Control: max-age=31536000, immutable\r\n"
 
 /* ---- Checkpoints ---- */
 
-/* Reads the time of the entry INDEX, and remembers it: all ask about the last checkpoint.
- * Returns: 0 when it can not. */
+/* Returns the time of entry INDEX, or 0 if it cannot be read. The last result is cached, because
+ * nearly all requests concern the latest checkpoint. */
 static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 {
     struct kz_log *log = kz_mirror_log(gateway->follower);
@@ -25,7 +26,7 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     struct kz_error error;
     uint32_t size = 0;
 
-    if (index == 0) return 0; /* nothing was signed yet */
+    if (index == 0) return 0; /* No checkpoint has been signed yet. */
     if (gateway->proven == index) return gateway->proven_time;
     enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
     if (status != KZ_OK) {
@@ -42,26 +43,26 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_application_view *view,
                              int64_t *out_time)
 {
-    const struct kz_vouched *vouched = view->state == KZ_WAITING
-                                           ? kz_mirror_placed(gateway->follower)
-                                           : kz_mirror_checkpoint(gateway->follower);
-    uint64_t at = vouched->checkpoint.at;
+    const struct kz_vouched *verified = view->state == KZ_WAITING
+                                            ? kz_mirror_placed(gateway->follower)
+                                            : kz_mirror_checkpoint(gateway->follower);
+    uint64_t at = verified->checkpoint.at;
 
-    if (vouched->entry == 0 || at < view->number) return 0;
+    if (verified->entry == 0 || at < view->number) return 0;
     *out_time = time_of(gateway, at);
     return *out_time == 0 ? 0 : at;
 }
 
 void kz_get_checkpoint(struct kz_call *call)
 {
-    const struct kz_vouched *vouched = kz_mirror_checkpoint(call->gateway->follower);
+    const struct kz_vouched *verified = kz_mirror_checkpoint(call->gateway->follower);
     char text[KZ_SIGNED_CHECKPOINT_SIZE];
 
-    if (vouched->entry == 0) {
+    if (verified->entry == 0) {
         kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
-    size_t size = kz_signed_checkpoint_format(vouched->cluster, &vouched->checkpoint, text);
+    size_t size = kz_signed_checkpoint_format(verified->cluster, &verified->checkpoint, text);
     kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
                                                   .type = "text/plain; charset=utf-8",
                                                   .headers = "Cache-Control: max-age=1\r\n",
@@ -71,7 +72,7 @@ void kz_get_checkpoint(struct kz_call *call)
 
 /* ---- Tiles ---- */
 
-/* Returns: whether CALL may have whole entries: children's pseudonyms are in them. */
+/* Returns true if CALL may read complete entries, which contain children's pseudonyms. */
 static bool may_read_entries(const struct kz_call *call)
 {
     return call->gateway->gives_entries || kz_access_has_role(call, KZ_AUDITOR, 0, 0);
@@ -82,11 +83,11 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
     if (status == KZ_NOT_FOUND) {
         kz_reply_word(call, "not_found", "the ledger has no such tile yet");
     } else if (status != KZ_OK) {
-        kz_reply_word(call, "busy", "the gateway's copy of the ledger can not be read");
+        kz_reply_word(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
                                                       .type = "application/octet-stream",
-                                                      .headers = FOR_EVER,
+                                                      .headers = CACHE_FOREVER,
                                                       .body = bytes,
                                                       .size = size});
     }
@@ -105,18 +106,20 @@ static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
 
 void kz_get_tile(struct kz_call *call)
 {
-    const struct kz_mirror *follower = call->gateway->follower;
+    const struct kz_mirror *mirror = call->gateway->follower;
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     struct kz_tile tile;
 
     if (!kz_tile_parse(call->words[0], strlen(call->words[0]), &tile)) {
-        kz_reply_word(call, "not_found", "a tile is /tile/LEVEL/NNN, as C2SP tlog-tiles names it");
+        kz_reply_word(call, "not_found",
+                      "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
     } else if (!tile.is_bundle) {
-        enum kz_status status = kz_tiles_read(kz_mirror_tiles(follower), &tile, hashes);
+        enum kz_status status = kz_tiles_read(kz_mirror_tiles(mirror), &tile, hashes);
         reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
     } else if (!may_read_entries(call)) {
-        kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
-                      "whole entries are for auditors: Authorization: Staff, and a JWS");
+        kz_reply_word(
+            call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+            "only auditors may read complete entries; send Authorization: Staff followed by a JWS");
     } else {
         reply_bundle(call, &tile);
     }
@@ -124,9 +127,9 @@ void kz_get_tile(struct kz_call *call)
 
 /* ---- Proofs ---- */
 
-/* Reads two numbers of a proof: the position, which is 0 in that of an entry, and the last entry of
- * its checkpoint, which follows the line with the cluster's id (client/replay/proof/proof_text.h).
- */
+/* Parses two numbers from the proof TEXT (see client/replay/proof/proof_text.h). OUT_POSITION
+ * receives the position, which is 0 in the proof of an entry. OUT_AT receives the index of the
+ * checkpoint's last entry, which is on the line after the cluster id. */
 static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_at)
 {
     const char *line = strchr(text, '\n');
@@ -147,19 +150,20 @@ static void find_call(void *context, const struct kz_step *step, const struct kz
     if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
 }
 
-/* Proves the number of a waiting child. A called one has none any more: then it proves the call. */
-static enum kz_status prove(struct kz_mirror *follower, const struct kz_application_view *view,
+/* Writes the proof of a waiting application's position. An application that has been called no
+ * longer has a position, so the entry that called it is proved instead. */
+static enum kz_status prove(struct kz_mirror *mirror, const struct kz_application_view *view,
                             char out_text[static KZ_PROOF_TEXT_SIZE])
 {
     uint32_t call = 0;
-    enum kz_status status = kz_mirror_prove_position(follower, view->number, out_text, NULL);
+    enum kz_status status = kz_mirror_prove_position(mirror, view->number, out_text, NULL);
 
     if (status == KZ_OK || view->state != KZ_CALLED) return status;
-    (void)kz_mirror_explain(follower, view->number, find_call, &call);
-    return kz_mirror_prove_entry(follower, call, out_text, NULL);
+    (void)kz_mirror_explain(mirror, view->number, find_call, &call);
+    return kz_mirror_prove_entry(mirror, call, out_text, NULL);
 }
 
-/* Returns: the time of the entry INDEX by the clocks of TERRITORY; null when it can not be read. */
+/* Returns the time of entry INDEX in TERRITORY's local time, or JSON null if it cannot be read. */
 static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t territory)
 {
     const struct kz_view view = kz_call_view(call);
@@ -170,8 +174,9 @@ static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t t
     return kz_json_instant(&local, time);
 }
 
-/* Says why there is no proof. Who waits or was called since the nodes signed has to wait for the
- * next checkpoint, and is told when the last one came. */
+/* Sends the error response when there is no proof. An application that began waiting or was called
+ * after the last checkpoint must wait for the next one, so its response includes the time of the
+ * last checkpoint. */
 static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
 {
     struct kz_gateway *gateway = call->gateway;
@@ -180,7 +185,8 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
                                         : kz_mirror_placed(gateway->follower);
 
     if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
-        kz_reply_word(call, "wrong_state", "it did not wait when the last checkpoint was signed");
+        kz_reply_word(call, "wrong_state",
+                      "the application was not waiting when the last checkpoint was signed");
         return;
     }
     kz_reply_problem(call,
@@ -213,14 +219,14 @@ void kz_get_proof(struct kz_call *call)
         return;
     }
     json_t *time = instant_of(call, at, view.queue.territory);
-    json_t *answer =
+    json_t *response =
         json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
                   (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
     if (!kz_access_sees_family(call, number)) {
-        kz_reply_public(call, answer);
+        kz_reply_public(call, response);
         return;
     }
     if (kz_mirror_prove_entry(gateway->follower, number, text, NULL) == KZ_OK)
-        (void)json_object_set_new(answer, "entry", json_string(text));
-    kz_reply(call, 200, answer);
+        (void)json_object_set_new(response, "entry", json_string(text));
+    kz_reply(call, 200, response);
 }

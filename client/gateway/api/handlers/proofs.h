@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What anybody can check with the nodes' keys alone: checkpoints, tiles and proofs. */
+/* Checkpoints, Merkle tiles and proofs, which anyone can verify with only the nodes' public
+ * keys. */
 #ifndef KZ_HANDLERS_PROOFS_H
 #define KZ_HANDLERS_PROOFS_H
 
 #include "client/gateway/api/call.h"
 
-/* Returns: the last entry that a checkpoint vouches for; 0 if the application is later. */
+/* Returns the index of the last entry that is covered by the latest checkpoint, and writes that
+ * entry's time to OUT_TIME. For a waiting application, only checkpoints that include positions
+ * count. Returns 0 if the application VIEW is newer than the checkpoint, or if the time cannot be
+ * read. */
 uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_application_view *view,
                              int64_t *out_time);
 

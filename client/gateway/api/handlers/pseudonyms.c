@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Pseudonyms for whoever brings in a register, or has a portal of its own; and who of these
- * children is in the queue. */
+/* Handlers for register imports and partners. One converts identity numbers to pseudonyms, and the
+ * other finds the existing applications of a list of pseudonyms. */
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/rate_limit.h"
@@ -15,14 +15,15 @@
 #define NUMBERS_MAX  100
 #define CHILDREN_MAX 1000
 
-/* The numbers of one call. They are asked for all at once, and answered together. */
+/* The identity numbers of one request. All are sent to the pseudonym server at once, and the
+ * response is sent when the last result arrives. */
 struct batch {
     struct kz_call *call;
-    const uint8_t *who; /* the key that they count for */
+    const uint8_t *who; /* The hash of the key whose rate limit is charged. */
     size_t count;
     size_t waiting;
-    bool is_busy; /* one of them got no answer */
-    struct one {
+    bool is_busy; /* True if the pseudonym server was busy or unavailable for any of the numbers. */
+    struct item {
         struct batch *batch;
         bool is_there;
         uint8_t child[KZ_PSEUDONYM_SIZE];
@@ -36,73 +37,75 @@ static void reply(struct batch *batch)
     json_t *children = json_array();
 
     for (size_t i = 0; i < batch->count; i++) {
-        const struct one *one = &batch->ones[i];
+        const struct item *item = &batch->ones[i];
         (void)json_array_append_new(
-            children, one->is_there ? json_string(kz_hex_write(one->child, sizeof one->child, hex))
-                                    : json_null());
+            children, item->is_there
+                          ? json_string(kz_hex_write(item->child, sizeof item->child, hex))
+                          : json_null());
     }
     if (batch->is_busy) {
         json_decref(children);
-        kz_reply_word(call, "busy", "identity numbers can not be taken now");
+        kz_reply_word(call, "busy", "the pseudonym server is busy or unavailable");
     } else {
         kz_reply(call, 200, json_pack("{so}", "child", children));
     }
     free(batch);
 }
 
-/* Only a pseudonym that was told counts. */
-static void on_child(void *data, enum kz_pseudonym_answer answer,
-                     const uint8_t child[static KZ_PSEUDONYM_SIZE])
+/* Stores one result. If the number yielded no pseudonym, it is refunded to the rate limit. */
+static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
+                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
-    struct one *one = data;
-    struct batch *batch = one->batch;
+    struct item *item = data;
+    struct batch *batch = item->batch;
     const struct kz_gateway *gateway = batch->call->gateway;
 
-    one->is_there = answer == KZ_PSEUDONYM_OK;
-    memcpy(one->child, child, sizeof one->child);
+    item->is_there = answer == KZ_PSEUDONYM_OK;
+    memcpy(item->child, child, sizeof item->child);
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
-    if (!one->is_there)
+    if (!item->is_there)
         kz_rate_limit_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->who, KZ_HASH_SIZE,
                               uv_now(gateway->loop));
     if (--batch->waiting == 0) reply(batch);
 }
 
-static void ask(struct kz_call *call, const json_t *numbers, const uint8_t *who)
+static void request_pseudonyms(struct kz_call *call, const json_t *numbers, const uint8_t *subject)
 {
     struct batch *batch = kz_allocator_system.allocate(NULL, sizeof *batch);
     size_t count = json_array_size(numbers);
 
     batch->call = call;
-    batch->who = who;
+    batch->who = subject;
     batch->count = batch->waiting = count;
-    for (size_t i = 0; i < count; i++) { /* the last answer frees the batch */
+    for (size_t i = 0; i < count; i++) { /* The last result frees the batch. */
         batch->ones[i].batch = batch;
         kz_pseudonyms_ask(call->gateway->pseudonyms, json_string_value(json_array_get(numbers, i)),
-                          on_child, &batch->ones[i]);
+                          on_pseudonym, &batch->ones[i]);
     }
 }
 
-/* Counts COUNT numbers for WHO. Returns: whether the operator allows so many more today; else that
- * was answered. */
-static bool may_ask(struct kz_call *call, const uint8_t *who, size_t count)
+/* Charges COUNT identity numbers to SUBJECT's daily rate limit. If that would exceed the limit,
+ * responds with `too_many` and returns false. */
+static bool charge_rate_limit(struct kz_call *call, const uint8_t *subject, size_t count)
 {
     const struct kz_gateway *gateway = call->gateway;
     char detail[100];
     const struct kz_problem problem = {
         .word = "too_many",
         .detail = detail,
-        .retry_ms = kz_rate_limit_take(gateway->limits, KZ_LIMIT_PSEUDONYMS, who, KZ_HASH_SIZE,
+        .retry_ms = kz_rate_limit_take(gateway->limits, KZ_LIMIT_PSEUDONYMS, subject, KZ_HASH_SIZE,
                                        (uint32_t)count, uv_now(gateway->loop)),
     };
 
     if (problem.retry_ms == 0) return true;
-    (void)snprintf(detail, sizeof detail, "%u identity numbers a day; the operator may allow more",
+    (void)snprintf(detail, sizeof detail,
+                   "the limit is %u identity numbers per day; the operator can raise it",
                    kz_rate_limit_most(gateway->limits, KZ_LIMIT_PSEUDONYMS));
     kz_reply_problem(call, &problem);
     return false;
 }
 
-static bool are_texts(const json_t *numbers)
+static bool is_string_list(const json_t *numbers)
 {
     size_t count = json_array_size(numbers);
 
@@ -114,32 +117,34 @@ static bool are_texts(const json_t *numbers)
 void kz_post_pseudonyms(struct kz_call *call)
 {
     const json_t *numbers = json_object_get(call->body, "iin");
-    const struct kz_caller *asker = &call->asker;
-    const uint8_t *who = asker->is_partner ? asker->partner : asker->key_hash;
+    const struct kz_caller *principal = &call->asker;
+    const uint8_t *subject = principal->is_partner ? principal->partner : principal->key_hash;
 
-    if (!asker->is_partner && !asker->is_staff) {
-        kz_reply_word(call, "unauthorized",
-                      "Authorization: Staff, and a signed line; or Kezek-Partner");
-    } else if (!asker->is_partner && !kz_access_is_known(call, who, KZ_ADMINISTRATOR)) {
-        kz_reply_word(call, "not_allowed", "only for administrators and partners");
-    } else if (!are_texts(numbers)) {
-        kz_reply_word(call, "invalid", "iin: an array of 1 to 100 texts, each of 12 digits");
+    if (!principal->is_partner && !principal->is_staff) {
+        kz_reply_word(
+            call, "unauthorized",
+            "either Authorization: Staff followed by a JWS, or Kezek-Partner is required");
+    } else if (!principal->is_partner && !kz_access_is_known(call, subject, KZ_ADMINISTRATOR)) {
+        kz_reply_word(call, "not_allowed",
+                      "only administrators and partners may use this endpoint");
+    } else if (!is_string_list(numbers)) {
+        kz_reply_word(call, "invalid", "iin: must be an array of 1 to 100 strings of 12 digits");
     } else if (call->gateway->pseudonyms == NULL) {
-        kz_reply_word(call, "busy", "this gateway has no keys process");
-    } else if (may_ask(call, who, json_array_size(numbers))) {
-        ask(call, numbers, who);
+        kz_reply_word(call, "busy", "this gateway has no pseudonym server");
+    } else if (charge_rate_limit(call, subject, json_array_size(numbers))) {
+        request_pseudonyms(call, numbers, subject);
     }
 }
 
-/* ---- Who is in the queue ---- */
+/* ---- Existing applications ---- */
 
 static int compare(const void *a, const void *b)
 {
     return memcmp(a, b, KZ_ID_SIZE);
 }
 
-/* Reads the pseudonyms of the body in their own order. Returns: NULL when they are none; else the
- * caller frees them. */
+/* Parses the pseudonyms in the request body. Returns them as a sorted array that the caller frees,
+ * or NULL if the list is invalid. */
 static uint8_t *read_children(const struct kz_call *call, size_t *out_count)
 {
     const json_t *list = json_object_get(call->body, "child");
@@ -184,12 +189,13 @@ void kz_post_known(struct kz_call *call)
 
     if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
         kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
-                      "only for administrators of this territory");
+                      "only administrators of this territory may use this endpoint");
         return;
     }
     uint8_t *children = read_children(call, &count);
     if (children == NULL) {
-        kz_reply_word(call, "invalid", "child: an array of 1 to 1000 pseudonyms of 32 digits");
+        kz_reply_word(call, "invalid",
+                      "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }
     json_t *found = json_array();

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What anybody may read; a family and its staff see more of an application. */
+/* Handlers for the public read endpoints. An application's family and the responsible staff see
+ * more of its details than the public does. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/cluster.h"
@@ -17,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FILES_MS 300 /* of each second may have been worked before a whole queue is written */
+#define EXPORT_BUDGET_MS 300 /* CSV exports are refused above this CPU time per second. */
 
 /* ---- The gateway ---- */
 
@@ -28,7 +29,7 @@ void kz_get_cluster(struct kz_call *call)
     if (cluster != NULL) {
         kz_reply_public(call, cluster);
     } else {
-        kz_reply_word(call, "busy", "no node was reached yet");
+        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
     }
 }
 
@@ -48,7 +49,7 @@ void kz_get_config(struct kz_call *call)
     uint8_t cluster[KZ_ID_SIZE];
 
     if (!kz_cluster_id(gateway, cluster)) {
-        kz_reply_word(call, "busy", "no node was reached yet");
+        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
         return;
     }
     kz_reply(call, 200,
@@ -58,21 +59,22 @@ void kz_get_config(struct kz_call *call)
                        (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->follower))));
 }
 
-/* What answers name by a word, so that all portals say the same. */
+/* Responds with the localized texts for the codes that appear in other responses, so that partners
+ * can use the same wording as the portal. */
 void kz_get_sentences(struct kz_call *call)
 {
     static const char *const groups[] = {"state", "cause", "note", "category"};
-    json_t *answer = json_object();
+    json_t *response = json_object();
 
     for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++)
         (void)json_object_set(
-            answer, groups[i],
+            response, groups[i],
             kz_catalogue_group(call->gateway->catalogues[call->language], groups[i]));
-    kz_reply_public(call, answer);
+    kz_reply_public(call, response);
 }
 
-/* Finds the entry of KEY. A claim has one for each wish that a kindergarten refused in the ledger:
- * the last one tells what became of it. */
+/* Finds the entry that was written with the idempotency key KEY. A claim can have one entry for
+ * each wish, and the last of them holds the claim's outcome. */
 static bool find_request(const struct kz_view *view, const uint8_t key[static KZ_ID_SIZE],
                          uint64_t *out_index, enum kz_result *out_result)
 {
@@ -93,23 +95,24 @@ void kz_get_request(struct kz_call *call)
     uint8_t key[KZ_ID_SIZE];
     char hex[2 * KZ_ID_SIZE + 1];
     enum kz_result result;
-    struct kz_told told;
+    struct kz_told summary;
     uint64_t index;
 
     if (!kz_write_read_id(call->words[0], key)) {
-        kz_reply_word(call, "invalid", "a key has 32 hexadecimal digits, or is a UUID");
+        kz_reply_word(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
     } else if (!find_request(&view, key, &index, &result)) {
-        kz_reply_word(call, "not_found", "no entry has this key; it is safe to send it again");
-    } else if (!kz_events_find(call->gateway->events, index, &told)) {
-        kz_reply_word(call, "busy", "the gateway's copy of the ledger can not be read");
+        kz_reply_word(call, "not_found",
+                      "no entry has this key; it is safe to send the request again");
+    } else if (!kz_events_find(call->gateway->events, index, &summary)) {
+        kz_reply_word(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         json_t *application =
-            told.application == 0 ? json_null() : json_integer((json_int_t)told.application);
+            summary.application == 0 ? json_null() : json_integer((json_int_t)summary.application);
         kz_reply(call, 200,
-                 json_pack("{ss ss sI ss so}", "request", kz_hex_write(key, sizeof key, hex),
-                           "result", kz_enum_name(&kz_result_words, result), "index",
-                           (json_int_t)index, "type", kz_enum_name(&kz_entry_type_words, told.type),
-                           "application", application));
+                 json_pack(
+                     "{ss ss sI ss so}", "request", kz_hex_write(key, sizeof key, hex), "result",
+                     kz_enum_name(&kz_result_words, result), "index", (json_int_t)index, "type",
+                     kz_enum_name(&kz_entry_type_words, summary.type), "application", application));
     }
 }
 
@@ -133,7 +136,8 @@ void kz_get_queues(struct kz_call *call)
     kz_reply_public(call, kz_view_queues(&view, (uint32_t)call->numbers[0]));
 }
 
-/* CATALOGUE: for people who speak its language; NULL: for programs. */
+/* Responds with the whole of QUEUE as CSV. With a CATALOGUE, the file is localized for people. If
+ * CATALOGUE is NULL, it is formatted for programs. */
 static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
                       const struct kz_catalogue *catalogue)
 {
@@ -142,8 +146,8 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
     char name[60];
     size_t size = 0;
 
-    if (kz_load_is_over(&gateway->load, FILES_MS)) {
-        kz_reply_word(call, "busy", "whole queues come when there is little else to do");
+    if (kz_load_is_over(&gateway->load, EXPORT_BUDGET_MS)) {
+        kz_reply_word(call, "busy", "the gateway is too busy to export a whole queue; retry later");
         return;
     }
     char *text = kz_view_order_csv(&view, queue, catalogue, &size);
@@ -169,14 +173,14 @@ void kz_get_order(struct kz_call *call)
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
         kz_enum_name_find(&kz_kind_words, call->words[2], strlen(call->words[2]), &queue.kind);
     if (!is_queue) {
-        kz_reply_word(call, "not_found", "a queue is /queues/TERRITORY/YEAR/KIND");
+        kz_reply_word(call, "not_found", "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
         return;
     }
     queue.birth_year = (uint16_t)call->numbers[1];
     if (kz_http_request_field(call->request, "first", text, sizeof text))
         first = strtoull(text, NULL, 10);
     if (first == 0 || first > UINT32_MAX - KZ_ORDER_PAGE) {
-        kz_reply_word(call, "invalid", "first: a position, from 1");
+        kz_reply_word(call, "invalid", "first: must be a position, counted from 1");
         return;
     }
     bool is_csv = accepted != NULL && strncmp(accepted, "text/csv", 8) == 0;
@@ -199,7 +203,7 @@ void kz_get_bulletins(struct kz_call *call)
     char text[16];
 
     if (!kz_http_request_field(call->request, "territory", text, sizeof text)) {
-        kz_reply_word(call, "invalid", "territory: its number");
+        kz_reply_word(call, "invalid", "territory: must be a territory number");
         return;
     }
     kz_reply_public(call, kz_view_bulletins(&view, (uint32_t)strtoul(text, NULL, 10)));
@@ -210,15 +214,15 @@ void kz_get_bulletins(struct kz_call *call)
 void kz_get_application(struct kz_call *call)
 {
     uint64_t number = call->numbers[0];
-    bool is_anybody = !call->asker.is_family && !call->asker.is_staff;
+    bool is_anonymous = !call->asker.is_family && !call->asker.is_staff;
     char text[KZ_APPLICATION_TEXT_SIZE];
     size_t size = kz_application_write(call, number,
-                                       !is_anybody && kz_access_sees_family(call, number), text);
+                                       !is_anonymous && kz_access_sees_family(call, number), text);
 
     if (size == 0) {
         kz_reply_word(call, "unknown_application", NULL);
     } else {
-        kz_reply_text(call, text, size, is_anybody);
+        kz_reply_text(call, text, size, is_anonymous);
     }
 }
 
@@ -232,7 +236,7 @@ void kz_get_forecast(struct kz_call *call)
     if (!kz_machine_application(view.machine, call->numbers[0], &application)) {
         kz_reply_word(call, "unknown_application", NULL);
     } else if (application.state != KZ_WAITING) {
-        kz_reply_word(call, "wrong_state", "only who waits has a forecast");
+        kz_reply_word(call, "wrong_state", "only a waiting application has a forecast");
     } else {
         (void)kz_mirror_steps(call->gateway->follower, application.queue, &steps, &count);
         kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));

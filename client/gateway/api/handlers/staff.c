@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What staff reads, and what kindergartens and administrators write. */
+/* Handlers for the staff endpoints: devices, settings, kindergartens' free places, searches by
+ * identity number, and enrolment. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/cluster.h"
@@ -15,11 +16,11 @@
 #include <string.h>
 #include <time.h>
 
-/* Returns: whether staff asks; else that was answered. */
-static bool is_staff(struct kz_call *call)
+/* Returns true if the request has a staff signature. Otherwise responds with `unauthorized`. */
+static bool require_staff(struct kz_call *call)
 {
     if (!call->asker.is_staff)
-        kz_reply_word(call, "unauthorized", "Authorization: Staff, and a JWS");
+        kz_reply_word(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
     return call->asker.is_staff;
 }
 
@@ -34,9 +35,9 @@ void kz_get_staff(struct kz_call *call)
     uint8_t cluster[KZ_ID_SIZE];
     struct timespec now;
 
-    if (!is_staff(call)) return;
+    if (!require_staff(call)) return;
     if (!kz_cluster_id(call->gateway, cluster)) {
-        kz_reply_word(call, "busy", "no node was reached yet");
+        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
         return;
     }
     json_t *actors = json_array();
@@ -50,7 +51,8 @@ void kz_get_staff(struct kz_call *call)
                        (json_int_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, "actors", actors));
 }
 
-/* Returns: the territory of the asking administrator: 0 for all; UINT32_MAX for who is none. */
+/* Returns the territory that the principal administers, 0 if it administers all territories, or
+ * UINT32_MAX if it is not an administrator. */
 static uint32_t territory_of_administrator(const struct kz_call *call)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
@@ -63,7 +65,8 @@ static uint32_t territory_of_administrator(const struct kz_call *call)
     return territory;
 }
 
-/* Returns: the day of TIME where ACTOR works; null for 0. An actor of all towns has the first's. */
+/* Returns the date of TIME in ACTOR's territory, or JSON null if TIME is 0. For an actor of all
+ * territories, the first territory's time zone is used. */
 static json_t *day_of(const struct kz_view *view, const json_t *actor, int64_t time)
 {
     struct kz_territory_fields first = {.territory = 0};
@@ -81,28 +84,28 @@ static json_t *day_of(const struct kz_view *view, const json_t *actor, int64_t t
 static void reply_actors(struct kz_call *call)
 {
     const struct kz_view view = kz_call_view(call);
-    json_t *answer = kz_view_actors(&view, territory_of_administrator(call));
+    json_t *response = kz_view_actors(&view, territory_of_administrator(call));
     size_t i = 0;
     json_t *actor = NULL;
 
-    json_array_foreach(json_object_get(answer, "actors"), i, actor)
+    json_array_foreach(json_object_get(response, "actors"), i, actor)
     {
         json_int_t number = json_integer_value(json_object_get(actor, "number"));
         int64_t since = 0;
         int64_t last = 0;
         kz_devices_tell(call->gateway->devices, (uint32_t)number, &since, &last);
-        if (since == 0) since = view.now; /* it is not on disk yet */
+        if (since == 0) since = view.now; /* The actor's entry is not on disk yet. */
         (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
         (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
     }
-    kz_reply(call, 200, answer);
+    kz_reply(call, 200, response);
 }
 
 void kz_get_actors(struct kz_call *call)
 {
-    if (!is_staff(call)) return;
+    if (!require_staff(call)) return;
     if (territory_of_administrator(call) == UINT32_MAX) {
-        kz_reply_word(call, "not_allowed", "only for administrators");
+        kz_reply_word(call, "not_allowed", "only administrators may use this endpoint");
     } else {
         kz_devices_read(call, reply_actors);
     }
@@ -114,9 +117,9 @@ static void on_actor(struct kz_write *write)
     struct kz_signed command;
     struct kz_actor_fields actor;
 
-    bool is_there = kz_signed_read(write->call, KZ_ACTOR, &command) == NULL &&
-                    kz_machine_actor(machine, command.entry.actor_entry.number, &actor);
-    kz_write_reply(write, 200, is_there ? kz_view_actor(&actor) : NULL);
+    bool has_actor = kz_signed_read(write->call, KZ_ACTOR, &command) == NULL &&
+                     kz_machine_actor(machine, command.entry.actor_entry.number, &actor);
+    kz_write_reply(write, 200, has_actor ? kz_view_actor(&actor) : NULL);
 }
 
 void kz_post_actor(struct kz_call *call)
@@ -144,12 +147,13 @@ void kz_get_own_kindergarten(struct kz_call *call)
     uint32_t number = (uint32_t)call->numbers[0];
     struct kz_kindergarten_fields kindergarten;
 
-    if (!is_staff(call)) return;
+    if (!require_staff(call)) return;
     if (!kz_find_kindergarten(view.machine, number, &kindergarten)) {
         kz_reply_word(call, "unknown_kindergarten", NULL);
     } else if (!kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
                !kz_access_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
-        kz_reply_word(call, "not_allowed", "only for its own staff and the department");
+        kz_reply_word(call, "not_allowed",
+                      "only this kindergarten's staff and its department may use this endpoint");
     } else {
         kz_reply(call, 200, kz_view_own_kindergarten(&view, number));
     }
@@ -159,10 +163,10 @@ static void reply_places(struct kz_write *write, enum kz_entry_type type)
 {
     const struct kz_view view = kz_call_view(write->call);
     struct kz_signed command;
-    bool is_right = kz_signed_read(write->call, type, &command) == NULL;
+    bool is_valid = kz_signed_read(write->call, type, &command) == NULL;
 
     kz_write_reply(write, 200,
-                   is_right ? kz_view_own_kindergarten(&view, command.entry.places.kindergarten)
+                   is_valid ? kz_view_own_kindergarten(&view, command.entry.places.kindergarten)
                             : NULL);
 }
 
@@ -188,49 +192,53 @@ void kz_post_retraction(struct kz_call *call)
 
 /* ---- Identity numbers ---- */
 
-/* Returns: whether the asker may still guess; else that was answered. Who could try numbers without
- * an end would find out whose application is whose. */
-static bool may_guess(struct kz_call *call, const void *who, size_t size)
+/* Returns true if SUBJECT may try another identity number. Otherwise sends an error response.
+ * Without this rate limit, a client could try all numbers and learn which child each application
+ * belongs to. */
+static bool may_guess(struct kz_call *call, const void *subject, size_t size)
 {
     struct kz_gateway *gateway = call->gateway;
 
     if (gateway->pseudonyms == NULL) {
-        kz_reply_word(call, "busy", "this gateway has no keys process");
+        kz_reply_word(call, "busy", "this gateway has no pseudonym server");
         return false;
     }
-    uint32_t wait_ms =
-        kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
-    const struct kz_problem problem = {
-        .word = "too_many", .detail = "50 numbers of other children a day", .retry_ms = wait_ms};
+    uint32_t wait_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_MISSES, subject, size,
+                                             uv_now(gateway->loop));
+    const struct kz_problem problem = {.word = "too_many",
+                                       .detail =
+                                           "the limit is 50 non-matching identity numbers per day",
+                                       .retry_ms = wait_ms};
     if (wait_ms > 0) kz_reply_problem(call, &problem);
     return wait_ms == 0;
 }
 
-static void count_miss(struct kz_call *call, const void *who, size_t size)
+static void count_miss(struct kz_call *call, const void *subject, size_t size)
 {
     struct kz_gateway *gateway = call->gateway;
-    kz_rate_limit_count(gateway->limits, KZ_LIMIT_MISSES, who, size, uv_now(gateway->loop));
+    kz_rate_limit_count(gateway->limits, KZ_LIMIT_MISSES, subject, size, uv_now(gateway->loop));
 }
 
-/* Asks for the pseudonym of the number in the body. CALLBACK gets the call. */
-static void ask(struct kz_call *call, kz_pseudonym_callback callback)
+/* Requests the pseudonym of the identity number in CALL's body. CALLBACK receives CALL as its
+ * data. */
+static void request_pseudonym(struct kz_call *call, kz_pseudonym_callback callback)
 {
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
     if (iin == NULL) {
-        kz_reply_word(call, "invalid", "iin: 12 digits");
+        kz_reply_word(call, "invalid", "iin: must be a string of 12 digits");
     } else {
         kz_pseudonyms_ask(call->gateway->pseudonyms, iin, callback, call);
     }
 }
 
-/* Returns: whether there is a pseudonym; else that was answered. */
-static bool has_child(struct kz_call *call, enum kz_pseudonym_answer answer)
+/* Returns true if the pseudonym server returned a pseudonym. Otherwise sends an error response. */
+static bool require_pseudonym(struct kz_call *call, enum kz_pseudonym_answer answer)
 {
     if (answer == KZ_PSEUDONYM_NONE) {
-        kz_reply_word(call, "invalid", "iin: nobody has this identity number");
+        kz_reply_word(call, "invalid", "iin: is not a valid identity number");
     } else if (answer == KZ_PSEUDONYM_BUSY) {
-        kz_reply_word(call, "busy", "identity numbers can not be taken now");
+        kz_reply_word(call, "busy", "the pseudonym server is busy or unavailable");
     }
     return answer == KZ_PSEUDONYM_OK;
 }
@@ -244,7 +252,8 @@ static bool is_child(const struct kz_call *call, uint64_t application, const uin
            memcmp(view.child, child, sizeof view.child) == 0;
 }
 
-/* Of a child in another town a clerk sees what everybody may see. */
+/* Responds with all applications of CHILD. For an application in another territory, the clerk sees
+ * only the public details. */
 static void on_searched(void *data, enum kz_pseudonym_answer answer,
                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
@@ -255,7 +264,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
     uint64_t number = 0;
     bool is_found = false;
 
-    if (!has_child(call, answer)) return;
+    if (!require_pseudonym(call, answer)) return;
     json_t *list = json_array();
     while ((number = kz_machine_next_application(machine, number)) != 0) {
         if (!kz_machine_application(machine, number, &view)) continue;
@@ -270,7 +279,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
                        "applications", list));
 }
 
-/* Returns: whether the asking device is a clerk's, wherever. */
+/* Returns true if the principal is a clerk or an administrator, in any territory. */
 static bool is_clerk(const struct kz_call *call)
 {
     return kz_access_is_known(call, call->asker.key_hash, KZ_CLERK) ||
@@ -279,11 +288,11 @@ static bool is_clerk(const struct kz_call *call)
 
 void kz_post_search(struct kz_call *call)
 {
-    if (!is_staff(call)) return;
+    if (!require_staff(call)) return;
     if (!is_clerk(call)) {
-        kz_reply_word(call, "not_allowed", "only for clerks");
+        kz_reply_word(call, "not_allowed", "only clerks may use this endpoint");
     } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
-        ask(call, on_searched);
+        request_pseudonym(call, on_searched);
     }
 }
 
@@ -292,7 +301,7 @@ static void on_compared(void *data, enum kz_pseudonym_answer answer,
 {
     struct kz_call *call = data;
 
-    if (!has_child(call, answer)) return;
+    if (!require_pseudonym(call, answer)) return;
     bool is_same = is_child(call, call->numbers[0], child);
     if (!is_same) count_miss(call, &call->numbers[0], sizeof call->numbers[0]);
     kz_reply(call, 200, json_pack("{sb}", "same", (int)is_same));
@@ -301,15 +310,16 @@ static void on_compared(void *data, enum kz_pseudonym_answer answer,
 void kz_post_compare(struct kz_call *call)
 {
     if (!call->asker.is_family && !call->asker.is_staff) {
-        kz_reply_word(call, "unauthorized", "Authorization: a family's code, or staff");
+        kz_reply_word(call, "unauthorized",
+                      "Authorization: a family code or a staff JWS is required");
     } else if (!kz_access_sees_family(call, call->numbers[0])) {
         kz_reply_word(call, "not_allowed", NULL);
     } else if (may_guess(call, &call->numbers[0], sizeof call->numbers[0])) {
-        ask(call, on_compared);
+        request_pseudonym(call, on_compared);
     }
 }
 
-/* ---- Enrolling ---- */
+/* ---- Enrolment ---- */
 
 static void on_enrolled(struct kz_write *write)
 {
@@ -324,7 +334,7 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
 {
     struct kz_call *call = data;
 
-    if (!has_child(call, answer)) return;
+    if (!require_pseudonym(call, answer)) return;
     if (is_child(call, call->numbers[0], child)) {
         kz_signed_submit(call, KZ_ENROL, on_enrolled);
         return;
@@ -333,16 +343,17 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
     kz_reply_word(call, "other_child", NULL);
 }
 
-/* The signature is checked here too: the answer would tell a stranger whose number it is. */
+/* The signature is verified before the identity number is compared. Otherwise the response would
+ * reveal to anyone whether a number belongs to this application. */
 void kz_post_enrol(struct kz_call *call)
 {
     struct kz_signed command;
-    const char *wrong = kz_signed_read(call, KZ_ENROL, &command);
+    const char *failure = kz_signed_read(call, KZ_ENROL, &command);
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
     struct kz_application_view view;
 
-    if (wrong != NULL) {
-        kz_reply_word(call, "invalid", wrong);
+    if (failure != NULL) {
+        kz_reply_word(call, "invalid", failure);
         return;
     }
     if (!kz_machine_application(machine, call->numbers[0], &view)) {
@@ -350,7 +361,7 @@ void kz_post_enrol(struct kz_call *call)
         return;
     }
     if (!kz_signed_is_right(call, &command)) {
-        kz_reply_word(call, "unauthorized", "the signature is wrong");
+        kz_reply_word(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
     bool may_enrol = kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten) ||
@@ -358,6 +369,6 @@ void kz_post_enrol(struct kz_call *call)
     if (!may_enrol && view.state == KZ_REFERRED) {
         kz_reply_word(call, "not_allowed", "the child is referred to another kindergarten");
     } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
-        ask(call, on_enrol_compared);
+        request_pseudonym(call, on_enrol_compared);
     }
 }

@@ -1,75 +1,77 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a family wants to be told. The messages process knows that, and answers; nothing of it
- * stays here. */
+/* Handlers for a family's notification addresses. Each request is forwarded to the notifier, which
+ * stores the addresses. The gateway keeps none of them. */
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/ipc/client.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static void on_answer(void *data, const char *line)
+static void on_response(void *data, const char *line)
 {
     struct kz_call *call = data;
-    json_t *answer = line == NULL ? NULL : json_loads(line, 0, NULL);
-    const char *word = json_string_value(json_object_get(answer, "problem"));
+    json_t *response = line == NULL ? NULL : json_loads(line, 0, NULL);
+    const char *code = json_string_value(json_object_get(response, "problem"));
 
-    if (answer == NULL) {
-        kz_reply_word(call, "busy", "the messages process does not answer");
-    } else if (word != NULL) {
-        kz_reply_word(call, word, json_string_value(json_object_get(answer, "detail")));
-        json_decref(answer);
+    if (response == NULL) {
+        kz_reply_word(call, "busy", "the notifier does not respond");
+    } else if (code != NULL) {
+        kz_reply_word(call, code, json_string_value(json_object_get(response, "detail")));
+        json_decref(response);
     } else {
-        kz_reply(call, 200, answer);
+        kz_reply(call, 200, response);
     }
 }
 
-/* Asks the messages process to DO something, with what the body has. */
-static void ask(struct kz_call *call, const char *what)
+/* Forwards CALL's body to the notifier, with ACTION as the member `do`, and relays the response. */
+static void forward(struct kz_call *call, const char *action)
 {
-    struct kz_ipc_client *messages = call->gateway->messages;
-    json_t *question = call->body == NULL ? json_object() : json_copy(call->body);
+    struct kz_ipc_client *notifier = call->gateway->messages;
+    json_t *request = call->body == NULL ? json_object() : json_copy(call->body);
 
-    (void)json_object_set_new(question, "do", json_string(what));
-    (void)json_object_set_new(question, "application", json_integer((json_int_t)call->numbers[0]));
-    (void)json_object_set_new(question, "code", json_string(call->asker.code));
-    char *line = json_dumps(question, JSON_COMPACT);
-    json_decref(question);
-    if (messages == NULL) {
-        kz_reply_word(call, "not_found", "this gateway has no messages process");
+    (void)json_object_set_new(request, "do", json_string(action));
+    (void)json_object_set_new(request, "application", json_integer((json_int_t)call->numbers[0]));
+    (void)json_object_set_new(request, "code", json_string(call->asker.code));
+    char *line = json_dumps(request, JSON_COMPACT);
+    json_decref(request);
+    if (notifier == NULL) {
+        kz_reply_word(call, "not_found", "this gateway has no notifier");
     } else if (line == NULL || strlen(line) > KZ_IPC_LINE_MAX) {
-        kz_reply_word(call, "invalid", "this is too long for an address");
+        kz_reply_word(call, "invalid", "the request body is too long for a notification address");
     } else {
-        kz_ipc_client_send(messages, line, on_answer, call);
+        kz_ipc_client_send(notifier, line, on_response, call);
     }
     free(line);
 }
 
-static void ask_for_family(struct kz_call *call, const char *what)
+static void forward_for_family(struct kz_call *call, const char *action)
 {
     if (call->asker.is_family) {
-        ask(call, what);
+        forward(call, action);
     } else {
-        kz_reply_word(call, "unauthorized", "Authorization: Receipt, and the family's code");
+        kz_reply_word(call, "unauthorized",
+                      "Authorization: Receipt followed by the family code is required");
     }
 }
 
 void kz_get_addresses(struct kz_call *call)
 {
-    ask_for_family(call, "list");
+    forward_for_family(call, "list");
 }
 
 void kz_post_address(struct kz_call *call)
 {
-    ask_for_family(call, "add");
+    forward_for_family(call, "add");
 }
 
 void kz_post_address_erase(struct kz_call *call)
 {
-    ask_for_family(call, "erase");
+    forward_for_family(call, "erase");
 }
 
-/* Whoever has the link that was sent to the address may confirm it. */
+/* No family code is needed here, because the link that was sent to the address is sufficient
+ * proof. */
 void kz_post_address_confirm(struct kz_call *call)
 {
-    ask(call, "confirm");
+    forward(call, "confirm");
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other settings would have done in a town. */
+/* Handles POST /api/v1/territories/N/trial, which runs a what-if simulation of a territory with
+ * different settings. */
 #include "client/common/json/json_lines.h"
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -9,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void on_tried(void *data, int code, char *text, size_t size)
+static void on_simulated(void *data, int code, char *text, size_t size)
 {
     struct kz_call *call = data;
 
@@ -22,17 +23,16 @@ static void on_tried(void *data, int code, char *text, size_t size)
                       "the rules refuse these settings (docs/reference/rules.md, R11)");
     } else {
         kz_reply_word(call, "busy",
-                      "this town's months are too much for now; the journal says why");
+                      "the what-if simulation could not finish; see the gateway's log");
     }
 }
 
-/* Makes the line of a `policy` from the settings in the body. Returns: NULL after it has answered
- * what is wrong with them. */
+/* Returns an allocated JSON line for a `policy` command with the settings in CALL's body. If the
+ * settings are invalid, sends an error response and returns NULL. */
 static char *make_line(struct kz_call *call)
 {
     static struct kz_line line;
-    struct kz_error error = {.text =
-                                 "a setting is out of its range (docs/reference/rules.md, R11)"};
+    struct kz_error error = {.text = "a setting is out of range (docs/reference/rules.md, R11)"};
 
     (void)json_object_set_new(call->body, "type", json_string("policy"));
     (void)json_object_set_new(call->body, "territory", json_integer((json_int_t)call->numbers[0]));
@@ -53,14 +53,14 @@ void kz_post_trial(struct kz_call *call)
 
     if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
         kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
-                      "only for administrators of this territory");
+                      "only administrators of this territory may use this endpoint");
     } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
         kz_reply_word(call, "unknown_territory", NULL);
     } else {
         char *line = make_line(call);
-        if (line != NULL &&
-            !kz_whatif_launcher_begin(call->gateway->trials, line, strlen(line), on_tried, call))
-            kz_reply_word(call, "busy", "other settings are tried now");
+        if (line != NULL && !kz_whatif_launcher_begin(call->gateway->trials, line, strlen(line),
+                                                      on_simulated, call))
+            kz_reply_word(call, "busy", "another what-if simulation is running; retry later");
         free(line);
     }
 }
