@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Starts the gateway's components, reloads its files on SIGHUP, and shuts it down gracefully. */
 #include "client/gateway/service.h"
 
 #include "client/common/json/value_parse.h"
@@ -23,7 +24,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-struct serving {
+struct service {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
     struct kz_gateway gateway;
@@ -32,22 +33,23 @@ struct serving {
     int exit_code;
 };
 
-/* ---- Files that can be read again ---- */
+/* ---- Reloadable files ---- */
 
-static const char *given(const char *text)
+static const char *null_if_empty(const char *text)
 {
     return text[0] == '\0' ? NULL : text;
 }
 
-/* What can not be read leaves the old one in place. Returns: whether all was read. */
-static bool read_files(struct serving *serving)
+/* Loads the portal's files and the contacts file. If either cannot be loaded, its previous version
+ * stays in use. Returns true if both were loaded. */
+static bool read_files(struct service *service)
 {
-    struct kz_gateway *gateway = &serving->gateway;
-    const struct kz_gateway_options *options = serving->options;
+    struct kz_gateway *gateway = &service->gateway;
+    const struct kz_gateway_options *options = service->options;
     struct kz_error error = {.text = ""};
     struct kz_files *pages = NULL;
     json_error_t json_error;
-    bool is_right = true;
+    bool is_loaded = true;
 
     if (options->pages[0] != '\0') {
         if (kz_files_open(options->pages, &pages, &error) == KZ_OK) {
@@ -55,7 +57,7 @@ static bool read_files(struct serving *serving)
             gateway->pages = pages;
         } else {
             kz_logger_write(KZ_LEVEL_ERROR, "pages_failed reason=%s", error.text);
-            is_right = false;
+            is_loaded = false;
         }
     }
     if (options->contacts[0] != '\0') {
@@ -66,24 +68,25 @@ static bool read_files(struct serving *serving)
         } else {
             kz_logger_write(KZ_LEVEL_ERROR, "contacts_failed file=%s line=%d reason=%s",
                             options->contacts, json_error.line,
-                            contacts == NULL ? json_error.text : "it is no object");
+                            contacts == NULL ? json_error.text
+                                             : "the file does not contain a JSON object");
             json_decref(contacts);
-            is_right = false;
+            is_loaded = false;
         }
     }
-    return is_right;
+    return is_loaded;
 }
 
-/* ---- The end ---- */
+/* ---- Shutdown ---- */
 
 static void on_closed(void *data)
 {
     (void)data;
 }
 
-static void close_all(struct serving *serving)
+static void close_all(struct service *service)
 {
-    struct kz_gateway *gateway = &serving->gateway;
+    struct kz_gateway *gateway = &service->gateway;
 
     if (gateway->pseudonyms != NULL) kz_pseudonyms_close(gateway->pseudonyms);
     if (gateway->messages != NULL) kz_ipc_client_close(gateway->messages);
@@ -93,112 +96,113 @@ static void close_all(struct serving *serving)
     kz_mirror_close(gateway->follower, on_closed, NULL);
     kezek_uv_close(gateway->kezek, NULL, NULL);
     if (gateway->administrator != NULL) kezek_uv_close(gateway->administrator, NULL, NULL);
-    for (size_t i = 0; i < sizeof serving->signals / sizeof serving->signals[0]; i++)
-        uv_close((uv_handle_t *)&serving->signals[i], NULL);
-    uv_close((uv_handle_t *)&serving->stopping, NULL);
+    for (size_t i = 0; i < sizeof service->signals / sizeof service->signals[0]; i++)
+        uv_close((uv_handle_t *)&service->signals[i], NULL);
+    uv_close((uv_handle_t *)&service->stopping, NULL);
 }
 
-/* Waits for the answers that are under way. */
+/* Polls until all pending responses have been sent, and then closes the remaining components. */
 static void on_stopping(uv_timer_t *timer)
 {
-    struct serving *serving = timer->data;
+    struct service *service = timer->data;
 
-    if (!kz_http_server_is_empty(serving->gateway.server)) return;
+    if (!kz_http_server_is_empty(service->gateway.server)) return;
     (void)uv_timer_stop(timer);
-    close_all(serving);
+    close_all(service);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
 {
-    struct serving *serving = signal->data;
+    struct service *service = signal->data;
 
     if (number == SIGHUP) {
-        if (read_files(serving)) kz_logger_write(KZ_LEVEL_INFO, "files_read");
+        if (read_files(service)) kz_logger_write(KZ_LEVEL_INFO, "files_read");
         return;
     }
-    if (serving->gateway.is_stopping) return;
-    serving->gateway.is_stopping = true;
+    if (service->gateway.is_stopping) return;
+    service->gateway.is_stopping = true;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
-    kz_http_server_stop(serving->gateway.server);
-    kz_whatif_launcher_stop(serving->gateway.trials);
-    (void)uv_timer_start(&serving->stopping, on_stopping, 0, 20);
+    kz_http_server_stop(service->gateway.server);
+    kz_whatif_launcher_stop(service->gateway.trials);
+    (void)uv_timer_start(&service->stopping, on_stopping, 0, 20);
 }
 
-/* ---- The start ---- */
+/* ---- Startup ---- */
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
-    const struct serving *serving = context;
-    kz_events_take(serving->gateway.events, entry);
-    kz_codes_take(serving->gateway.codes, entry);
+    const struct service *service = context;
+    kz_events_take(service->gateway.events, entry);
+    kz_codes_take(service->gateway.codes, entry);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
-    const struct serving *serving = context;
-    const struct kz_mirror *follower = serving->gateway.follower;
+    const struct service *service = context;
+    const struct kz_mirror *mirror = service->gateway.follower;
 
     kz_logger_write(level, "ledger text=%s", text);
-    if (follower != NULL && kz_mirror_stopped(follower, NULL) == KZ_CORRUPT)
+    if (mirror != NULL && kz_mirror_stopped(mirror, NULL) == KZ_CORRUPT)
         kz_logger_write(KZ_LEVEL_ERROR,
                         "ledger_damaged help=stop the gateway, delete %s, and start it "
-                        "again: the nodes have all of it",
-                        serving->options->data);
+                        "again; it will download the ledger from the nodes",
+                        service->options->data);
 }
 
-/* A demonstration's administrator lets visitors try staff's pages. */
-static bool open_administrator(struct serving *serving, const struct kezek_options *options)
+/* Opens a second client with the administrator's key of a demonstration. It authorizes visitors'
+ * devices, so that they can try the staff pages. */
+static bool open_administrator(struct service *service, const struct kezek_options *options)
 {
-    struct kezek_options own = *options;
+    struct kezek_options demo_options = *options;
     struct kezek_error error;
 
-    own.key_file = serving->options->demo_key;
-    serving->gateway.administrator = kezek_uv_open(&serving->loop, &own, &error);
-    if (serving->gateway.administrator != NULL) return true;
+    demo_options.key_file = service->options->demo_key;
+    service->gateway.administrator = kezek_uv_open(&service->loop, &demo_options, &error);
+    if (service->gateway.administrator != NULL) return true;
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
     return false;
 }
 
-static bool open_cluster(struct serving *serving)
+static bool open_cluster(struct service *service)
 {
-    const struct kz_gateway_options *options = serving->options;
-    struct kz_gateway *gateway = &serving->gateway;
+    const struct kz_gateway_options *options = service->options;
+    struct kz_gateway *gateway = &service->gateway;
     struct kezek_error error;
-    struct kz_error follower_error = {.text = ""};
+    struct kz_error mirror_error = {.text = ""};
     const struct kezek_options client = {
         .size = sizeof client,
-        .endpoints = given(options->endpoints),
-        .cluster_file = given(options->cluster_file),
-        .key_file = given(options->key),
+        .endpoints = null_if_empty(options->endpoints),
+        .cluster_file = null_if_empty(options->cluster_file),
+        .key_file = null_if_empty(options->key),
     };
-    const struct kz_mirror_options follower = {
+    const struct kz_mirror_options mirror = {
         .data = options->data,
         .cluster_file = client.cluster_file,
         .endpoints = client.endpoints,
         .key_file = client.key_file,
         .on_entry = on_entry,
         .on_event = on_event,
-        .context = serving,
+        .context = service,
     };
 
-    gateway->kezek = kezek_uv_open(&serving->loop, &client, &error);
+    gateway->kezek = kezek_uv_open(&service->loop, &client, &error);
     if (gateway->kezek == NULL) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return false;
     }
-    if (options->demo_key[0] != '\0' && !open_administrator(serving, &client)) return false;
-    if (kz_mirror_open(&serving->loop, &follower, &gateway->follower, &follower_error) == KZ_OK)
+    if (options->demo_key[0] != '\0' && !open_administrator(service, &client)) return false;
+    if (kz_mirror_open(&service->loop, &mirror, &gateway->follower, &mirror_error) == KZ_OK)
         return true;
-    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", follower_error.text);
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
     return false;
 }
 
-static bool listen_for_browsers(struct serving *serving)
+static bool listen_for_browsers(struct service *service)
 {
-    struct kz_gateway *gateway = &serving->gateway;
+    struct kz_gateway *gateway = &service->gateway;
     const struct kz_http_options http = {
-        .loop = &serving->loop,
-        .origins = serving->options->origins,
+        .loop = &service->loop,
+        .origins = service->options->origins,
         .context = gateway,
         .on_request = kz_router_take,
         .on_refused = kz_router_refuse,
@@ -206,20 +210,21 @@ static bool listen_for_browsers(struct serving *serving)
 
     gateway->server = kz_http_server_create(&http);
     int failed =
-        kz_http_server_listen(gateway->server, (const struct sockaddr *)&serving->options->address);
+        kz_http_server_listen(gateway->server, (const struct sockaddr *)&service->options->address);
     if (failed == 0) {
-        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u", serving->options->listen,
+        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u", service->options->listen,
                         kz_http_server_port(gateway->server));
         return true;
     }
-    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=can not listen at %s: %s%s",
-                    serving->options->listen, uv_strerror(failed),
-                    failed == UV_EADDRINUSE ? "; give another port with --listen" : "");
+    kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=cannot listen on %s: %s%s",
+                    service->options->listen, uv_strerror(failed),
+                    failed == UV_EADDRINUSE ? "; choose another port with --listen" : "");
     return false;
 }
 
-/* A process begins with 1,024 files that it may open, and families are more. */
-static void raise_files(void)
+/* Raises the limit on open files to its maximum. The usual default of 1,024 is too low for the
+ * number of connections. */
+static void raise_file_limit(void)
 {
     struct rlimit limit;
 
@@ -228,30 +233,30 @@ static void raise_files(void)
     (void)setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-static void watch_signals(struct serving *serving)
+static void watch_signals(struct service *service)
 {
     static const int numbers[] = {SIGTERM, SIGINT, SIGHUP};
 
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        (void)uv_signal_init(&serving->loop, &serving->signals[i]);
-        serving->signals[i].data = serving;
-        (void)uv_signal_start(&serving->signals[i], on_signal, numbers[i]);
+        (void)uv_signal_init(&service->loop, &service->signals[i]);
+        service->signals[i].data = service;
+        (void)uv_signal_start(&service->signals[i], on_signal, numbers[i]);
     }
-    (void)uv_timer_init(&serving->loop, &serving->stopping);
-    serving->stopping.data = serving;
+    (void)uv_timer_init(&service->loop, &service->stopping);
+    service->stopping.data = service;
     (void)signal(SIGPIPE, SIG_IGN);
 }
 
 int kz_serve(const struct kz_gateway_options *options)
 {
-    static struct serving serving;
-    struct kz_gateway *gateway = &serving.gateway;
+    static struct service service;
+    struct kz_gateway *gateway = &service.gateway;
     struct kz_error error = {.text = ""};
 
-    serving.options = options;
+    service.options = options;
     gateway->is_demo = options->demo;
     gateway->gives_entries = options->open_entries;
-    gateway->demo_clock_file = given(options->demo_clock_file);
+    gateway->demo_clock_file = null_if_empty(options->demo_clock_file);
     gateway->cache = kz_cache_create();
     gateway->pasts = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
@@ -259,26 +264,26 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, options->hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
-    if (kz_event_loop_init(&serving.loop, &error) != KZ_OK) {
+    if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
-    gateway->loop = &serving.loop;
+    gateway->loop = &service.loop;
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_codes_create();
-    gateway->trials = kz_whatif_launcher_create(&serving.loop, options->data);
-    watch_signals(&serving);
-    raise_files();
-    if (!read_files(&serving) || !open_cluster(&serving)) return 1;
-    gateway->clock = kz_cluster_clock_open(&serving.loop, kezek_uv_client(gateway->kezek));
+    gateway->trials = kz_whatif_launcher_create(&service.loop, options->data);
+    watch_signals(&service);
+    raise_file_limit();
+    if (!read_files(&service) || !open_cluster(&service)) return 1;
+    gateway->clock = kz_cluster_clock_open(&service.loop, kezek_uv_client(gateway->kezek));
     if (options->pseudonyms[0] != '\0')
-        gateway->pseudonyms = kz_pseudonyms_open(&serving.loop, options->pseudonyms);
+        gateway->pseudonyms = kz_pseudonyms_open(&service.loop, options->pseudonyms);
     if (options->messages[0] != '\0')
-        gateway->messages = kz_ipc_client_open(&serving.loop, options->messages);
+        gateway->messages = kz_ipc_client_open(&service.loop, options->messages);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_devices_create();
-    if (!listen_for_browsers(&serving)) return 1;
-    (void)uv_run(&serving.loop, UV_RUN_DEFAULT);
+    if (!listen_for_browsers(&service)) return 1;
+    (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
     kz_http_server_destroy(gateway->server);
     kz_cache_destroy(gateway->cache);
@@ -293,6 +298,6 @@ int kz_serve(const struct kz_gateway_options *options)
     json_decref(gateway->contacts);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         kz_catalogue_close(gateway->catalogues[i]);
-    (void)uv_loop_close(&serving.loop);
-    return serving.exit_code;
+    (void)uv_loop_close(&service.loop);
+    return service.exit_code;
 }

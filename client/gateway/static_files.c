@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Loads a directory tree into a sorted array in memory, and looks up files by their URL path. */
 #include "client/gateway/static_files.h"
 
 #include "log/files/directory.h"
@@ -16,7 +17,7 @@
 #define PATH_SIZE 512
 
 struct kz_files {
-    struct kz_file *items; /* by path */
+    struct kz_file *items; /* The files, sorted by path. */
     size_t count;
     size_t capacity;
     size_t bytes;
@@ -45,7 +46,7 @@ static const char *type_of(const char *path)
     return "application/octet-stream";
 }
 
-/* ---- Reading ---- */
+/* ---- Loading ---- */
 
 static enum kz_status read_bytes(const char *path, size_t size, struct kz_file_bytes *out,
                                  struct kz_error *error)
@@ -74,16 +75,17 @@ static struct kz_file *add(struct kz_files *files)
     return &files->items[files->count++];
 }
 
-static enum kz_status take(struct kz_files *files, const char *path, size_t size, size_t root_size,
-                           struct kz_error *error)
+static enum kz_status load_file(struct kz_files *files, const char *path, size_t size,
+                                size_t root_size, struct kz_error *error)
 {
     files->bytes += size;
     if (files->bytes > KZ_FILES_SIZE_MAX)
-        return kz_error_set(error, KZ_TOO_LARGE, "the pages have more than 64 MiB");
+        return kz_error_set(error, KZ_TOO_LARGE, "the portal's files exceed 64 MiB");
 
     struct kz_file *file = add(files);
     file->path = strdup(path + root_size);
-    if (file->path == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the pages");
+    if (file->path == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "out of memory for the portal's files");
     file->type = type_of(file->path);
     enum kz_status status = read_bytes(path, size, &file->plain, error);
     if (status == KZ_OK) file->hash = kz_hash64(file->plain.bytes, file->plain.size, 0);
@@ -104,19 +106,19 @@ static bool is_cycle(const struct stat *file, const struct ancestor *ancestor)
     return false;
 }
 
-/* Returns whether the errno CODE means a broken link or a directory without access. */
+/* Returns true if the errno value CODE means a broken link or an inaccessible directory. */
 static bool is_skipped(int code)
 {
     return kz_file_classify(code) == KZ_USAGE || code == EPERM;
 }
 
-/* Takes all files below the directory PATH, and follows links. It skips hidden files, broken links,
- * cycles and subdirectories without access, such as lost+found. fts(3) and nftw(3) are not used,
- * because they take a failed readdir() for the end of a directory. KZ_PATH_SIZE bounds the depth of
- * the recursion. */
-static enum kz_status take_all(struct kz_files *files, const char *path,
-                               const struct ancestor *self, size_t root_size,
-                               struct kz_error *error)
+/* Loads all files below the directory PATH, following symbolic links. It skips hidden files, broken
+ * links, cycles and inaccessible subdirectories such as lost+found. fts(3) and nftw(3) are not
+ * used, because they treat a failed readdir() as the end of a directory. KZ_PATH_SIZE bounds the
+ * depth of the recursion. */
+static enum kz_status load_tree(struct kz_files *files, const char *path,
+                                const struct ancestor *self, size_t root_size,
+                                struct kz_error *error)
 {
     DIR *directory = opendir(path);
     if (directory == NULL && self->parent != NULL && is_skipped(errno)) return KZ_OK;
@@ -135,9 +137,9 @@ static enum kz_status take_all(struct kz_files *files, const char *path,
         if (stat(inner, &file) != 0) {
             if (!is_skipped(errno)) status = kz_file_fail("read", inner, error);
         } else if (S_ISDIR(file.st_mode) && !is_cycle(&file, self)) {
-            status = take_all(files, inner, &(struct ancestor){&file, self}, root_size, error);
+            status = load_tree(files, inner, &(struct ancestor){&file, self}, root_size, error);
         } else if (S_ISREG(file.st_mode)) {
-            status = take(files, inner, (size_t)file.st_size, root_size, error);
+            status = load_file(files, inner, (size_t)file.st_size, root_size, error);
         }
     }
     (void)closedir(directory);
@@ -152,22 +154,25 @@ static enum kz_status read_all(struct kz_files *files, const char *directory,
 
     while (size > 1 && directory[size - 1] == '/')
         size--;
-    if (size >= sizeof root) return kz_error_set(error, KZ_USAGE, "%s is too long", directory);
+    if (size >= sizeof root)
+        return kz_error_set(error, KZ_USAGE, "the path %s is too long", directory);
     memcpy(root, directory, size);
     root[size] = '\0';
 
     struct stat file;
     enum kz_status status =
-        stat(root, &file) == 0 ? take_all(files, root, &(struct ancestor){&file, NULL}, size, error)
-                               : kz_file_fail("open", root, error);
+        stat(root, &file) == 0
+            ? load_tree(files, root, &(struct ancestor){&file, NULL}, size, error)
+            : kz_file_fail("open", root, error);
     if ((status == KZ_OK || status == KZ_NOT_FOUND) && files->count == 0)
-        return kz_error_set(error, KZ_NOT_FOUND,
-                            "there are no pages in %s; a build makes them in its folder portal",
-                            directory);
+        return kz_error_set(
+            error, KZ_NOT_FOUND,
+            "there are no pages in %s; the build writes them to its subdirectory portal",
+            directory);
     return status;
 }
 
-/* ---- Finding ---- */
+/* ---- Lookup ---- */
 
 static int compare(const void *a, const void *b)
 {
@@ -180,9 +185,10 @@ static struct kz_file *find_exact(const struct kz_files *files, char *path)
     return bsearch(&key, files->items, files->count, sizeof key, compare);
 }
 
-/* Finds what stands beside FILE with one more ENDING. */
-static struct kz_file_bytes packed(const struct kz_files *files, const struct kz_file *file,
-                                   const char *ending)
+/* Returns the content of the file whose path is FILE's path plus ENDING. Its `bytes` are NULL if
+ * there is no such file. */
+static struct kz_file_bytes find_compressed(const struct kz_files *files,
+                                            const struct kz_file *file, const char *ending)
 {
     char path[PATH_SIZE];
     int size = snprintf(path, sizeof path, "%s%s", file->path, ending);
@@ -203,8 +209,8 @@ enum kz_status kz_files_open(const char *directory, struct kz_files **out_files,
     }
     qsort(files->items, files->count, sizeof *files->items, compare);
     for (size_t i = 0; i < files->count; i++) {
-        files->items[i].gzip = packed(files, &files->items[i], ".gz");
-        files->items[i].brotli = packed(files, &files->items[i], ".br");
+        files->items[i].gzip = find_compressed(files, &files->items[i], ".gz");
+        files->items[i].brotli = find_compressed(files, &files->items[i], ".br");
     }
     *out_files = files;
     return KZ_OK;
@@ -221,7 +227,7 @@ void kz_files_close(struct kz_files *files)
     free(files);
 }
 
-/* Returns: whether a page's script reads the last part of the path. */
+/* Returns true if the path segment PART is a parameter for a page's script. */
 static bool is_for_script(const char *part)
 {
     uint8_t kind;

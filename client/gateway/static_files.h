@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The portal's files, all in memory: so a request never waits for the disk, and no path can lead
- * out of their folder. */
+/* The portal's static files. They are all loaded into memory, so a request never waits for the
+ * disk, and no request path can escape from their directory. */
 #ifndef KZ_GATEWAY_STATIC_FILES_H
 #define KZ_GATEWAY_STATIC_FILES_H
 
@@ -9,34 +9,39 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_FILES_SIZE_MAX (64 * 1024 * 1024) /* of all of them */
+#define KZ_FILES_SIZE_MAX (64 * 1024 * 1024) /* The limit for all files together, in bytes. */
 
 struct kz_file_bytes {
-    char *bytes; /* NULL: there is none */
+    char *bytes; /* The content, or NULL if this variant does not exist. */
     size_t size;
 };
 
 struct kz_file {
-    char *path; /* "/kk/index.html" */
+    char *path; /* The URL path, such as "/kk/index.html". */
     const char *type;
     uint64_t hash;
     struct kz_file_bytes plain;
-    struct kz_file_bytes gzip;   /* FILE.gz beside it */
-    struct kz_file_bytes brotli; /* FILE.br */
+    struct kz_file_bytes gzip;   /* The content of the sibling file PATH.gz, if any. */
+    struct kz_file_bytes brotli; /* The content of the sibling file PATH.br, if any. */
 };
 
 struct kz_files;
 
-/* Reads the folder DIRECTORY and those in it. Hidden files are left out. Errors: KZ_IO,
- * KZ_NOT_FOUND when there is no file, KZ_TOO_LARGE. */
+/* Loads all files in DIRECTORY and its subdirectories, except hidden files.
+ *
+ * Errors:
+ * - KZ_IO: a file or directory cannot be read.
+ * - KZ_NOT_FOUND: the directory is missing or contains no files.
+ * - KZ_TOO_LARGE: the files exceed KZ_FILES_SIZE_MAX.
+ */
 enum kz_status kz_files_open(const char *directory, struct kz_files **out_files,
                              struct kz_error *error);
-void kz_files_close(struct kz_files *files); /* NULL is fine */
+void kz_files_close(struct kz_files *files); /* Frees FILES, which may be NULL. */
 
-/* Finds the file of a page: PATH itself, PATH.html or PATH/index.html. Parts at the end of PATH
- * that begin with a digit, or name a kind of queue, are for the page's script: "/kk/places/1" is
- * the page
- * "/kk/places". Returns: NULL without one. */
+/* Returns the file for the URL path PATH, or NULL if there is none. It tries PATH, PATH.html and
+ * PATH/index.html. Trailing segments that begin with a digit or name a kind of queue are parameters
+ * for the page's script, and are ignored. For example, "/kk/places/1" finds the page
+ * "/kk/places". */
 const struct kz_file *kz_files_find(const struct kz_files *files, const char *path);
 
 #endif

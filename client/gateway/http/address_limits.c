@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts open connections per client address, in a hash table of a fixed size. */
 #include "client/gateway/http/address_limits.h"
 
 #include "client/gateway/http/limits.h"
@@ -7,12 +8,13 @@
 #include <netinet/in.h>
 #include <string.h>
 
-static uint16_t bucket_of(const struct kz_address_limits *visitors, const void *bytes, size_t size)
+static uint16_t bucket_of(const struct kz_address_limits *limits, const void *bytes, size_t size)
 {
-    return (uint16_t)(kz_hash64(bytes, size, visitors->seed) % KZ_ADDRESS_LIMITS_BUCKETS);
+    return (uint16_t)(kz_hash64(bytes, size, limits->seed) % KZ_ADDRESS_LIMITS_BUCKETS);
 }
 
-/* A socket at [::] takes IPv4 too, as ::ffff:a.b.c.d (ipv6(7)). */
+/* Converts an IPv4-mapped address (::ffff:a.b.c.d) to IPv4. A socket that listens on [::] reports
+ * IPv4 clients in that form; see ipv6(7). */
 static void unmap(struct sockaddr_storage *address)
 {
     const struct sockaddr_in6 *mapped = (const struct sockaddr_in6 *)address;
@@ -37,33 +39,31 @@ const char *kz_address_limits_name(const char *text, char out[static KZ_VISITOR_
     return out;
 }
 
-bool kz_address_limits_enter(struct kz_address_limits *visitors, const uv_tcp_t *tcp,
-                             struct kz_visitor *out_visitor)
+bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *tcp,
+                             struct kz_visitor *out_client)
 {
     static const uint8_t local_v6[16] = {[15] = 1};
     struct sockaddr_storage address = {0};
     int size = sizeof address;
 
-    memset(out_visitor, 0, sizeof *out_visitor);
+    memset(out_client, 0, sizeof *out_client);
     (void)uv_tcp_getpeername(tcp, (struct sockaddr *)&address, &size);
     unmap(&address);
-    (void)uv_ip_name((struct sockaddr *)&address, out_visitor->address,
-                     sizeof out_visitor->address);
+    (void)uv_ip_name((struct sockaddr *)&address, out_client->address, sizeof out_client->address);
     if (address.ss_family == AF_INET6) {
         const uint8_t *bytes = ((struct sockaddr_in6 *)&address)->sin6_addr.s6_addr;
-        out_visitor->is_local = memcmp(bytes, local_v6, sizeof local_v6) == 0;
-        out_visitor->bucket = bucket_of(visitors, bytes, 8);
+        out_client->is_local = memcmp(bytes, local_v6, sizeof local_v6) == 0;
+        out_client->bucket = bucket_of(limits, bytes, 8);
     } else {
         const void *bytes = &((struct sockaddr_in *)&address)->sin_addr;
-        out_visitor->is_local = *(const uint8_t *)bytes == 127;
-        out_visitor->bucket = bucket_of(visitors, bytes, 4);
+        out_client->is_local = *(const uint8_t *)bytes == 127;
+        out_client->bucket = bucket_of(limits, bytes, 4);
     }
-    if (out_visitor->is_local) return true;
-    return ++visitors->counts[out_visitor->bucket] <= KZ_HTTP_PER_ADDRESS_MAX;
+    if (out_client->is_local) return true;
+    return ++limits->counts[out_client->bucket] <= KZ_HTTP_PER_ADDRESS_MAX;
 }
 
-void kz_address_limits_leave(struct kz_address_limits *visitors, const struct kz_visitor *visitor)
+void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_visitor *client)
 {
-    if (!visitor->is_local && visitors->counts[visitor->bucket] > 0)
-        visitors->counts[visitor->bucket]--;
+    if (!client->is_local && limits->counts[client->bucket] > 0) limits->counts[client->bucket]--;
 }

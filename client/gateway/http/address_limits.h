@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How many connections each address has. */
+/* The limit on open connections per client IP address. */
 #ifndef KZ_HTTP_ADDRESS_LIMITS_H
 #define KZ_HTTP_ADDRESS_LIMITS_H
 
@@ -8,30 +8,33 @@
 #include <uv.h>
 
 #define KZ_ADDRESS_LIMITS_BUCKETS 65536
-#define KZ_VISITOR_ADDRESS_SIZE   46 /* of an address as text, without its port */
+#define KZ_VISITOR_ADDRESS_SIZE   46 /* The buffer size for an IP address as text. */
 
-/* Who visits. */
+/* The client at the other end of a connection. */
 struct kz_visitor {
     char address[KZ_VISITOR_ADDRESS_SIZE];
-    bool is_local; /* from this machine: not counted */
+    bool is_local; /* True for a loopback address, whose connections are not counted. */
     uint16_t bucket;
 };
 
-/* Addresses with the same hash are counted together, which is rare. An IPv6 address counts by its
- * first 64 bits, since a household has so many. */
+/* The connection counts, by the hash of the address. Addresses with the same hash share a count,
+ * which is rare. Only the first 64 bits of an IPv6 address are used, because one household usually
+ * has a whole /64 network. */
 struct kz_address_limits {
     uint64_t seed;
     uint16_t counts[KZ_ADDRESS_LIMITS_BUCKETS];
 };
 
-/* Counts the one behind TCP. Returns: false when there are too many from its address already; it is
- * counted all the same. */
-bool kz_address_limits_enter(struct kz_address_limits *visitors, const uv_tcp_t *tcp,
-                             struct kz_visitor *out_visitor);
-void kz_address_limits_leave(struct kz_address_limits *visitors, const struct kz_visitor *visitor);
+/* Counts the connection TCP against its client's address. Returns false if that address is over its
+ * limit. The connection is counted in either case, so the caller must call
+ * kz_address_limits_leave() later. */
+bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *tcp,
+                             struct kz_visitor *out_client);
+void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_visitor *client);
 
-/* Returns: whose limits the address TEXT counts for, perhaps written to OUT: of an IPv6 address its
- * first 64 bits; of ::ffff:a.b.c.d the IPv4 address; any other one as it is. */
+/* Returns the name under which the address TEXT is rate-limited. That is the /64 network for an
+ * IPv6 address, a.b.c.d for ::ffff:a.b.c.d, and TEXT itself otherwise. The result may point to
+ * OUT. */
 const char *kz_address_limits_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE]);
 
 #endif

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Matches a request's origin against the allowed origins, and writes the CORS headers. */
 #include "client/gateway/http/cors.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* Finds the next site of the list at NEXT, which is moved behind it. Returns: its size; 0 at the
- * end. */
+/* Finds the next origin in the list at *NEXT, and advances *NEXT past it. Returns the origin's
+ * length, or 0 at the end of the list. */
 static size_t read_site(const char **next, const char **out_site)
 {
     *next += strspn(*next, ", ");
@@ -24,14 +25,13 @@ const char *kz_cors_wrong(const char *list)
         bool is_web = strncmp(site, "https://", 8) == 0 || strncmp(site, "http://", 7) == 0;
         if (!is_web || host + 3 >= site + size ||
             memchr(host + 3, '/', size - (size_t)(host + 3 - site)) != NULL)
-            return "sites as https://portal.example, without a path or a slash at the end, and "
-                   "with "
-                   "commas between; or *";
+            return "comma-separated origins such as https://portal.example, without a path or a "
+                   "trailing slash, or *";
     }
     return NULL;
 }
 
-static bool has(const char *list, const char *origin)
+static bool is_allowed(const char *list, const char *origin)
 {
     const char *site = NULL;
 
@@ -45,21 +45,21 @@ void kz_cors_write(const char *list, const struct kz_http_request *request,
                    char out[static KZ_CORS_HEADERS_SIZE])
 {
     const char *origin = kz_http_request_header(request, "Origin");
-    bool is_question = request->method == KZ_HTTP_OPTIONS;
+    bool is_preflight = request->method == KZ_HTTP_OPTIONS;
 
     out[0] = '\0';
     if (list[0] == '\0') return;
-    if (origin == NULL || strlen(origin) > 255 || !has(list, origin)) {
+    if (origin == NULL || strlen(origin) > 255 || !is_allowed(list, origin)) {
         (void)snprintf(out, KZ_CORS_HEADERS_SIZE, "Vary: Origin\r\n");
         return;
     }
     (void)snprintf(out, KZ_CORS_HEADERS_SIZE,
                    "Vary: Origin\r\nAccess-Control-Allow-Origin: %s\r\n%s",
                    list[0] == '*' ? "*" : origin,
-                   is_question ? "Access-Control-Allow-Methods: GET, POST\r\n"
-                                 "Access-Control-Allow-Headers: Authorization, Content-Type, "
-                                 "Idempotency-Key, Kezek-Index, Kezek-Partner, Last-Event-ID\r\n"
-                                 "Access-Control-Max-Age: 7200\r\n"
-                               : "Access-Control-Expose-Headers: Date, ETag, Kezek-Index, "
-                                 "Retry-After\r\n");
+                   is_preflight ? "Access-Control-Allow-Methods: GET, POST\r\n"
+                                  "Access-Control-Allow-Headers: Authorization, Content-Type, "
+                                  "Idempotency-Key, Kezek-Index, Kezek-Partner, Last-Event-ID\r\n"
+                                  "Access-Control-Max-Age: 7200\r\n"
+                                : "Access-Control-Expose-Headers: Date, ETag, Kezek-Index, "
+                                  "Retry-After\r\n");
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Web sites whose pages may call this server from a browser (CORS, https://fetch.spec.whatwg.org).
+/* Cross-origin resource sharing (CORS, https://fetch.spec.whatwg.org), which lets the pages of
+ * other websites call this server from a browser.
  *
- * A list has them as browsers name them, "https://portal.example", with commas between; or it is
- * "*": all sites. Nobody is known by a cookie here, so another site's page sees no more than its
- * visitor shows it. */
+ * A list of allowed origins is either "*", which allows all sites, or comma-separated origins such
+ * as "https://portal.example". The gateway uses no cookies, so another site's page can read only
+ * public data and data for which its user gives it the credentials.
+ */
 #ifndef KZ_HTTP_CORS_H
 #define KZ_HTTP_CORS_H
 
@@ -11,11 +13,12 @@
 
 #define KZ_CORS_HEADERS_SIZE 1536
 
-/* Returns: what is wrong with LIST; NULL when it is right. */
+/* Validates the list of origins LIST. Returns NULL if it is valid, or else a description of the
+ * expected format. */
 const char *kz_cors_wrong(const char *list);
 
-/* Writes the headers that an answer to REQUEST needs so that the site's page may read it: none when
- * LIST is empty, or lacks the site. */
+/* Writes the CORS headers for the response to REQUEST. If LIST does not contain the request's
+ * origin, the only header is Vary. If LIST is empty, there are no headers. */
 void kz_cors_write(const char *list, const struct kz_http_request *request,
                    char out[static KZ_CORS_HEADERS_SIZE]);
 

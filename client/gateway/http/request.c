@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses HTTP requests with llhttp. The head is buffered completely before it is parsed. */
 #include "client/gateway/http/request.h"
 
 #include <stdint.h>
@@ -6,11 +7,12 @@
 #include <string.h>
 #include <strings.h>
 
-#define TLS_HANDSHAKE 22 /* the first byte of a TLS connection */
+#define TLS_HANDSHAKE 22 /* The first byte that a TLS client sends. */
 
-/* ---- The head ---- */
+/* ---- The request line and headers ---- */
 
-/* What llhttp found: places inside the head. The closing zeros come when all of it was read. */
+/* The lengths of the strings that llhttp found in the head. The strings are NUL-terminated only
+ * after the whole head has been parsed. */
 struct spans {
     struct kz_http_request *request;
     size_t path_size;
@@ -43,7 +45,7 @@ static int on_header_field(llhttp_t *parser, const char *at, size_t size)
     return 0;
 }
 
-/* A folded header has two parts, and is refused. */
+/* llhttp reports the value of a folded header in two parts, so a second part is refused. */
 static int on_header_value(llhttp_t *parser, const char *at, size_t size)
 {
     struct spans *spans = parser->data;
@@ -59,7 +61,7 @@ static int on_header_value(llhttp_t *parser, const char *at, size_t size)
 static int on_headers_complete(llhttp_t *parser)
 {
     (void)parser;
-    return HPE_PAUSED; /* the body is read without llhttp */
+    return HPE_PAUSED; /* Stop here, because the body is read separately. */
 }
 
 static const llhttp_settings_t head_settings = {
@@ -69,8 +71,8 @@ static const llhttp_settings_t head_settings = {
     .on_headers_complete = on_headers_complete,
 };
 
-/* Returns: whether each line of the head ends with CR and LF, and no byte is zero. */
-static bool has_whole_lines(const struct kz_http_request *request)
+/* Returns true if every line of the head ends with CR LF, and the head contains no NUL byte. */
+static bool has_valid_lines(const struct kz_http_request *request)
 {
     for (size_t i = 0; i < request->head_size; i++) {
         char byte = request->head[i];
@@ -81,7 +83,7 @@ static bool has_whole_lines(const struct kz_http_request *request)
     return true;
 }
 
-static void close_texts(struct spans *spans)
+static void terminate_strings(struct spans *spans)
 {
     static char empty[1];
     struct kz_http_request *request = spans->request;
@@ -106,28 +108,31 @@ static unsigned count_headers(const struct kz_http_request *request, const char 
     return count;
 }
 
-/* HTTP/1.0 needs no Host: health checks of proxies send none. */
-static bool has_right_host(const struct kz_http_request *request, const llhttp_t *parser)
+/* Returns true if there is exactly one Host header. HTTP/1.0 may omit it, as the health checks of
+ * proxies do. */
+static bool has_valid_host(const struct kz_http_request *request, const llhttp_t *parser)
 {
     unsigned count = count_headers(request, "Host");
     return count == 1 || (count == 0 && parser->http_minor == 0);
 }
 
-/* Returns: whether the body comes in chunks, and nothing else says where it ends. */
-static bool is_in_chunks(const struct kz_http_request *request)
+/* Returns true if the body uses chunked encoding, and no other header also determines its
+ * length. */
+static bool uses_chunked_encoding(const struct kz_http_request *request)
 {
     const char *coding = kz_http_request_header(request, "Transfer-Encoding");
     return count_headers(request, "Transfer-Encoding") == 1 && strcasecmp(coding, "chunked") == 0 &&
            count_headers(request, "Content-Length") == 0 && request->parser.http_minor == 1;
 }
 
-/* Reads the one Content-Length. Returns: 0, or the status that refuses the request. */
+/* Determines the body's length from the headers. Returns 0, or the HTTP status with which to refuse
+ * the request. */
 static unsigned read_length(struct kz_http_request *request)
 {
     const char *text = kz_http_request_header(request, "Content-Length");
     size_t size = 0;
 
-    request->is_chunked = is_in_chunks(request);
+    request->is_chunked = uses_chunked_encoding(request);
     if (request->is_chunked) return 0;
     if (count_headers(request, "Transfer-Encoding") > 0) return 411;
     if (text == NULL) return request->method == KZ_HTTP_POST ? 411 : 0;
@@ -153,13 +158,13 @@ static enum kz_http_method method_of(const llhttp_t *parser)
     }
 }
 
-/* Reads the head, which is all there. Returns: 0, or the status that refuses the request. */
+/* Parses the complete head. Returns 0, or the HTTP status with which to refuse the request. */
 static unsigned read_head(struct kz_http_request *request)
 {
     struct spans spans = {.request = request};
     llhttp_t *parser = &request->parser;
 
-    if (!has_whole_lines(request)) return 400;
+    if (!has_valid_lines(request)) return 400;
     llhttp_init(parser, HTTP_REQUEST, &head_settings);
     parser->data = &spans;
     if (llhttp_execute(parser, request->head, request->head_size) != HPE_PAUSED) return 400;
@@ -167,15 +172,16 @@ static unsigned read_head(struct kz_http_request *request)
     if (request->path == NULL || request->path[0] != '/') return 400;
     request->method = method_of(parser);
     request->keeps_alive = llhttp_should_keep_alive(parser) != 0;
-    close_texts(&spans);
-    if (!has_right_host(request, parser)) return 400;
+    terminate_strings(&spans);
+    if (!has_valid_host(request, parser)) return 400;
     const char *expected = kz_http_request_header(request, "Expect");
     request->expects_word =
         parser->http_minor == 1 && expected != NULL && strcasecmp(expected, "100-continue") == 0;
     return read_length(request);
 }
 
-/* Copies bytes up to the head's end, an empty line. Returns: how many. */
+/* Appends bytes to the head, up to the empty line that ends it. Returns the number of bytes
+ * copied. */
 static size_t copy_head(struct kz_http_request *request, const char *bytes, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
@@ -191,7 +197,7 @@ static size_t copy_head(struct kz_http_request *request, const char *bytes, size
     return size;
 }
 
-/* ---- A body in chunks ---- */
+/* ---- Chunked bodies ---- */
 
 static int on_body(llhttp_t *parser, const char *at, size_t size)
 {
@@ -224,7 +230,7 @@ static unsigned feed_chunks(struct kz_http_request *request, const char *bytes, 
         .on_body = on_body, .on_header_field = on_trailer, .on_message_complete = on_end};
     llhttp_t *parser = &request->parser;
 
-    if (request->body == NULL) { /* the head was read a moment ago */
+    if (request->body == NULL) { /* This is the first call after the head. */
         request->body = malloc(KZ_HTTP_BODY_SIZE_MAX + 1);
         if (request->body == NULL) return 413;
         parser->data = request;
@@ -232,16 +238,16 @@ static unsigned feed_chunks(struct kz_http_request *request, const char *bytes, 
         llhttp_resume(parser);
     }
     llhttp_errno_t ended = llhttp_execute(parser, bytes, size);
-    bool is_whole = ended == HPE_PAUSED;
-    *out_used += is_whole ? (size_t)(llhttp_get_error_pos(parser) - bytes) : size;
+    bool is_complete = ended == HPE_PAUSED;
+    *out_used += is_complete ? (size_t)(llhttp_get_error_pos(parser) - bytes) : size;
     if (ended == HPE_OK) return 0;
-    if (!is_whole) return ended == HPE_USER ? 413 : 400;
+    if (!is_complete) return ended == HPE_USER ? 413 : 400;
     request->body[request->body_size] = '\0';
     request->body_size_expected = request->body_size;
     return 200;
 }
 
-/* ---- The request ---- */
+/* ---- The whole request ---- */
 
 void kz_http_request_finish(struct kz_http_request *request)
 {
@@ -272,7 +278,7 @@ unsigned kz_http_request_feed(struct kz_http_request *request, const char *bytes
                               size_t *out_used)
 {
     *out_used = 0;
-    /* Who speaks TLS here hears at once that this is the wrong port. */
+    /* Refuse a TLS handshake immediately, so that the client learns that it has the wrong port. */
     if (request->head_size == 0 && size > 0 && bytes[0] == TLS_HANDSHAKE) return 400;
     if (!request->has_head) {
         *out_used = copy_head(request, bytes, size);

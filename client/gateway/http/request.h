@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One HTTP request, read piece by piece. No I/O.
+/* An incremental parser for one HTTP request. It performs no I/O. The "head" of a request is its
+ * request line and headers.
  *
- * It is stricter than HTTP/1.1, so that no proxy in front can see another request than this one:
- * 1. Lines end with CR and LF, and no header is folded.
- * 2. There is one Host; in HTTP/1.0 perhaps none. A body has one Content-Length, or is sent in
- *    chunks and nothing else, without headers behind it.
- * 3. The target is a path and perhaps a query. */
+ * The parser is stricter than HTTP/1.1, so that a reverse proxy cannot interpret the same bytes as
+ * a different request:
+ * 1. Lines must end with CR LF, and headers cannot be folded.
+ * 2. There must be exactly one Host header, which is optional in HTTP/1.0. A body has either one
+ *    Content-Length, or chunked encoding without other encodings and without trailers.
+ * 3. The request target must be a path with an optional query.
+ */
 #ifndef KZ_HTTP_REQUEST_H
 #define KZ_HTTP_REQUEST_H
 
@@ -17,46 +20,47 @@
 
 enum kz_http_method { KZ_HTTP_GET, KZ_HTTP_HEAD, KZ_HTTP_POST, KZ_HTTP_OPTIONS, KZ_HTTP_OTHER };
 
-/* Both with a closing zero, inside the request's head. */
+/* A request header. Both strings are NUL-terminated and point into the request's `head`. */
 struct kz_http_header {
     char *name;
     char *value;
 };
 
-/* It begins as zeros. All texts are inside `head` and end with a zero byte, once the request is
- * complete. */
+/* A request and the state of its parser. Initialize it with zeros. Once the request is complete,
+ * the path, the query and the headers are NUL-terminated strings that point into `head`. */
 struct kz_http_request {
     enum kz_http_method method;
     char *path;
-    char *query; /* behind the question mark; "" without one */
+    char *query; /* The text after the question mark, or "" if there is none. */
     unsigned header_count;
     struct kz_http_header headers[KZ_HTTP_HEADERS_MAX];
-    bool keeps_alive;  /* the client may send another request afterwards */
-    bool expects_word; /* the client sends the body once it was told to (100 Continue) */
-    char *body;        /* malloc'ed, with a closing zero; NULL without a body */
-    size_t body_size;  /* so far */
+    bool keeps_alive;  /* True if the client may send another request on this connection. */
+    bool expects_word; /* True if the client waits for "100 Continue" before it sends the body. */
+    char *body;        /* The body, allocated and NUL-terminated, or NULL if there is none. */
+    size_t body_size;  /* The number of body bytes received so far. */
     size_t body_size_expected;
     llhttp_t parser;
-    bool is_chunked;  /* the body's size is known at its end */
-    size_t head_size; /* so far */
-    bool has_head;    /* all of it */
+    bool is_chunked;  /* True if the body is chunked, so that its size is known only at its end. */
+    size_t head_size; /* The number of bytes in `head` so far. */
+    bool has_head;    /* True once the head has been received completely. */
     char head[KZ_HTTP_HEAD_SIZE_MAX + 1];
 };
 
-void kz_http_request_finish(struct kz_http_request *request); /* frees the body */
+void kz_http_request_finish(struct kz_http_request *request); /* Frees the body of REQUEST. */
 
-/* Takes the next SIZE bytes, and says in OUT_USED how many of them belong to this request.
- * Returns: 0 when more are needed; 200 when the request is complete; else the status that refuses
- * it: 400, 411, 413, 431 or 505. The connection has to be closed then. After anything but 0 it must
- * not be called again. */
+/* Parses the next SIZE bytes, and sets OUT_USED to the number of them that belong to this request.
+ * Returns 0 if more bytes are needed, or 200 if the request is complete. Any other result is the
+ * HTTP status with which to refuse the request (400, 411, 413, 431 or 505), and the connection must
+ * then be closed. Do not call this function again after a nonzero result. */
 unsigned kz_http_request_feed(struct kz_http_request *request, const char *bytes, size_t size,
                               size_t *out_used);
 
-/* Returns: the value of the first header NAME, in any case; NULL without one. */
+/* Returns the value of the first header called NAME, ignoring case, or NULL if there is none. */
 const char *kz_http_request_header(const struct kz_http_request *request, const char *name);
 
-/* Copies the value of the query's field NAME and a closing zero, without decoding it. Returns:
- * false when there is none, or it needs more than CAPACITY bytes. */
+/* Copies the value of the query parameter NAME to OUT as a NUL-terminated string, without
+ * percent-decoding it. Returns false if the parameter is absent or needs more than CAPACITY
+ * bytes. */
 bool kz_http_request_field(const struct kz_http_request *request, const char *name, char *out,
                            size_t capacity);
 

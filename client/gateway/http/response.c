@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Serializes HTTP responses, and adds the security headers that every response carries. */
 #include "client/gateway/http/response.h"
 
 #include "statemachine/base/allocator.h"
@@ -10,8 +11,9 @@
 
 #define HEAD_SIZE_MAX 4096
 
-/* Nothing but this server's own files runs in its pages, and no other page frames them. */
-#define SAFE_HEADERS                                                                             \
+/* These headers allow a page to load only this server's own files, and forbid other pages to frame
+ * it. */
+#define SECURITY_HEADERS                                                                         \
     "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; img-src " \
     "'self'; connect-src 'self'; worker-src 'self'; manifest-src 'self'; form-action 'self'; "   \
     "base-uri 'none'; frame-ancestors 'none'\r\n"                                                \
@@ -51,52 +53,55 @@ static const char *status_text(unsigned status)
     return "Error";
 }
 
-/* Writes the first line and what every answer has. Returns: its size. */
-static size_t write_head(char *out, const struct kz_http_answer *answer, const char *more)
+/* Writes the status line and the headers, except Content-Length and Connection. Returns the number
+ * of bytes written. */
+static size_t write_head(char *out, const struct kz_http_answer *response,
+                         const char *extra_headers)
 {
     char date[40];
     struct tm parts;
     time_t now = time(NULL);
-    const char *headers = answer->headers == NULL ? "" : answer->headers;
+    const char *headers = response->headers == NULL ? "" : response->headers;
 
     gmtime_r(&now, &parts);
     strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", &parts);
-    int size = snprintf(out, HEAD_SIZE_MAX, "HTTP/1.1 %u %s\r\nDate: %s\r\n" SAFE_HEADERS "%s%s",
-                        answer->status, status_text(answer->status), date, more, headers);
-    if (answer->type != NULL) {
+    int size =
+        snprintf(out, HEAD_SIZE_MAX, "HTTP/1.1 %u %s\r\nDate: %s\r\n" SECURITY_HEADERS "%s%s",
+                 response->status, status_text(response->status), date, extra_headers, headers);
+    if (response->type != NULL) {
         size += snprintf(out + size, HEAD_SIZE_MAX - (size_t)size, "Content-Type: %s\r\n",
-                         answer->type);
+                         response->type);
     }
     KZ_ASSERT(size > 0 && size < HEAD_SIZE_MAX - 100);
     return (size_t)size;
 }
 
-char *kz_http_response_write(const struct kz_http_answer *answer, const char *more, bool closes,
-                             bool is_head, size_t *out_size)
+char *kz_http_response_write(const struct kz_http_answer *response, const char *extra_headers,
+                             bool closes, bool is_head, size_t *out_size)
 {
-    char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX + answer->size);
-    size_t size = write_head(bytes, answer, more);
+    char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX + response->size);
+    size_t size = write_head(bytes, response, extra_headers);
     const char *connection = closes ? "Connection: close\r\n" : "";
 
-    if (answer->status == 304 || answer->status == 204) {
+    if (response->status == 304 || response->status == 204) {
         size += (size_t)sprintf(bytes + size, "%s\r\n", connection);
     } else {
-        size += (size_t)sprintf(bytes + size, "Content-Length: %zu\r\n%s\r\n", answer->size,
+        size += (size_t)sprintf(bytes + size, "Content-Length: %zu\r\n%s\r\n", response->size,
                                 connection);
     }
-    if (answer->size > 0 && !is_head) {
-        memcpy(bytes + size, answer->body, answer->size);
-        size += answer->size;
+    if (response->size > 0 && !is_head) {
+        memcpy(bytes + size, response->body, response->size);
+        size += response->size;
     }
     *out_size = size;
     return bytes;
 }
 
-char *kz_http_response_write_stream(const struct kz_http_answer *answer, const char *more,
-                                    size_t *out_size)
+char *kz_http_response_write_stream(const struct kz_http_answer *response,
+                                    const char *extra_headers, size_t *out_size)
 {
     char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX);
-    size_t size = write_head(bytes, answer, more);
+    size_t size = write_head(bytes, response, extra_headers);
 
     size += (size_t)sprintf(bytes + size, "Connection: close\r\n\r\n");
     *out_size = size;

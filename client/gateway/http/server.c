@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The HTTP server's connection handling. Each connection is a state machine that moves through the
+ * phases below. */
 #include "client/gateway/http/server.h"
 
 #include "client/gateway/http/address_limits.h"
@@ -11,32 +13,33 @@
 
 #define READ_SIZE 65536
 
-/* What a connection is doing. */
+/* The state of a connection. */
 enum phase {
-    PHASE_READING,   /* waits for a request, or for the rest of one */
-    PHASE_ANSWERING, /* its owner has the exchange */
-    PHASE_WRITING,   /* the answer is on its way */
-    PHASE_PARTING,   /* all is sent; what still comes in is dropped */
+    PHASE_READING,   /* The server is waiting for a request, or for the rest of one. */
+    PHASE_HANDLING,  /* The handler is preparing the response. */
+    PHASE_WRITING,   /* The response is being sent. */
+    PHASE_LINGERING, /* The last response was sent, and further input is discarded. */
     PHASE_STREAMING,
-    PHASE_GONE, /* closed; freed once the exchange was answered */
+    PHASE_CLOSED, /* The connection is closed. It is freed once the handler has responded. */
 };
 
-/* One connection, with the exchange that it has. */
+/* A connection and its current exchange. */
 struct kz_exchange {
     uv_tcp_t tcp;
     uv_timer_t timer;
     uv_write_t write;
     uv_shutdown_t shutdown;
     struct kz_http_server *server;
-    struct kz_http_request *request; /* from its first byte to its answer; else NULL */
+    /* The current request, from its first byte until its response, and NULL otherwise. */
+    struct kz_http_request *request;
     struct kz_visitor visitor;
-    char network[KZ_VISITOR_ADDRESS_SIZE]; /* whose limits the request counts for */
+    char network[KZ_VISITOR_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
     enum phase phase;
-    bool is_owned; /* an owner still has to answer */
+    bool is_owned; /* True while the handler has not responded yet. */
     unsigned handles;
-    bool closes; /* after this answer */
+    bool closes; /* True if the connection is closed after the current response. */
     char *sending;
-    char *rest; /* what came behind the request */
+    char *rest; /* The bytes that arrived after the current request. */
     size_t rest_size;
     void (*on_gone)(void *data);
     void *data;
@@ -57,7 +60,7 @@ struct kz_http_server {
 
 static void feed(struct kz_exchange *exchange, const char *bytes, size_t size);
 
-/* ---- The end of a connection ---- */
+/* ---- Closing a connection ---- */
 
 static void drop_request(struct kz_exchange *exchange)
 {
@@ -89,12 +92,12 @@ static void on_handle_closed(uv_handle_t *handle)
     free_if_unused(exchange);
 }
 
-static void leave(struct kz_exchange *exchange)
+static void close_connection(struct kz_exchange *exchange)
 {
     enum phase phase = exchange->phase;
 
-    if (phase == PHASE_GONE) return;
-    exchange->phase = PHASE_GONE;
+    if (phase == PHASE_CLOSED) return;
+    exchange->phase = PHASE_CLOSED;
     uv_close((uv_handle_t *)&exchange->tcp, on_handle_closed);
     uv_close((uv_handle_t *)&exchange->timer, on_handle_closed);
     if (phase != PHASE_STREAMING) return;
@@ -106,8 +109,8 @@ static void on_timer(uv_timer_t *timer)
 {
     struct kz_exchange *exchange = timer->data;
     bool is_late = exchange->phase == PHASE_WRITING || exchange->request != NULL;
-    if (exchange->phase != PHASE_PARTING && is_late) exchange->server->figures.timed_out++;
-    leave(exchange);
+    if (exchange->phase != PHASE_LINGERING && is_late) exchange->server->figures.timed_out++;
+    close_connection(exchange);
 }
 
 static void set_timer(struct kz_exchange *exchange, uint64_t ms)
@@ -124,8 +127,8 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
     *out_buffer = uv_buf_init(exchange->server->input, READ_SIZE);
 }
 
-/* Keeps what came before its turn. Nothing more is read until then. */
-static void keep_rest(struct kz_exchange *exchange, const char *bytes, size_t size)
+/* Buffers bytes of a pipelined request, and stops reading until the current response is sent. */
+static void buffer_pipelined(struct kz_exchange *exchange, const char *bytes, size_t size)
 {
     if (size == 0) return;
     (void)uv_read_stop((uv_stream_t *)&exchange->tcp);
@@ -137,28 +140,28 @@ static void keep_rest(struct kz_exchange *exchange, const char *bytes, size_t si
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
     struct kz_exchange *exchange = stream->data;
-    bool has_request = exchange->phase == PHASE_ANSWERING || exchange->phase == PHASE_WRITING;
+    bool has_request = exchange->phase == PHASE_HANDLING || exchange->phase == PHASE_WRITING;
 
     if (got == 0) return;
     if (got < 0 && has_request) {
-        exchange->closes = true; /* the client may still read its answer */
+        exchange->closes = true; /* The client may still read the response. */
     } else if (got < 0) {
-        leave(exchange);
+        close_connection(exchange);
     } else if (has_request) {
-        keep_rest(exchange, buffer->base, (size_t)got);
+        buffer_pipelined(exchange, buffer->base, (size_t)got);
     } else if (exchange->phase == PHASE_READING) {
         feed(exchange, buffer->base, (size_t)got);
     }
 }
 
-/* Returns: whether the connection is read from now on, or was before. */
+/* Starts reading from the connection. Returns true on success, or if it was already reading. */
 static bool start_reading(struct kz_exchange *exchange)
 {
     int failed = uv_read_start((uv_stream_t *)&exchange->tcp, on_allocate, on_read);
     return failed == 0 || failed == UV_EALREADY;
 }
 
-/* Reads the next request, of which some bytes may be here already. */
+/* Starts on the next request, beginning with any bytes that are already buffered. */
 static void read_next(struct kz_exchange *exchange)
 {
     char *rest = exchange->rest;
@@ -169,19 +172,20 @@ static void read_next(struct kz_exchange *exchange)
     exchange->rest_size = 0;
     set_timer(exchange, KZ_HTTP_IDLE_MS);
     if (!start_reading(exchange)) {
-        leave(exchange);
+        close_connection(exchange);
     } else if (size > 0) {
         feed(exchange, rest, size);
     }
     free(rest);
 }
 
-/* Tells the client to send the body. Nothing else is on its way, so the socket takes it; else the
- * client does not wait for ever (RFC 9110, 10.1.1). */
-static void ask_for_body(struct kz_exchange *exchange)
+/* Sends "100 Continue". No other write is pending, so the socket should accept it immediately. A
+ * failure is harmless, because the client sends the body after a timeout (RFC 9110, section
+ * 10.1.1). */
+static void send_continue(struct kz_exchange *exchange)
 {
-    static char words[] = "HTTP/1.1 100 Continue\r\n\r\n";
-    uv_buf_t buffer = uv_buf_init(words, sizeof words - 1);
+    static char line[] = "HTTP/1.1 100 Continue\r\n\r\n";
+    uv_buf_t buffer = uv_buf_init(line, sizeof line - 1);
     (void)uv_try_write((uv_stream_t *)&exchange->tcp, &buffer, 1);
 }
 
@@ -201,38 +205,38 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
         bool is_new = had_head != request->has_head;
         if (is_first || is_new)
             set_timer(exchange, request->has_head ? KZ_HTTP_BODY_MS : KZ_HTTP_HEAD_MS);
-        if (is_new && request->expects_word && request->body_size == 0) ask_for_body(exchange);
+        if (is_new && request->expects_word && request->body_size == 0) send_continue(exchange);
         return;
     }
     server->figures.requests++;
     (void)uv_timer_stop(&exchange->timer);
-    exchange->phase = PHASE_ANSWERING;
+    exchange->phase = PHASE_HANDLING;
     exchange->is_owned = true;
     exchange->closes = status != 200 || !request->keeps_alive || server->is_stopping;
     if (status == 200) {
-        keep_rest(exchange, bytes + used, size - used);
+        buffer_pipelined(exchange, bytes + used, size - used);
         options->on_request(options->context, exchange);
     } else {
         options->on_refused(options->context, exchange, status);
     }
 }
 
-/* ---- Answering ---- */
+/* ---- Responding ---- */
 
 static void on_shutdown(uv_shutdown_t *request, int status)
 {
-    if (status < 0) leave(request->handle->data);
+    if (status < 0) close_connection(request->handle->data);
 }
 
-/* The client closes, or the timer. If this side closed first while bytes still come in, the client
- * might never see the answer. */
-static void part(struct kz_exchange *exchange)
+/* Performs a lingering close: shuts down the sending side, and waits until the client closes or the
+ * timer expires. Closing while input is still arriving could make the client lose the response. */
+static void linger(struct kz_exchange *exchange)
 {
-    exchange->phase = PHASE_PARTING;
+    exchange->phase = PHASE_LINGERING;
     set_timer(exchange, KZ_HTTP_PART_MS);
     if (uv_shutdown(&exchange->shutdown, (uv_stream_t *)&exchange->tcp, on_shutdown) != 0 ||
         !start_reading(exchange)) {
-        leave(exchange);
+        close_connection(exchange);
     }
 }
 
@@ -244,100 +248,102 @@ static void on_written(uv_write_t *write, int status)
     exchange->sending = NULL;
     if (exchange->phase != PHASE_WRITING) return;
     if (status < 0) {
-        leave(exchange);
+        close_connection(exchange);
     } else if (exchange->closes || exchange->server->is_stopping) {
-        part(exchange);
+        linger(exchange);
     } else {
         read_next(exchange);
     }
 }
 
-/* Writes the bytes at `sending`. What the socket takes at once needs no turn of the loop. */
-static void write_answer(struct kz_exchange *exchange, size_t size)
+/* Sends the SIZE bytes at `sending`. libuv writes immediately as much as the socket accepts,
+ * without waiting for the next loop iteration. */
+static void write_response(struct kz_exchange *exchange, size_t size)
 {
     uv_buf_t buffer = uv_buf_init(exchange->sending, (unsigned)size);
 
     exchange->phase = PHASE_WRITING;
     set_timer(exchange, KZ_HTTP_WRITE_MS);
     if (uv_write(&exchange->write, (uv_stream_t *)&exchange->tcp, &buffer, 1, on_written) != 0)
-        leave(exchange);
+        close_connection(exchange);
 }
 
-void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *answer)
+void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *response)
 {
     struct kz_http_server *server = exchange->server;
     bool is_head = exchange->request->method == KZ_HTTP_HEAD;
 
     KZ_ASSERT(exchange->is_owned);
     exchange->is_owned = false;
-    server->figures.answers[answer->status / 100 % 6]++;
-    if (exchange->phase == PHASE_GONE) {
+    server->figures.answers[response->status / 100 % 6]++;
+    if (exchange->phase == PHASE_CLOSED) {
         free_if_unused(exchange);
         return;
     }
-    char more[KZ_CORS_HEADERS_SIZE];
+    char cors_headers[KZ_CORS_HEADERS_SIZE];
     size_t size;
-    kz_cors_write(server->options.origins, exchange->request, more);
-    exchange->sending = kz_http_response_write(answer, more, exchange->closes, is_head, &size);
+    kz_cors_write(server->options.origins, exchange->request, cors_headers);
+    exchange->sending =
+        kz_http_response_write(response, cors_headers, exchange->closes, is_head, &size);
     drop_request(exchange);
-    write_answer(exchange, size);
+    write_response(exchange, size);
 }
 
 /* ---- Streams ---- */
 
-struct piece {
+struct chunk {
     uv_write_t write;
     char bytes[];
 };
 
-static void on_piece_written(uv_write_t *write, int status)
+static void on_chunk_written(uv_write_t *write, int status)
 {
     struct kz_exchange *exchange = write->handle->data;
 
     free(write->data);
-    if (status < 0) leave(exchange);
+    if (status < 0) close_connection(exchange);
 }
 
-/* A listener says nothing more. */
+/* Discards input on a stream. The connection is read only to detect a disconnect. */
 static void on_stream_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
     (void)buffer;
-    if (got < 0) leave(stream->data);
+    if (got < 0) close_connection(stream->data);
 }
 
 void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answer *head,
-                        void (*on_gone)(void *data), void *data)
+                        void (*on_disconnect)(void *data), void *data)
 {
-    char more[KZ_CORS_HEADERS_SIZE];
+    char cors_headers[KZ_CORS_HEADERS_SIZE];
     size_t size;
 
     KZ_ASSERT(exchange->is_owned);
     exchange->is_owned = false;
     exchange->server->figures.answers[2]++;
-    if (exchange->phase == PHASE_GONE) {
-        on_gone(data);
+    if (exchange->phase == PHASE_CLOSED) {
+        on_disconnect(data);
         free_if_unused(exchange);
         return;
     }
-    kz_cors_write(exchange->server->options.origins, exchange->request, more);
-    char *bytes = kz_http_response_write_stream(head, more, &size);
+    kz_cors_write(exchange->server->options.origins, exchange->request, cors_headers);
+    char *bytes = kz_http_response_write_stream(head, cors_headers, &size);
     bool is_head = exchange->request->method == KZ_HTTP_HEAD;
     drop_request(exchange);
     if (is_head) {
-        on_gone(data);
+        on_disconnect(data);
         exchange->closes = true;
         exchange->sending = bytes;
-        write_answer(exchange, size);
+        write_response(exchange, size);
         return;
     }
-    exchange->on_gone = on_gone;
+    exchange->on_gone = on_disconnect;
     exchange->data = data;
     exchange->phase = PHASE_STREAMING;
-    (void)uv_read_stop((uv_stream_t *)&exchange->tcp); /* from now on by another function */
+    (void)uv_read_stop((uv_stream_t *)&exchange->tcp); /* Reading restarts below. */
     exchange->server->figures.listeners++;
     if (kz_exchange_send(exchange, bytes, size) &&
         uv_read_start((uv_stream_t *)&exchange->tcp, on_allocate, on_stream_read) != 0) {
-        leave(exchange);
+        close_connection(exchange);
     }
     free(bytes);
 }
@@ -348,16 +354,16 @@ bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t si
 
     KZ_ASSERT(exchange->phase == PHASE_STREAMING);
     if (uv_stream_get_write_queue_size(stream) > KZ_HTTP_QUEUED_BYTES_MAX) {
-        leave(exchange);
+        close_connection(exchange);
         return false;
     }
-    struct piece *piece = kz_allocator_system.allocate(NULL, sizeof *piece + size);
-    memcpy(piece->bytes, bytes, size);
-    piece->write.data = piece;
-    uv_buf_t buffer = uv_buf_init(piece->bytes, (unsigned)size);
-    if (uv_write(&piece->write, stream, &buffer, 1, on_piece_written) == 0) return true;
-    free(piece);
-    leave(exchange);
+    struct chunk *chunk = kz_allocator_system.allocate(NULL, sizeof *chunk + size);
+    memcpy(chunk->bytes, bytes, size);
+    chunk->write.data = chunk;
+    uv_buf_t buffer = uv_buf_init(chunk->bytes, (unsigned)size);
+    if (uv_write(&chunk->write, stream, &buffer, 1, on_chunk_written) == 0) return true;
+    free(chunk);
+    close_connection(exchange);
     return false;
 }
 
@@ -368,12 +374,13 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
 
 const char *kz_exchange_address(struct kz_exchange *exchange)
 {
-    const char *told = kz_http_request_header(exchange->request, "X-Real-IP");
-    bool is_told = exchange->visitor.is_local && told != NULL;
-    return kz_address_limits_name(is_told ? told : exchange->visitor.address, exchange->network);
+    const char *forwarded = kz_http_request_header(exchange->request, "X-Real-IP");
+    bool is_forwarded = exchange->visitor.is_local && forwarded != NULL;
+    return kz_address_limits_name(is_forwarded ? forwarded : exchange->visitor.address,
+                                  exchange->network);
 }
 
-/* ---- The listener ---- */
+/* ---- Accepting connections ---- */
 
 static void on_connection(uv_stream_t *listener, int status)
 {
@@ -385,20 +392,20 @@ static void on_connection(uv_stream_t *listener, int status)
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    exchange->visitor.is_local = true; /* until it is counted */
+    exchange->visitor.is_local = true; /* It is not counted against an address yet. */
     exchange->server = server;
     exchange->next = server->exchanges;
     if (exchange->next != NULL) exchange->next->previous = exchange;
     server->exchanges = exchange;
     server->figures.open++;
 
-    bool is_welcome =
+    bool is_accepted =
         uv_accept(listener, (uv_stream_t *)&exchange->tcp) == 0 &&
         kz_address_limits_enter(&server->visitors, &exchange->tcp, &exchange->visitor) &&
         server->figures.open <= KZ_HTTP_CONNECTIONS_MAX;
-    if (!is_welcome) {
+    if (!is_accepted) {
         server->figures.refused++;
-        leave(exchange);
+        close_connection(exchange);
         return;
     }
     (void)uv_tcp_nodelay(&exchange->tcp, 1);
@@ -449,7 +456,8 @@ void kz_http_server_stop(struct kz_http_server *server)
         uv_close((uv_handle_t *)&server->listener, on_listener_closed);
     for (struct kz_exchange *exchange = server->exchanges; exchange != NULL; exchange = next) {
         next = exchange->next;
-        if (exchange->phase == PHASE_READING || exchange->phase == PHASE_STREAMING) leave(exchange);
+        if (exchange->phase == PHASE_READING || exchange->phase == PHASE_STREAMING)
+            close_connection(exchange);
     }
 }
 

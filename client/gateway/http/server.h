@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* HTTP/1.1 on libuv: connections, their times and bounds, requests and answers.
+/* An HTTP/1.1 server on libuv. It manages connections and enforces their timeouts and limits. An
+ * exchange is one request together with its response.
  *
  * Invariants:
- * 1. A connection has one exchange at a time: the next request is read once the last one has its
- *    answer. So answers keep their order.
- * 2. Each exchange is answered exactly once, now or later; also when the client has gone, which its
- *    owner need not know. Until then its request stays as it is.
- * 3. A connection whose request was refused is closed: what follows in it is not trusted. */
+ * 1. A connection has one exchange at a time. The next request is parsed only after the previous
+ *    response has been sent, so responses stay in order.
+ * 2. The handler must respond to each exchange exactly once, immediately or later. This holds even
+ *    if the client has disconnected, which the handler does not need to check. The request stays
+ *    valid until then.
+ * 3. A connection is closed after a malformed request, because the bytes that follow cannot be
+ *    trusted.
+ */
 #ifndef KZ_HTTP_SERVER_H
 #define KZ_HTTP_SERVER_H
 
@@ -21,35 +25,36 @@ struct kz_exchange;
 
 struct kz_http_options {
     uv_loop_t *loop;
-    const char *origins; /* sites whose pages may call: cors.h */
+    const char *origins; /* The origins that may send cross-origin requests. See cors.h. */
     void *context;
     void (*on_request)(void *context, struct kz_exchange *exchange);
-    /* Answers a request that is refused with STATUS, before anybody looked at it. */
+    /* Called to send the error response, with STATUS, for a request that the parser refused. */
     void (*on_refused)(void *context, struct kz_exchange *exchange, unsigned status);
 };
 
 struct kz_http_figures {
-    uint32_t open;      /* connections */
-    uint32_t listeners; /* of them, streams */
-    uint64_t refused;   /* connections over a bound */
+    uint32_t open;      /* The number of open connections. */
+    uint32_t listeners; /* The number of open connections that are event streams. */
+    uint64_t refused;   /* The number of connections refused because of a limit. */
     uint64_t timed_out;
     uint64_t requests;
-    uint64_t answers[6]; /* by the first digit of the status */
+    uint64_t answers[6]; /* The number of responses, indexed by the first digit of their status. */
 };
 
 struct kz_http_server *kz_http_server_create(const struct kz_http_options *options);
 
-/* Returns: 0, or a libuv error. */
+/* Starts listening on ADDRESS. Returns 0, or a libuv error code. */
 int kz_http_server_listen(struct kz_http_server *server, const struct sockaddr *address);
 
-/* Returns: the port that it listens on. */
+/* Returns the port that the server listens on. */
 uint16_t kz_http_server_port(const struct kz_http_server *server);
 
-/* Takes no more connections, and closes those that are idle, and each other one behind its answer.
- * The loop has to run until the server is empty. */
+/* Begins a graceful shutdown. The server stops accepting connections, closes event streams and
+ * connections without a complete request, and closes each remaining connection after its response.
+ * Keep the loop running until kz_http_server_is_empty() returns true. */
 void kz_http_server_stop(struct kz_http_server *server);
 bool kz_http_server_is_empty(const struct kz_http_server *server);
-void kz_http_server_destroy(struct kz_http_server *server); /* when empty */
+void kz_http_server_destroy(struct kz_http_server *server); /* Frees SERVER, which must be empty. */
 
 const struct kz_http_figures *kz_http_server_figures(const struct kz_http_server *server);
 
@@ -57,20 +62,23 @@ const struct kz_http_figures *kz_http_server_figures(const struct kz_http_server
 
 const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exchange);
 
-/* Returns: whose limits a request counts for: the client's address, or what a proxy on this machine
- * says in X-Real-IP; of an IPv6 address its network. It stays until the answer. */
+/* Returns the client address to which the request's rate limits apply. For a connection from a
+ * proxy on this machine, it is taken from the header X-Real-IP. An IPv6 address is reduced to its
+ * /64 network. The result is valid until the response is sent. */
 const char *kz_exchange_address(struct kz_exchange *exchange);
 
-void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *answer);
+void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *response);
 
 /* ---- Streams ---- */
 
-/* Answers with a stream that stays open; to HEAD with its head alone. ON_GONE is called once with
- * DATA, when the client has gone or was too slow; the exchange must not be used after that. */
+/* Responds with a stream that stays open. A HEAD request gets only the headers. ON_DISCONNECT is
+ * called once with DATA when the stream ends, for example because the client disconnected or read
+ * too slowly. The exchange must not be used after that. */
 void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answer *head,
-                        void (*on_gone)(void *data), void *data);
+                        void (*on_disconnect)(void *data), void *data);
 
-/* Sends SIZE bytes more. ON_GONE may be called before it returns: then false is returned. */
+/* Sends SIZE bytes on a stream. If the stream has to be closed, calls its ON_DISCONNECT callback
+ * and returns false. */
 bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t size);
 
 #endif

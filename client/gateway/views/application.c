@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a child stands, and what is next for it. */
+/* Serializes an application as JSON: its position, its state and what happens next. */
 #include "client/gateway/views/view.h"
 
 #include "client/common/json/json_writer.h"
@@ -9,9 +9,11 @@
 #include <string.h>
 
 #define RULES_WITH_WISHES 4
-#define TWINS_MAX         2 /* of one child: three go together at most */
 
-/* Finds how many waiting applications of SET are called before POSITION. */
+/* The maximum number of siblings linked to one child. At most three are placed together. */
+#define TWINS_MAX 2
+
+/* Returns the number of waiting applications in SET whose position is lower than POSITION. */
 static uint32_t count_before(const struct kz_calling *calling, unsigned set, uint32_t position)
 {
     uint32_t low = 0;
@@ -28,7 +30,7 @@ static uint32_t count_before(const struct kz_calling *calling, unsigned set, uin
     return low;
 }
 
-/* Returns: how many families of the application's queue the next morning will call. */
+/* Returns the number of families in QUEUE that will be called on the next morning. */
 static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue_id queue)
 {
     struct kz_bulletin_view bulletin;
@@ -36,36 +38,36 @@ static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue
     uint32_t count = 0;
 
     while (kz_machine_next_bulletin(machine, queue.territory, &cursor, &bulletin)) {
-        bool is_its = bulletin.queue.birth_year == queue.birth_year &&
-                      bulletin.queue.kind == queue.kind && !bulletin.in_priority;
-        if (is_its) count += bulletin.free_places;
+        bool is_match = bulletin.queue.birth_year == queue.birth_year &&
+                        bulletin.queue.kind == queue.kind && !bulletin.in_priority;
+        if (is_match) count += bulletin.free_places;
     }
     return count;
 }
 
-/* Returns: the name of the sentence in the catalogue that says what is next. */
-static const char *sentence(const struct kz_machine *machine,
-                            const struct kz_application_view *view, bool by_wishes)
+/* Returns the catalogue key of the message that explains to the family what happens next. */
+static const char *next_message_key(const struct kz_machine *machine,
+                                    const struct kz_application_view *view, bool by_wishes)
 {
     if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_words, view->state);
     if (view->owed) return "owed";
-    if (by_wishes) return "waiting"; /* who comes next depends on what the others want */
+    if (by_wishes) return "waiting"; /* The order depends on other families' wishes. */
     return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
 }
 
-/* ---- As JSON. Each function writes a member of the object, as kz_put_key() does ---- */
+/* ---- JSON output. Each put function appends one member and returns the new end ---- */
 
 static char *put_number(char *out, const char *name, uint64_t number)
 {
     return kz_put_unsigned(kz_put_key(out, name), number);
 }
 
-static char *put_bool(char *out, const char *name, bool is_so)
+static char *put_bool(char *out, const char *name, bool value)
 {
-    return stpcpy(kz_put_key(out, name), is_so ? "true" : "false");
+    return stpcpy(kz_put_key(out, name), value ? "true" : "false");
 }
 
-static char *put_word(char *out, const char *name, const char *word)
+static char *put_string(char *out, const char *name, const char *word)
 {
     return kz_put_quoted(kz_put_key(out, name), word);
 }
@@ -75,23 +77,24 @@ static char *put_null(char *out, const char *name)
     return stpcpy(kz_put_key(out, name), "null");
 }
 
-/* Writes DATE; null for 0. */
+/* Writes DATE, or null if it is 0. */
 static char *put_date(char *out, const char *name, int32_t date)
 {
     char text[KZ_DATE_TEXT_SIZE];
 
     if (date == 0) return put_null(out, name);
     kz_date_format(date, text);
-    return put_word(out, name, text);
+    return put_string(out, name, text);
 }
 
 static char *put_instant(char *out, const char *name, const struct kz_local *local, int64_t time)
 {
     char text[KZ_INSTANT_SIZE];
-    return put_word(out, name, kz_instant_write(time, local->territory.utc_offset_minutes, text));
+    return put_string(out, name, kz_instant_write(time, local->territory.utc_offset_minutes, text));
 }
 
-/* Begins the object NAME: the first comma inside becomes its brace, at OUT_BRACE. */
+/* Begins a nested object called NAME. Every member is written with a leading comma. OUT_BRACE
+ * receives the address of the first comma, which end_object() replaces with the opening brace. */
 static char *begin_object(char *out, const char *name, char **out_brace)
 {
     return *out_brace = kz_put_key(out, name);
@@ -172,7 +175,8 @@ static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id 
     return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
 }
 
-/* Writes the children who go with it (R35): whom it names, and whom that one names. */
+/* Writes the siblings that are placed together with APPLICATION (R35). They are the application
+ * that it names as its twin, and the one that this twin names. */
 static char *put_twins(char *out, const struct kz_machine *machine,
                        const struct kz_application_view *application)
 {
@@ -228,12 +232,13 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_number(next, "application", application->number);
     next = put_number(next, "territory", queue->territory);
     next = put_number(next, "birth_year", queue->birth_year);
-    next = put_word(next, "kind", kz_enum_name(&kz_kind_words, queue->kind));
-    next = put_word(next, "category", kz_enum_name(&kz_category_words, application->category));
+    next = put_string(next, "kind", kz_enum_name(&kz_kind_words, queue->kind));
+    next = put_string(next, "category", kz_enum_name(&kz_category_words, application->category));
     next = put_instant(next, "applied_at", local, application->applied_at);
-    next = put_word(next, "state", kz_enum_name(&kz_application_state_words, application->state));
-    next = put_word(next, "sentence",
-                    sentence(view->machine, application, local->policy.by_wishes == KZ_SETTING_ON));
+    next = put_string(next, "state", kz_enum_name(&kz_application_state_words, application->state));
+    next = put_string(
+        next, "sentence",
+        next_message_key(view->machine, application, local->policy.by_wishes == KZ_SETTING_ON));
     next = put_number(next, "position", application->position);
     next = put_bool(next, "owed", application->owed);
     next = put_ahead(next, view->machine, application);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes an iCalendar file with one event and its alarms. */
 #include "client/gateway/views/calendar_reminder.h"
 
 #include "statemachine/record/date.h"
@@ -7,31 +8,33 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LINE_SIZE_MAX \
-    74 /* RFC 5545, 3.1: 75 bytes, of which a continued line begins with a space */
+/* A line has at most 75 bytes, and a continued line begins with a space (RFC 5545, section 3.1). */
+#define LINE_SIZE_MAX 74
 
-/* Writes NAME:TEXT in lines that are short enough, each cut between two characters. */
+/* Writes the property NAME:TEXT, with escaping. Long lines are folded, but never inside a UTF-8
+ * character. */
 static void write_text(FILE *out, const char *name, const char *text)
 {
-    int room = LINE_SIZE_MAX - (int)strlen(name) - 1;
+    int remaining = LINE_SIZE_MAX - (int)strlen(name) - 1;
 
     (void)fprintf(out, "%s:", name);
-    for (; *text != '\0'; text++, room--) {
-        bool is_begin = ((unsigned char)*text & 0xc0) != 0x80;
-        if (is_begin && room < 4) {
+    for (; *text != '\0'; text++, remaining--) {
+        bool starts_character = ((unsigned char)*text & 0xc0) != 0x80;
+        if (starts_character && remaining < 4) {
             (void)fputs("\r\n ", out);
-            room = LINE_SIZE_MAX - 1;
+            remaining = LINE_SIZE_MAX - 1;
         }
         if (strchr(",;\\", *text) != NULL) {
             (void)fputc('\\', out);
-            room--;
+            remaining--;
         }
         (void)fputc(*text, out);
     }
     (void)fputs("\r\n", out);
 }
 
-/* Writes DATE and HOUR without an offset: the phone's own time is the town's. */
+/* Writes the property NAME with DATE and HOUR, without a UTC offset. The phone is assumed to be in
+ * the territory's time zone. */
 static void write_time(FILE *out, const char *name, int32_t date, const char *hour)
 {
     int year = 0;
@@ -58,8 +61,8 @@ static void write_last_day(FILE *out, int32_t date, const char *text)
     write_alarm(out, "PT0S", text);
 }
 
-/* Writes a reminder for each morning, since each can call. */
-static void write_looks(FILE *out, int32_t today, const char *text)
+/* Writes an event that repeats every morning, because a family can be called on any morning. */
+static void write_daily_reminder(FILE *out, int32_t today, const char *text)
 {
     write_time(out, "DTSTART", today + 1, "0800");
     write_time(out, "DTEND", today + 1, "0815");
@@ -101,7 +104,7 @@ char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool wi
     if (has_last_day) {
         write_last_day(out, found.last_day, summary);
     } else {
-        write_looks(out, local.date, summary);
+        write_daily_reminder(out, local.date, summary);
     }
     (void)fputs("END:VEVENT\r\nEND:VCALENDAR\r\n", out);
     (void)fclose(out);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Formats a date with the month names and the date pattern of a message catalogue. */
 #include "client/gateway/views/date_text.h"
 
 #include "statemachine/record/date.h"

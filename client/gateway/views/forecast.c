@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Estimates a range of waiting times from the slowest and the fastest three consecutive months of
+ * the last year. */
 #include "client/gateway/views/forecast.h"
 
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
 
-#define MONTHS     12 /* that are looked at */
-#define SPAN       3  /* successive months that make a pace */
-#define PLACES_MIN 10 /* of history, or it is too early to say */
+#define MONTHS     12 /* The number of past months that are examined. */
+#define SPAN       3  /* A rate is measured over this many consecutive months. */
+#define PLACES_MIN 10 /* A forecast needs at least this many places in the history. */
 #define SCHOOL_AGE 6
 
-/* Months are counted from the year 0. */
+/* Returns the month that contains TIME, counted from January of the year 0. */
 static int month_at(int64_t time, int32_t utc_offset_minutes)
 {
     int32_t minutes = 0;
@@ -22,14 +24,18 @@ static int month_at(int64_t time, int32_t utc_offset_minutes)
     return year * 12 + month - 1;
 }
 
-/* The places that a category got by turn, month by month; the last is the month before this. */
+/* The number of places that a category received through the queue in each month. The last element
+ * of `places` is the previous month. */
 struct history {
     uint32_t places[MONTHS];
-    int first; /* the first month that counts: the queue's second, or the first of the 12 */
+    /* The first month that counts. It is the queue's second month, or 12 months ago if that is
+     * later. */
+    int first;
     int now;
 };
 
-/* A place was got by turn when a called family was referred, or one at once, by its wishes. */
+/* Counts the places that CATEGORY received through the queue. A place counts if a called family got
+ * a referral, or if a grant referred a family directly according to its wishes. */
 static struct history read_history(const struct kz_local *local, int64_t now, uint8_t category,
                                    const struct kz_step *steps, size_t count)
 {
@@ -51,8 +57,9 @@ static struct history read_history(const struct kz_local *local, int64_t now, ui
     return history;
 }
 
-/* Finds the fewest and the most places of SPAN successive months. Returns: all places. */
-static uint32_t find_paces(const struct history *history, uint32_t *out_slow, uint32_t *out_fast)
+/* Finds the lowest and the highest number of places in any SPAN consecutive months. Returns the
+ * total number of places in all months. */
+static uint32_t find_rates(const struct history *history, uint32_t *out_slow, uint32_t *out_fast)
 {
     uint32_t total = 0;
     int begin = history->first - (history->now - MONTHS);
@@ -69,7 +76,8 @@ static uint32_t find_paces(const struct history *history, uint32_t *out_slow, ui
     return total;
 }
 
-/* Returns: this child's place among the waiting of its own category. */
+/* Returns APPLICATION's rank, from 1, among the waiting applications of its own category. An
+ * application that is owed a place is ranked among the owed ones. */
 static uint32_t count_ahead(const struct kz_machine *machine,
                             const struct kz_application_view *application)
 {
@@ -107,26 +115,26 @@ json_t *kz_view_forecast(const struct kz_view *view, const struct kz_application
 
     if (!kz_local_read(view, application->queue.territory, &local)) return NULL;
     struct history history = read_history(&local, view->now, application->category, steps, count);
-    uint32_t total = find_paces(&history, &slow, &fast);
+    uint32_t total = find_rates(&history, &slow, &fast);
     uint32_t ahead = count_ahead(view->machine, application);
-    json_t *answer =
+    json_t *response =
         json_pack("{sI sI sI sn sn sb so}", "application", (json_int_t)application->number, "index",
                   (json_int_t)kz_machine_applied(view->machine), "ahead", (json_int_t)ahead,
                   "months", "places", "school_age", 0, "history", months_of(&history));
     if (history.now - history.first < SPAN || total < PLACES_MIN || slow == 0 || fast == 0)
-        return answer;
+        return response;
 
-    /* Both ends are rounded outwards: n / (fast / 3) down, n / (slow / 3) up. */
+    /* Round the range outwards: the lower bound down, and the upper bound up. */
     uint32_t from = ahead * SPAN / fast;
     uint32_t to = (ahead * SPAN + slow - 1) / slow;
     int end_year = (history.now + (int)to) / 12;
     if (from == 0) from = 1;
-    (void)json_object_set_new(answer, "months",
+    (void)json_object_set_new(response, "months",
                               json_pack("{sI sI}", "from", (json_int_t)from, "to", (json_int_t)to));
-    (void)json_object_set_new(answer, "places",
+    (void)json_object_set_new(response, "places",
                               json_pack("{sI sI}", "from", (json_int_t)(slow / SPAN), "to",
                                         (json_int_t)((fast + SPAN - 1) / SPAN)));
-    (void)json_object_set_new(answer, "school_age",
+    (void)json_object_set_new(response, "school_age",
                               json_boolean(end_year >= application->queue.birth_year + SCHOOL_AGE));
-    return answer;
+    return response;
 }

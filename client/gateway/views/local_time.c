@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A territory's time, as its clocks on the wall show it. */
+/* Converts between UTC and a territory's local time, and formats dates and times for responses. */
 #include "client/gateway/views/view.h"
 
 #include "statemachine/record/date.h"
@@ -30,7 +30,7 @@ int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minute
     return date * DAY_MS + (minutes - local->territory.utc_offset_minutes) * (int64_t)MINUTE_MS;
 }
 
-/* Returns: when it is HOUR the next time. */
+/* Returns the next time at which the local clock shows HOUR, given in minutes after midnight. */
 static int64_t next_time(const struct kz_local *local, int32_t hour)
 {
     return kz_local_time(local, local->date + (local->minutes >= hour), hour);

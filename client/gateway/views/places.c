@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Free places: the lists that everybody sees, and a kindergarten's own. */
+/* Builds the JSON for free places: the public lists of a territory, and a kindergarten's own
+ * overview. */
 #include "client/gateway/views/view.h"
 
 #include "statemachine/base/allocator.h"
 
 #include <stdlib.h>
 
-/* In the order in which lists are shown. */
+/* The states of free places, in the order in which their lists are shown. */
 enum place_state { PLACE_OPEN, PLACE_PRIORITY, PLACE_PUBLISHED, PLACE_REPORTED };
 
 static const char *const state_names[] = {"open", "priority", "published", "reported"};
@@ -14,7 +15,8 @@ static const char *const state_names[] = {"open", "priority", "published", "repo
 struct place {
     struct kz_places_view view;
     enum place_state state;
-    struct kz_bulletin_view bulletin; /* index 0: none */
+    /* The bulletin of these places. Its index is 0 if there is none. */
+    struct kz_bulletin_view bulletin;
 };
 
 struct places {
@@ -29,8 +31,9 @@ static bool is_of_bulletin(const struct kz_places_view *place,
            place->kind == bulletin->queue.kind;
 }
 
-/* Finds the bulletin of PLACE. Places and bulletins have the same order, but for the kindergarten,
- * so there is no shorter way than to look at all; a territory has a few hundred. */
+/* Finds the bulletin of PLACE, and sets PLACE's state from it. The search is linear, because places
+ * are also ordered by kindergarten and bulletins are not. A territory has only a few hundred of
+ * them. */
 static void find_bulletin(struct place *place, const struct kz_bulletin_view *bulletins,
                           uint32_t count)
 {
@@ -55,8 +58,9 @@ static int compare(const void *a, const void *b)
     return one->view.kindergarten < other->view.kindergarten ? -1 : 1;
 }
 
-/* One kindergarten may have reported places, open ones, and some of each bulletin: so they are
- * counted. */
+/* Counts TERRITORY's groups of free places. The number cannot be derived from the number of
+ * kindergartens, because each may have reported places, open places, and places in every
+ * bulletin. */
 static size_t count_places(const struct kz_machine *machine, uint32_t territory)
 {
     struct kz_places_view view;
@@ -67,7 +71,7 @@ static size_t count_places(const struct kz_machine *machine, uint32_t territory)
     return count;
 }
 
-/* Reads all free places of TERRITORY, in the order of lists. */
+/* Returns all free places of TERRITORY, sorted in the order of the public lists. */
 static struct places read_places(const struct kz_machine *machine, uint32_t territory)
 {
     size_t inventory = kz_machine_inventory(machine, territory) + (size_t)1;
@@ -100,8 +104,9 @@ static bool is_same_list(const struct place *one, const struct place *other)
            one->state == other->state && one->view.bulletin == other->view.bulletin;
 }
 
-/* When a bulletin's list came: the day's evening, or a little later. Its index is all that the
- * state keeps, so the morning that follows is the next one. */
+/* Returns the JSON members that describe the list that PLACE belongs to. The state machine keeps
+ * only a bulletin's index and not its time. A bulletin is published at or shortly after the evening
+ * hour, so a published list is taken to open on the next morning. */
 static json_t *list_head(const struct kz_local *local, const struct place *place)
 {
     const struct kz_bulletin_view *bulletin = &place->bulletin;
@@ -124,7 +129,8 @@ static json_t *list_head(const struct kz_local *local, const struct place *place
         (json_int_t)bulletin->grants);
 }
 
-/* Makes the list that begins at PLACES, and moves OUT_NEXT behind it. */
+/* Returns the list whose first item is at offset *NEXT in PLACES, and advances *NEXT past that
+ * list. */
 static json_t *list_of(const struct kz_local *local, const struct places *places, uint32_t *next)
 {
     const struct place *first = &places->items[*next];
@@ -165,7 +171,7 @@ json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory)
                      kz_json_instant(&local, local.next_morning), "lists", lists);
 }
 
-/* ---- A kindergarten's own ---- */
+/* ---- A kindergarten's own overview ---- */
 
 static json_t *own_places(const struct places *places, uint32_t kindergarten)
 {
@@ -184,8 +190,8 @@ static json_t *own_places(const struct places *places, uint32_t kindergarten)
     return list;
 }
 
-/* Finds who is referred to KINDERGARTEN. It looks at all applications: some milliseconds for a
- * city, and only its staff asks. */
+/* Returns the applications that are referred to KINDERGARTEN. It scans all applications, which
+ * takes a few milliseconds for a city. That is acceptable, because only staff can request it. */
 static json_t *referred(const struct kz_machine *machine, uint32_t kindergarten)
 {
     struct kz_application_view application;

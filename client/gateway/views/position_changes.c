@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Converts the daily summary of an application's position changes to JSON. */
 #include "client/gateway/views/position_changes.h"
 
 #include "client/gateway/views/view.h"
@@ -7,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Returns: the rule in docs/reference/rules.md that a cause follows from. */
+/* Returns the number of the rule in docs/reference/rules.md that CAUSE follows from. */
 static const char *rule_of(enum kz_cause cause)
 {
     static const char *const rules[KZ_CAUSE_END] = {
@@ -58,7 +59,7 @@ static const char *rule_of(enum kz_cause cause)
     return rules[cause];
 }
 
-/* Adds what the cause's sentence has in braces, besides the count. */
+/* Adds the values for the placeholders in the cause's localized message, other than the count. */
 static void add_values(const struct kz_move *move, json_t *object)
 {
     char old[24];
@@ -96,7 +97,7 @@ static json_t *move_of(const struct kz_day_cause *cause, bool with_family)
     return object;
 }
 
-/* Makes a day of COUNT causes. */
+/* Returns the JSON object for one day, which consists of the COUNT items in CAUSES. */
 static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with_family)
 {
     json_t *moves = json_array();
@@ -133,7 +134,7 @@ uint32_t kz_changes_position(const struct kz_daily_summary *changes, int32_t dat
     if (changes->count == 0) return 0;
     while (i < changes->count && changes->causes[i].date < date)
         i++;
-    if (i == 0) { /* it joined after that */
+    if (i == 0) { /* The application joined on or after DATE. */
         *out_date = changes->causes[0].date;
         return (uint32_t)changes->causes[0].after;
     }

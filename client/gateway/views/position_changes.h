@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a number changed, day by day, as the portal shows it. */
+/* The reasons why an application's position changed, grouped by day, as the portal shows them. */
 #ifndef KZ_VIEWS_POSITION_CHANGES_H
 #define KZ_VIEWS_POSITION_CHANGES_H
 
@@ -7,13 +7,15 @@
 
 #include <jansson.h>
 
-/* Returns: the days from FROM on, the newest first. OUT_MORE: there are earlier ones. Without
- * WITH_FAMILY a rest does not tell the unused turns. */
+/* Returns a JSON array of the days in CHANGES from the date FROM on, newest first. OUT_MORE is set
+ * to whether there are earlier days. Unless WITH_FAMILY is true, the change that made the
+ * application rest omits its number of unused grants. */
 json_t *kz_changes_days(const struct kz_daily_summary *changes, int32_t from, bool with_family,
                         bool *out_more);
 
-/* Finds the position at the beginning of DATE, or the first one after that if the child joined
- * later; OUT_DATE is the day of that. Returns: 0 when it did not wait then. */
+/* Returns the application's position at the start of DATE, or its first position if it joined
+ * later. OUT_DATE receives the date of that position. Returns 0 if the application was not waiting
+ * then. */
 uint32_t kz_changes_position(const struct kz_daily_summary *changes, int32_t date,
                              int32_t *out_date);
 

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What becomes of a queue when a child joins it, or moves in it. */
+/* Computes how the positions in a queue would change if an application joined it or moved within
+ * it. */
 #include "client/gateway/views/view.h"
 #include "statemachine/record/date.h"
 
-/* A place in the order of a queue. */
+/* A location in a queue: a set of waiting applications, and a zero-based rank within that set. */
 struct spot {
     unsigned set;
     uint32_t rank;
 };
 
-/* Returns: how many of SET stand before an application of TIME and NUMBER (R5). */
+/* Returns the number of applications in SET that precede one with TIME and NUMBER (R5). */
 static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id queue,
                               const struct kz_calling *calling, unsigned set, int64_t time,
                               uint64_t number)
@@ -21,10 +22,10 @@ static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id que
         uint32_t middle = low + (high - low) / 2;
         uint32_t position = kz_calling_position(calling, set, middle);
         struct kz_application_view other = {.applied_at = time};
-        uint64_t its = 0;
-        (void)kz_machine_queue_order(view->machine, queue, position, &its, 1);
-        (void)kz_machine_application(view->machine, its, &other);
-        if (other.applied_at < time || (other.applied_at == time && its < number)) {
+        uint64_t other_number = 0;
+        (void)kz_machine_queue_order(view->machine, queue, position, &other_number, 1);
+        (void)kz_machine_application(view->machine, other_number, &other);
+        if (other.applied_at < time || (other.applied_at == time && other_number < number)) {
             low = middle + 1;
         } else {
             high = middle;
@@ -33,16 +34,17 @@ static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id que
     return low;
 }
 
-/* Returns: the position of number OTHER of SET, not counting who stands at SPOT. */
+/* Returns the position of the application that has the rank OTHER in SET, where ranks do not count
+ * the application at SPOT. */
 static uint32_t position_beside(const struct kz_calling *calling, const struct spot *spot,
                                 unsigned set, uint32_t other)
 {
-    bool is_behind = spot->set == set && other >= spot->rank;
-    return kz_calling_position(calling, set, is_behind ? other + 1 : other);
+    bool is_after = spot->set == set && other >= spot->rank;
+    return kz_calling_position(calling, set, is_after ? other + 1 : other);
 }
 
-/* Counts the others whose position grows, and those whose position falls. Nobody stands at
- * KZ_WAITING_SETS. */
+/* Counts the other applications that move back (OUT_BACK) and forward (OUT_FORWARD). If the
+ * application was not waiting in this queue before, the set of FROM is KZ_WAITING_SETS. */
 static void count_moved(const struct kz_calling *before, const struct spot *from,
                         const struct kz_calling *after, const struct spot *to, uint32_t *out_back,
                         uint32_t *out_forward)
@@ -62,10 +64,10 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
 {
     const struct kz_application_view *moving = &joining->moving;
     struct kz_queue_id queue = joining->queue;
-    bool is_here = moving->number != 0 && moving->queue.birth_year == queue.birth_year &&
-                   moving->queue.kind == queue.kind;
+    bool is_same_queue = moving->number != 0 && moving->queue.birth_year == queue.birth_year &&
+                         moving->queue.kind == queue.kind;
     struct spot from = {.set = KZ_WAITING_SETS};
-    struct spot to = {.set = is_here && moving->owed ? KZ_OWED : joining->category};
+    struct spot to = {.set = is_same_queue && moving->owed ? KZ_OWED : joining->category};
     struct kz_calling before;
     struct kz_local local;
     uint32_t position = 1;
@@ -76,14 +78,16 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
     if (kz_machine_calling(view->machine, queue, &before)) {
         struct kz_calling after = before;
-        uint64_t number = moving->number != 0 ? moving->number : UINT64_MAX; /* the newest */
+        /* A new application gets a higher number than all existing ones. */
+        uint64_t number = moving->number != 0 ? moving->number : UINT64_MAX;
         to.rank = count_earlier(view, queue, &before, to.set, joining->time, number);
-        if (is_here && moving->state == KZ_WAITING) {
+        if (is_same_queue && moving->state == KZ_WAITING) {
             from.set = moving->owed ? KZ_OWED : moving->category;
             from.rank =
                 count_earlier(view, queue, &before, from.set, moving->applied_at, moving->number);
             after.waiting[from.set]--;
-            if (to.set == from.set && to.rank > from.rank) to.rank--; /* it counted itself */
+            /* Exclude its own old rank. */
+            if (to.set == from.set && to.rank > from.rank) to.rank--;
         }
         after.waiting[to.set]++;
         position = kz_calling_position(&after, to.set, to.rank);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Queues: who waits, in the order of calling. */
+/* Builds the JSON and CSV listings of queues, with the waiting applications in calling order. */
 #include "client/gateway/views/view.h"
 #include "client/replay/report/csv.h"
 #include "statemachine/record/date.h"
@@ -60,7 +60,7 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     char ratio[24];
 
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
-    (void)kz_machine_calling(view->machine, queue, &calling); /* else nobody ever waited there */
+    (void)kz_machine_calling(view->machine, queue, &calling); /* This fails for an unused queue. */
     uint32_t total = count_waiting(&calling);
     uint32_t count =
         total == 0 ? 0
@@ -87,7 +87,8 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
         has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
 }
 
-/* A file of a whole queue while it is written: for people if it has a sheet. */
+/* A CSV export of a whole queue that is being written. It is localized for people if it has a CSV
+ * writer, and is formatted for programs if that member is NULL. */
 struct file {
     FILE *out;
     struct kz_csv *sheet;
@@ -150,7 +151,7 @@ static void write_order(const struct kz_view *view, struct kz_queue_id queue,
 char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
                         const struct kz_catalogue *catalogue, size_t *out_size)
 {
-    struct kz_csv sheet;
+    struct kz_csv csv;
     struct kz_local local;
     char *text = NULL;
 
@@ -159,8 +160,8 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
                         .utc_offset_minutes = local.territory.utc_offset_minutes};
     if (file.out == NULL) return NULL;
     if (catalogue != NULL) {
-        kz_csv_begin(&sheet, file.out, catalogue);
-        file.sheet = &sheet;
+        kz_csv_begin(&csv, file.out, catalogue);
+        file.sheet = &csv;
     }
     write_order(view, queue, &file);
     (void)fclose(file.out);

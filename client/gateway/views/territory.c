@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Towns and villages, and their kindergartens. */
+/* Builds the JSON for territories, kindergartens and actors. */
 #include "client/gateway/views/view.h"
 
 #include "statemachine/base/hex.h"
@@ -14,7 +14,8 @@ json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const 
     return json_is_object(text) ? json_object_get(text, view->language) : text;
 }
 
-/* Returns: the object of NUMBER in a group of the operator's file; NULL without one. */
+/* Returns the object for NUMBER in GROUP of the operator's contacts file, or NULL if there is
+ * none. */
 static const json_t *find_contact(const struct kz_view *view, const char *group, uint32_t number)
 {
     char key[16];
@@ -22,7 +23,7 @@ static const json_t *find_contact(const struct kz_view *view, const char *group,
     return json_object_get(json_object_get(view->contacts, group), key);
 }
 
-/* Copies what the operator's file has about NUMBER to OBJECT. */
+/* Copies the members NAMES from the contact details of NUMBER in GROUP to OBJECT. */
 static void add_contacts(const struct kz_view *view, const char *group, uint32_t number,
                          const char *const *names, json_t *object)
 {
@@ -54,7 +55,7 @@ static json_t *settings(const struct kz_policy_fields *policy)
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)
 {
     static const char *const names[] = {"department", "phone", "address", "hours", "url", NULL};
-    static const char *const spelling[] = {"name", NULL}; /* another language may have its own */
+    static const char *const spelling[] = {"name", NULL}; /* The name may be translated. */
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;
@@ -77,8 +78,8 @@ json_t *kz_view_territories(const struct kz_view *view)
     struct kz_policy_fields policy;
     json_t *list = json_array();
 
-    for (uint32_t place = 1; kz_machine_territory_at(view->machine, place, &territory, &policy);
-         place++)
+    for (uint32_t ordinal = 1; kz_machine_territory_at(view->machine, ordinal, &territory, &policy);
+         ordinal++)
         (void)json_array_append_new(list, kz_view_territory(view, territory.territory));
     return json_pack("{sI so}", "index", (json_int_t)kz_machine_applied(view->machine),
                      "territories", list);
@@ -87,7 +88,8 @@ json_t *kz_view_territories(const struct kz_view *view)
 bool kz_find_kindergarten(const struct kz_machine *machine, uint32_t number,
                           struct kz_kindergarten_fields *out_kindergarten)
 {
-    for (uint32_t place = 1; kz_machine_kindergarten_at(machine, place, out_kindergarten); place++)
+    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(machine, ordinal, out_kindergarten);
+         ordinal++)
         if (out_kindergarten->kindergarten == number) return true;
     return false;
 }
@@ -103,8 +105,8 @@ json_t *kz_view_kindergartens(const struct kz_view *view, uint32_t territory)
         json_decref(list);
         return NULL;
     }
-    for (uint32_t place = 1; kz_machine_kindergarten_at(view->machine, place, &kindergarten);
-         place++) {
+    for (uint32_t ordinal = 1; kz_machine_kindergarten_at(view->machine, ordinal, &kindergarten);
+         ordinal++) {
         if (kindergarten.territory != territory) continue;
         json_t *item =
             json_pack("{sI ss% sb}", "kindergarten", (json_int_t)kindergarten.kindergarten, "name",
@@ -132,7 +134,7 @@ json_t *kz_view_actors(const struct kz_view *view, uint32_t territory)
     uint32_t highest = 0;
     json_t *list = json_array();
 
-    for (uint32_t place = 1; kz_machine_actor_at(view->machine, place, &actor); place++) {
+    for (uint32_t ordinal = 1; kz_machine_actor_at(view->machine, ordinal, &actor); ordinal++) {
         if (actor.number > highest) highest = actor.number;
         if (territory == 0 || actor.territory == territory)
             (void)json_array_append_new(list, kz_view_actor(&actor));

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The bodies of answers, as openapi.json has them, made from the state machine. Pure: the time and
- * all else comes from the caller.
+/* Builds response bodies from the state machine, in the schemas of openapi.json. These functions
+ * perform no I/O; the time and all other inputs come from the caller.
  *
- * Each function that returns JSON returns a new value, or NULL when what is asked about does not
- * exist. */
+ * Each function that returns JSON returns a new value, or NULL if the requested object does not
+ * exist.
+ */
 #ifndef KZ_VIEWS_VIEW_H
 #define KZ_VIEWS_VIEW_H
 
@@ -13,44 +14,46 @@
 
 struct kz_catalogue;
 
-/* What an answer is made from. */
+/* The inputs from which a response body is built. */
 struct kz_view {
     const struct kz_machine *machine;
-    int64_t now; /* by the nodes' clock, milliseconds since 1970 UTC */
+    int64_t now; /* The cluster's current time, in milliseconds since 1970 UTC. */
     const char *language;
-    const json_t *contacts; /* the operator's file; NULL: none */
+    const json_t *contacts; /* The operator's file of contact details, or NULL if there is none. */
 };
 
 #define KZ_INSTANT_SIZE 40
 
 /* ---- Times ---- */
 
-/* Writes TIME as RFC 3339, "2026-11-24T10:12:03+05:00". Returns: OUT. */
+/* Writes TIME to OUT in RFC 3339 format, such as "2026-11-24T10:12:03+05:00". Returns OUT. */
 char *kz_instant_write(int64_t time, int32_t utc_offset_minutes, char out[static KZ_INSTANT_SIZE]);
 
-/* What a territory's time and settings are. */
+/* A territory with its settings and its current local time. */
 struct kz_local {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    int32_t date; /* today */
+    int32_t date; /* Today's local date. */
     int32_t minutes;
-    int64_t next_evening; /* the next list */
+    /* The time at which free places are next published, in milliseconds since 1970 UTC. */
+    int64_t next_evening;
     int64_t next_morning;
 };
 
 bool kz_local_read(const struct kz_view *view, uint32_t territory, struct kz_local *out_local);
 
-/* Returns: when the local clock shows MINUTES of DATE. */
+/* Converts a local DATE and MINUTES after midnight to milliseconds since 1970 UTC. */
 int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minutes);
 
 json_t *kz_json_instant(const struct kz_local *local, int64_t time);
-json_t *kz_json_date(int32_t date); /* 0: null */
+json_t *kz_json_date(int32_t date); /* Returns DATE as a JSON string, or JSON null if DATE is 0. */
 
-/* Returns: the text NAME of an object in the operator's file in the language asked for, or the one
- * text that it has for all; NULL without one. Borrowed. */
+/* Returns the member NAME of an OBJECT from the contacts file. If the member has one text per
+ * language, returns the text in VIEW's language. Returns NULL if there is none. The result is a
+ * borrowed reference. */
 json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const char *name);
 
-/* ---- What anybody may see ---- */
+/* ---- Public data ---- */
 
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory);
 json_t *kz_view_territories(const struct kz_view *view);
@@ -59,66 +62,78 @@ json_t *kz_view_queues(const struct kz_view *view, uint32_t territory);
 
 #define KZ_ORDER_PAGE 50
 
-/* A page of a queue's order, from the position FIRST on. */
+/* Returns up to KZ_ORDER_PAGE waiting applications of QUEUE, starting at position FIRST. */
 json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint32_t first);
 
-/* An application that joins a queue, or moves. */
+/* A proposed change to preview: an application that joins a queue, or moves within or between
+ * queues. */
 struct kz_joining {
     struct kz_queue_id queue;
     uint8_t category;
-    int64_t time;                      /* when the family applied */
-    struct kz_application_view moving; /* as it stands; number 0: a new one */
+    /* The time of application, in milliseconds since 1970 UTC. */
+    int64_t time;
+    /* The current state of the application that moves. Its number is 0 for a new application. */
+    struct kz_application_view moving;
 };
 
-/* Where it would stand now, and how many others would move. O(the queue). */
+/* Returns the position that the application would get, and the numbers of other applications that
+ * would move back and forward. The cost is linear in the length of the queue. */
 json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joining);
 
-/* All of it as CSV: for people, as the spreadsheets of CATALOGUE's language open it; for programs
- * when that is NULL. Returns: malloc'ed text of OUT_SIZE bytes; NULL for an unknown territory. */
+/* Returns the whole of QUEUE as allocated CSV text of OUT_SIZE bytes, or NULL for an unknown
+ * territory. With a CATALOGUE, the text is localized for spreadsheets in that language. If
+ * CATALOGUE is NULL, it is formatted for programs. */
 char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
                         const struct kz_catalogue *catalogue, size_t *out_size);
 
 json_t *kz_view_bulletins(const struct kz_view *view, uint32_t territory);
 
-/* Where a child stood. */
+/* An application's position on an earlier date. */
 struct kz_past_position {
-    int32_t date;      /* 30 days ago, or when the child joined since */
-    uint32_t position; /* at its beginning, or after joining; 0: not waiting */
+    /* The date 30 days ago, or the date on which the application joined if that is later. */
+    int32_t date;
+    /* The position at the start of that date or just after joining, or 0 if it was not waiting. */
+    uint32_t position;
 };
 
-/* What the state does not know of an application. */
+/* The facts about an application that the state machine does not keep. */
 struct kz_view_history {
     struct kz_past_position past;
-    uint64_t proven; /* the last entry that a checkpoint vouches for; 0: none since it joined */
+    /* The index of the last entry that a checkpoint covers, or 0 if no checkpoint covers the
+     * application yet. */
+    uint64_t proven;
     int64_t proven_time;
 };
 
-/* Returns: whether the nodes take wishes (R31): from version 4 of the rules on. */
+/* Returns true if the cluster accepts wishes (R31), which requires version 4 of the rules or
+ * later. */
 bool kz_view_has_wishes(const struct kz_view *view);
 
-#define KZ_APPLICATION_TEXT_SIZE 2048 /* of its JSON with a closing zero */
+/* The buffer size for an application's JSON text, including the NUL. */
+#define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* Who reads about an application. Each sees what those before it see, and more. */
+/* The reader of an application. Each audience sees everything that the previous one sees, and
+ * more. */
 enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
 
-/* Writes an application and a closing zero, without a tree of JSON values: nothing is asked for as
- * often. It has what AUDIENCE may see; LOCAL is its territory's. Returns: the size without the
- * zero.
- */
+/* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and
+ * returns the length of the text. LOCAL describes the application's territory. This is the most
+ * frequent response, so it is written directly, without building a tree of JSON values. */
 size_t kz_view_application(const struct kz_view *view, const struct kz_local *local,
                            const struct kz_application_view *application,
                            const struct kz_view_history *history, enum kz_audience audience,
                            char out[static KZ_APPLICATION_TEXT_SIZE]);
 
-/* ---- What staff may see ---- */
+/* ---- Data for staff ---- */
 
 json_t *kz_view_own_kindergarten(const struct kz_view *view, uint32_t kindergarten);
 json_t *kz_view_actor(const struct kz_actor_fields *actor);
 
-/* All actors, or those of one territory that its administrator may change. */
+/* Returns the actors of TERRITORY, which its administrator may change, or all actors if TERRITORY
+ * is 0. */
 json_t *kz_view_actors(const struct kz_view *view, uint32_t territory);
 
-/* Returns: false when there is no such kindergarten. */
+/* Finds the kindergarten NUMBER. Returns false if it does not exist. */
 bool kz_find_kindergarten(const struct kz_machine *machine, uint32_t number,
                           struct kz_kindergarten_fields *out_kindergarten);
 
