@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reconstructs an application's history by passing the steps of its queues to the explainer. */
 #include "client/replay/history/application_history.h"
 
 #include "statemachine/base/assert.h"
 
-#define AHEAD 16 /* rows asked for before they are needed: they lie apart */
+#define PREFETCH_ROWS 16 /* The number of rows to prefetch. A queue's rows are scattered. */
 
-struct telling {
+struct traversal {
     const struct kz_change_index *trail;
     struct kz_explainer *explainer;
     uint64_t to;
@@ -13,53 +14,55 @@ struct telling {
     void *context;
 };
 
-static void tell(const struct telling *telling, const struct kz_step *step)
+static void report_moves(const struct traversal *traversal, const struct kz_step *step)
 {
     const struct kz_move *moves = NULL;
-    uint32_t count = kz_explainer_tell(telling->explainer, &moves);
+    uint32_t count = kz_explainer_tell(traversal->explainer, &moves);
     for (uint32_t i = 0; i < count; i++)
-        telling->visit(telling->context, step, &moves[i]);
+        traversal->visit(traversal->context, step, &moves[i]);
 }
 
-/* Follows the application through the steps of one queue. Returns: the step with which it came into
- * the next queue; NULL if it is still here, or TO is reached. */
-static const struct kz_step *follow(const struct telling *telling, struct kz_queue_id queue)
+/* Follows the application through the steps of one QUEUE. Returns the step with which it entered
+ * its next queue, or NULL if it is still in this queue or the index `to` is reached. */
+static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
-    const struct kz_step *rows = telling->trail->rows;
-    const struct kz_list *list = kz_change_rows_find(&telling->trail->lists, queue);
-    const struct kz_step *last = NULL; /* of the entry whose moves are not told yet */
+    const struct kz_step *rows = traversal->trail->rows;
+    const struct kz_list *list = kz_change_rows_find(&traversal->trail->lists, queue);
+    const struct kz_step *last = NULL; /* A step of the entry not yet reported. */
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
         const struct kz_step *step = &rows[list->rows[i]];
-        if (i + AHEAD < list->count) __builtin_prefetch(&rows[list->rows[i + AHEAD]]);
-        if (step->index > telling->to) break;
-        if (last != NULL && last->index != step->index) tell(telling, last);
+        if (i + PREFETCH_ROWS < list->count)
+            __builtin_prefetch(&rows[list->rows[i + PREFETCH_ROWS]]);
+        if (step->index > traversal->to) break;
+        if (last != NULL && last->index != step->index) report_moves(traversal, last);
         last = step;
-        /* Who gets another queue or date leaves and comes again in steps side by side. */
-        if (kz_explainer_take(telling->explainer, step)) return step + 1;
+        /* An application that changes its queue or its date leaves and re-enters in two adjacent
+         * steps. */
+        if (kz_explainer_take(traversal->explainer, step)) return step + 1;
     }
-    if (last != NULL) tell(telling, last);
+    if (last != NULL) report_moves(traversal, last);
     return NULL;
 }
 
-bool kz_application_history_read(const struct kz_change_index *trail, uint64_t application,
+bool kz_application_history_read(const struct kz_change_index *changes, uint64_t application,
                                  uint64_t to, kz_story_visit visit, void *context)
 {
-    const struct kz_step *step = kz_change_index_find(trail, application);
+    const struct kz_step *step = kz_change_index_find(changes, application);
     if (step == NULL) return false;
-    const struct telling telling = {
-        .trail = trail,
+    const struct traversal traversal = {
+        .trail = changes,
         .explainer = kz_explainer_create(application),
         .to = to,
         .visit = visit,
         .context = context,
     };
-    if (telling.explainer == NULL) return false;
+    if (traversal.explainer == NULL) return false;
     while (step != NULL) {
-        kz_explainer_enter(telling.explainer, step);
+        kz_explainer_enter(traversal.explainer, step);
         step =
-            follow(&telling, (struct kz_queue_id){step->territory, step->birth_year, step->kind});
+            follow(&traversal, (struct kz_queue_id){step->territory, step->birth_year, step->kind});
     }
-    kz_explainer_destroy(telling.explainer);
+    kz_explainer_destroy(traversal.explainer);
     return true;
 }

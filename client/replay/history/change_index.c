@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The queue change index, implemented as a memory-mapped file. Opening it validates the seals and
+ * builds the list of each queue's rows in memory. */
 #include "client/replay/history/change_index.h"
 
 #include "log/files/directory.h"
@@ -15,12 +17,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* If you change what a step is, or which steps there are, change this name. */
-#define NAME      "trail 2"
-#define ROW_SIZE  sizeof(struct kz_step)
-#define ROWS_MIN  16384U
-#define ROWS_MAX  (UINT32_MAX - 1)
-#define SEALS_MAX 64 /* that may be ahead of the ledger, or of entries that were replaced */
+/* The format's name. Change it whenever the layout or the meaning of steps changes, so that
+ * existing files are rebuilt. */
+#define NAME     "trail 2"
+#define ROW_SIZE sizeof(struct kz_step)
+#define ROWS_MIN 16384U
+#define ROWS_MAX (UINT32_MAX - 1)
+/* The maximum number of seals to try, newest first, to find one that matches the ledger. */
+#define SEALS_MAX 64
 
 struct header {
     char name[8];
@@ -36,85 +40,90 @@ struct seal {
     struct kz_hash128 record;
 };
 
-_Static_assert(sizeof(struct header) == ROW_SIZE && sizeof(struct seal) == ROW_SIZE, "rows");
-_Static_assert(offsetof(struct seal, index) == offsetof(struct kz_step, index), "found by index");
+_Static_assert(sizeof(struct header) == ROW_SIZE && sizeof(struct seal) == ROW_SIZE,
+               "headers and seals have the size of a row");
+_Static_assert(offsetof(struct seal, index) == offsetof(struct kz_step, index),
+               "the binary search reads the index of seals too");
 _Static_assert(offsetof(struct seal, zero) == offsetof(struct kz_step, application) &&
                    offsetof(struct seal, zero[1]) == offsetof(struct kz_step, territory),
                "a seal is a row without a territory");
 
 /* ---- The file ---- */
 
-/* Maps the first COUNT rows of the file, which has them. */
-static enum kz_status map(struct kz_change_index *trail, uint32_t count, struct kz_error *error)
+/* Maps the first COUNT rows of the file, which must exist. */
+static enum kz_status map(struct kz_change_index *changes, uint32_t count, struct kz_error *error)
 {
     size_t size = count * ROW_SIZE;
-    void *rows = trail->rows == NULL
-                     ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, trail->file, 0)
-                     : mremap(trail->rows, trail->capacity * ROW_SIZE, size, MREMAP_MAYMOVE);
-    if (rows == MAP_FAILED) return kz_file_fail("map", "the trail of the queues", error);
-    trail->rows = rows;
-    trail->capacity = count;
+    void *rows = changes->rows == NULL
+                     ? mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, changes->file, 0)
+                     : mremap(changes->rows, changes->capacity * ROW_SIZE, size, MREMAP_MAYMOVE);
+    if (rows == MAP_FAILED) return kz_file_fail("map", "the queue change index", error);
+    changes->rows = rows;
+    changes->capacity = count;
     return KZ_OK;
 }
 
-/* Gives the file room for COUNT rows, more than it has. */
-static enum kz_status grow(struct kz_change_index *trail, uint32_t count, struct kz_error *error)
+/* Extends the file to COUNT rows, which must be more than its current capacity. */
+static enum kz_status grow(struct kz_change_index *changes, uint32_t count, struct kz_error *error)
 {
-    size_t old = trail->capacity * ROW_SIZE;
-    errno = posix_fallocate(trail->file, (off_t)old, (off_t)(count * ROW_SIZE - old));
-    if (errno != 0) return kz_file_fail("write", "the trail of the queues", error);
-    return map(trail, count, error);
+    size_t old = changes->capacity * ROW_SIZE;
+    errno = posix_fallocate(changes->file, (off_t)old, (off_t)(count * ROW_SIZE - old));
+    if (errno != 0) return kz_file_fail("write", "the queue change index", error);
+    return map(changes, count, error);
 }
 
-enum kz_status kz_change_index_reserve(struct kz_change_index *trail, uint32_t count,
+enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t count,
                                        struct kz_error *error)
 {
-    if (trail->capacity - trail->count >= count) return KZ_OK;
-    uint64_t wanted = (uint64_t)trail->count + count;
-    uint64_t larger = trail->capacity + (uint64_t)trail->capacity / 8;
+    if (changes->capacity - changes->count >= count) return KZ_OK;
+    uint64_t wanted = (uint64_t)changes->count + count;
+    uint64_t larger = changes->capacity + (uint64_t)changes->capacity / 8;
     if (larger < wanted) larger = wanted;
     if (larger > ROWS_MAX)
-        return kz_error_set(error, KZ_NO_SPACE, "the queues have more steps than a trail can hold");
+        return kz_error_set(error, KZ_NO_SPACE,
+                            "the queue change index has reached its size limit");
     if (larger < ROWS_MIN) larger = ROWS_MIN;
-    enum kz_status status = grow(trail, (uint32_t)larger, error);
-    if (status == KZ_NO_SPACE && larger > wanted) status = grow(trail, (uint32_t)wanted, error);
+    enum kz_status status = grow(changes, (uint32_t)larger, error);
+    if (status == KZ_NO_SPACE && larger > wanted) status = grow(changes, (uint32_t)wanted, error);
     return status;
 }
 
-/* ---- Reading what is there ---- */
+/* ---- Opening and closing ---- */
 
 static bool is_seal(const struct kz_step *row)
 {
     return row->territory == 0;
 }
 
-static struct seal read_seal(const struct kz_change_index *trail, uint32_t row)
+static struct seal read_seal(const struct kz_change_index *changes, uint32_t row)
 {
     struct seal seal;
-    memcpy(&seal, &trail->rows[row], sizeof seal);
+    memcpy(&seal, &changes->rows[row], sizeof seal);
     return seal;
 }
 
-/* Takes the rows behind the last seal up to ROW, which looks like the next one. */
-static bool take_sealed(struct kz_change_index *trail, uint32_t row)
+/* Validates the seal at ROW. If it is intact, adds the rows since the previous seal to the lists of
+ * their queues and returns true. */
+static bool take_sealed(struct kz_change_index *changes, uint32_t row)
 {
-    struct seal seal = read_seal(trail, row);
-    const struct kz_step *first = &trail->rows[trail->count];
-    size_t size = (row - trail->count) * ROW_SIZE;
+    struct seal seal = read_seal(changes, row);
+    const struct kz_step *first = &changes->rows[changes->count];
+    size_t size = (row - changes->count) * ROW_SIZE;
     if (seal.zero[0] != 0 || seal.zero[2] != 0 || seal.index == 0) return false;
-    if (seal.checksum != kz_hash64(first, size, trail->checksum)) return false;
-    for (uint32_t i = trail->count; i < row; i++) {
-        const struct kz_step *step = &trail->rows[i];
-        kz_change_rows_add(&trail->lists,
+    if (seal.checksum != kz_hash64(first, size, changes->checksum)) return false;
+    for (uint32_t i = changes->count; i < row; i++) {
+        const struct kz_step *step = &changes->rows[i];
+        kz_change_rows_add(&changes->lists,
                            (struct kz_queue_id){step->territory, step->birth_year, step->kind}, i);
     }
-    trail->checksum = seal.checksum;
-    trail->count = row + 1;
+    changes->checksum = seal.checksum;
+    changes->count = row + 1;
     return true;
 }
 
-/* Checks that LOG has the entry of SEAL. Errors: KZ_MISMATCH (the entry is different, absent or
- * damaged; the replay reports damage), KZ_IO, KZ_NO_MEMORY. */
+/* Checks that LOG has the entry that SEAL names.
+ * Errors: KZ_MISMATCH if the entry is different, missing or corrupted (a later replay reports the
+ * corruption), and KZ_IO or KZ_NO_MEMORY if it cannot be read. */
 static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
                                  struct kz_error *error)
 {
@@ -132,58 +141,60 @@ static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
     return is_same ? KZ_OK : KZ_MISMATCH;
 }
 
-/* Goes back to the newest seal that counts. */
-static enum kz_status settle(struct kz_change_index *trail, struct kz_log *log,
-                             struct kz_error *error)
+/* Drops all rows after the newest seal that matches LOG. Newer seals may be ahead of the ledger, or
+ * may name entries that were replaced. */
+static enum kz_status truncate_to_valid_seal(struct kz_change_index *changes, struct kz_log *log,
+                                             struct kz_error *error)
 {
-    uint32_t count = trail->count;
+    uint32_t count = changes->count;
     for (int i = 0; i < SEALS_MAX && count > 1; i++) {
-        struct seal seal = read_seal(trail, count - 1);
+        struct seal seal = read_seal(changes, count - 1);
         enum kz_status status = check_seal(&seal, log, error);
         if (status != KZ_OK && status != KZ_MISMATCH) return status;
         if (status == KZ_OK) {
-            trail->end = seal.index;
-            trail->checksum = seal.checksum;
+            changes->end = seal.index;
+            changes->checksum = seal.checksum;
             break;
         }
         do {
             count--;
-        } while (count > 1 && !is_seal(&trail->rows[count - 1]));
+        } while (count > 1 && !is_seal(&changes->rows[count - 1]));
     }
-    if (trail->end == 0) count = 1;
-    if (trail->end == 0) trail->checksum = 0;
-    if (count < trail->count) kz_change_rows_cut(&trail->lists, count);
-    trail->count = count;
-    trail->sealed = count;
+    if (changes->end == 0) count = 1;
+    if (changes->end == 0) changes->checksum = 0;
+    if (count < changes->count) kz_change_rows_cut(&changes->lists, count);
+    changes->count = count;
+    changes->sealed = count;
     return KZ_OK;
 }
 
-/* Reads the file at PATH. Errors: KZ_MISMATCH (it is empty, of another ledger, or not a trail),
- * KZ_IO, KZ_NO_MEMORY. */
-static enum kz_status read_rows(struct kz_change_index *trail, const char *path,
+/* Reads the file at PATH.
+ * Errors: KZ_MISMATCH if it is empty, belongs to another ledger or is not a change index, and KZ_IO
+ * or KZ_NO_MEMORY if it cannot be read. */
+static enum kz_status read_rows(struct kz_change_index *changes, const char *path,
                                 const struct header *header, struct kz_log *log,
                                 struct kz_error *error)
 {
     struct stat file;
-    if (fstat(trail->file, &file) != 0) return kz_file_fail("read", path, error);
+    if (fstat(changes->file, &file) != 0) return kz_file_fail("read", path, error);
     uint64_t rows = (uint64_t)file.st_size / ROW_SIZE;
     if (rows == 0 || rows > ROWS_MAX) return KZ_MISMATCH;
-    enum kz_status status = map(trail, (uint32_t)rows, error);
+    enum kz_status status = map(changes, (uint32_t)rows, error);
     if (status != KZ_OK) return status;
-    KZ_ASSERT(trail->rows != NULL);
-    if (memcmp(trail->rows, header, sizeof *header) != 0) return KZ_MISMATCH;
-    trail->count = 1;
-    for (uint32_t row = 1; row < trail->capacity; row++) {
-        if (is_seal(&trail->rows[row]) && !take_sealed(trail, row)) break;
+    KZ_ASSERT(changes->rows != NULL);
+    if (memcmp(changes->rows, header, sizeof *header) != 0) return KZ_MISMATCH;
+    changes->count = 1;
+    for (uint32_t row = 1; row < changes->capacity; row++) {
+        if (is_seal(&changes->rows[row]) && !take_sealed(changes, row)) break;
     }
-    return settle(trail, log, error);
+    return truncate_to_valid_seal(changes, log, error);
 }
 
-static void unmap(struct kz_change_index *trail)
+static void unmap(struct kz_change_index *changes)
 {
-    if (trail->rows != NULL) (void)munmap(trail->rows, trail->capacity * ROW_SIZE);
-    kz_change_rows_finish(&trail->lists);
-    *trail = (struct kz_change_index){.file = trail->file};
+    if (changes->rows != NULL) (void)munmap(changes->rows, changes->capacity * ROW_SIZE);
+    kz_change_rows_finish(&changes->lists);
+    *changes = (struct kz_change_index){.file = changes->file};
 }
 
 bool kz_change_index_is_open(const char *data)
@@ -198,15 +209,16 @@ bool kz_change_index_is_open(const char *data)
     return is_open;
 }
 
-/* Returns whether the errno CODE means that this process cannot use the file although the disk
- * works: it lacks permission, space or the lock. */
+/* Returns true if the errno value CODE means that the disk works, but this process lacks the
+ * permission, the space or the lock to use the file. */
 static bool is_unavailable(int code)
 {
     return kz_file_classify(code) == KZ_USAGE || code == EPERM || code == EROFS || code == ENOSPC ||
            code == EDQUOT || code == EWOULDBLOCK || code == ENOLCK;
 }
 
-/* Copies FILE to MEMORY. Its owner may shorten it meanwhile; the seals say how much is complete. */
+/* Copies FILE into the in-memory file MEMORY. The process that owns FILE may truncate it during the
+ * copy, which is safe because the seals show how much is complete. */
 static enum kz_status copy(int file, const char *path, int memory, struct kz_error *error)
 {
     struct stat status;
@@ -219,7 +231,7 @@ static enum kz_status copy(int file, const char *path, int memory, struct kz_err
     return KZ_OK;
 }
 
-/* Opens a copy in memory of the file at PATH. It is empty if the file is unavailable. */
+/* Opens an in-memory copy of the file at PATH. The copy is empty if the file is unavailable. */
 static enum kz_status open_copy(const char *path, int *out_file, struct kz_error *error)
 {
     int file = open(path, O_RDONLY | O_CLOEXEC);
@@ -248,110 +260,111 @@ static enum kz_status open_file(const char *path, int *out_file, struct kz_error
 }
 
 /* Replaces the content of the file at PATH with HEADER. */
-static enum kz_status reset(struct kz_change_index *trail, const char *path,
+static enum kz_status reset(struct kz_change_index *changes, const char *path,
                             const struct header *header, struct kz_error *error)
 {
-    unmap(trail);
-    if (ftruncate(trail->file, 0) != 0) return kz_file_fail("write", path, error);
-    enum kz_status status = kz_change_index_reserve(trail, 1, error);
+    unmap(changes);
+    if (ftruncate(changes->file, 0) != 0) return kz_file_fail("write", path, error);
+    enum kz_status status = kz_change_index_reserve(changes, 1, error);
     if (status != KZ_OK) return status;
-    KZ_ASSERT(trail->rows != NULL);
-    memcpy(trail->rows, header, sizeof *header);
-    trail->count = 1;
-    trail->sealed = 1;
+    KZ_ASSERT(changes->rows != NULL);
+    memcpy(changes->rows, header, sizeof *header);
+    changes->count = 1;
+    changes->sealed = 1;
     return KZ_OK;
 }
 
 enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
-                                    struct kz_change_index *out_trail, struct kz_error *error)
+                                    struct kz_change_index *out_changes, struct kz_error *error)
 {
     struct header header = {.name = NAME};
-    struct kz_change_index trail = {.file = -1};
+    struct kz_change_index changes = {.file = -1};
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_ledger_binding_read(data, &header.ledger, error);
     if (status == KZ_OK) status = kz_path_join(data, "trail", path, error);
-    if (status == KZ_OK) status = open_file(path, &trail.file, error);
+    if (status == KZ_OK) status = open_file(path, &changes.file, error);
     if (status != KZ_OK) return status;
 
-    status = read_rows(&trail, path, &header, log, error);
-    if (status == KZ_MISMATCH) status = reset(&trail, path, &header, error);
-    if (status != KZ_OK) { /* kz_change_index_close() would truncate the file */
-        unmap(&trail);
-        (void)close(trail.file);
+    status = read_rows(&changes, path, &header, log, error);
+    if (status == KZ_MISMATCH) status = reset(&changes, path, &header, error);
+    if (status != KZ_OK) { /* kz_change_index_close() would truncate the file. */
+        unmap(&changes);
+        (void)close(changes.file);
         return status;
     }
-    trail.ledger = header.ledger;
-    *out_trail = trail;
+    changes.ledger = header.ledger;
+    *out_changes = changes;
     return KZ_OK;
 }
 
-void kz_change_index_close(struct kz_change_index *trail)
+void kz_change_index_close(struct kz_change_index *changes)
 {
-    uint32_t sealed = trail->sealed;
-    bool has_more = trail->capacity > sealed;
-    unmap(trail);
-    if (has_more) (void)!ftruncate(trail->file, (off_t)(sealed * ROW_SIZE));
-    (void)close(trail->file);
+    uint32_t sealed = changes->sealed;
+    bool has_more = changes->capacity > sealed;
+    unmap(changes);
+    if (has_more) (void)!ftruncate(changes->file, (off_t)(sealed * ROW_SIZE));
+    (void)close(changes->file);
 }
 
-/* ---- Adding ---- */
+/* ---- Appending ---- */
 
-enum kz_status kz_change_index_add(struct kz_change_index *trail, const struct kz_step *steps,
+enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct kz_step *steps,
                                    uint32_t count, struct kz_error *error)
 {
-    enum kz_status status = kz_change_index_reserve(trail, count, error);
+    enum kz_status status = kz_change_index_reserve(changes, count, error);
     if (status != KZ_OK) return status;
     for (uint32_t i = 0; i < count; i++) {
-        KZ_ASSERT(steps[i].index > trail->end);
+        KZ_ASSERT(steps[i].index > changes->end);
         kz_change_rows_add(
-            &trail->lists,
+            &changes->lists,
             (struct kz_queue_id){steps[i].territory, steps[i].birth_year, steps[i].kind},
-            trail->count);
-        trail->rows[trail->count++] = steps[i];
+            changes->count);
+        changes->rows[changes->count++] = steps[i];
     }
     return KZ_OK;
 }
 
-enum kz_status kz_change_index_seal(struct kz_change_index *trail, const struct kz_batch *batch,
+enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struct kz_batch *batch,
                                     struct kz_error *error)
 {
     uint64_t index = kz_batch_end(batch) - 1;
-    if (index <= trail->end) return KZ_OK;
-    enum kz_status status = kz_change_index_reserve(trail, 1, error);
+    if (index <= changes->end) return KZ_OK;
+    enum kz_status status = kz_change_index_reserve(changes, 1, error);
     if (status != KZ_OK) return status;
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);
     const struct seal seal = {
-        .checksum = kz_hash64(&trail->rows[trail->sealed],
-                              (trail->count - trail->sealed) * ROW_SIZE, trail->checksum),
+        .checksum = kz_hash64(&changes->rows[changes->sealed],
+                              (changes->count - changes->sealed) * ROW_SIZE, changes->checksum),
         .term = kz_batch_term(batch, batch->count - 1),
         .index = (uint32_t)index,
         .record = kz_hash128(record, size),
     };
-    memcpy(&trail->rows[trail->count++], &seal, sizeof seal);
-    trail->sealed = trail->count;
-    trail->checksum = seal.checksum;
-    trail->end = index;
+    memcpy(&changes->rows[changes->count++], &seal, sizeof seal);
+    changes->sealed = changes->count;
+    changes->checksum = seal.checksum;
+    changes->end = index;
     return KZ_OK;
 }
 
-/* ---- Finding ---- */
+/* ---- Lookup ---- */
 
-const struct kz_step *kz_change_index_find(const struct kz_change_index *trail,
+const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application)
 {
-    uint32_t low = 1; /* the first row whose entry is not before the application's */
-    uint32_t high = trail->count;
+    uint32_t low = 1; /* Converges on the first row whose index is at least APPLICATION. */
+    uint32_t high = changes->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (trail->rows[middle].index < application) {
+        if (changes->rows[middle].index < application) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    if (low == trail->count) return NULL;
-    const struct kz_step *step = &trail->rows[low];
-    bool is_it = step->application == application && step->index == application && !is_seal(step);
-    return is_it ? step : NULL;
+    if (low == changes->count) return NULL;
+    const struct kz_step *step = &changes->rows[low];
+    bool is_match =
+        step->application == application && step->index == application && !is_seal(step);
+    return is_match ? step : NULL;
 }

@@ -1,29 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All steps of a ledger's queues (client/replay/explain/queue_steps.h), in the file DIR/trail
- * beside it. So why a position changed is told without a replay, at a cost that follows the queue's
- * history alone.
+/* The queue change index. It stores every step of a ledger's queues
+ * (client/replay/explain/queue_steps.h) in the file DIR/trail, so that a position change can be
+ * explained without a replay. The cost of a query depends only on the history of that queue.
  *
- * The file is rows of 48 bytes, which only come in addition:
+ * The file is an append-only sequence of 48-byte rows. A seal commits the steps before it.
  *
- *   header | step | step | … | seal | step | … | seal
+ *     header | step | step | … | seal | step | … | seal
  *
- *   HEADER: OFFSET SIZE FIELD                 SEAL: OFFSET SIZE FIELD
- *                0    8 "trail 2", a zero              0    8 XXH3-64 of the rows since the last
- *                8    8 device                                seal, with its checksum as seed
- *               16    8 inode                          8    8 term of the entry below
- *               24   16 time of birth: s, ns          16    4 the last entry whose steps are there
- *               40    8 zero                          20    8 zero: no step has territory 0
- *                                                     28    4 zero
- *                                                     32   16 XXH3-128 of that entry's record
+ *     row     offset  size  field
+ *     header       0     8  "trail 2" and a zero byte
+ *                  8     8  device of the ledger file
+ *                 16     8  inode of the ledger file
+ *                 24    16  creation time of the ledger file: seconds, nanoseconds
+ *                 40     8  zero
+ *     seal         0     8  XXH3-64 of the rows since the previous seal, seeded with its checksum
+ *                  8     8  term of the last entry
+ *                 16     4  index of the last entry whose steps are included
+ *                 20     8  zero, which identifies a seal: no step has territory 0
+ *                 28     4  zero
+ *                 32    16  XXH3-128 of the last entry's record
  *
- * The file is a cache of this machine, not a part of the ledger, and believed only beside the file
- * that its header names (ledger_binding.h). A seal counts if its entry stands in the ledger with
- * that term and record. (Equal index and term: raft makes all entries before equal too.)
+ * The file is a local cache and not a part of the ledger. It is trusted only next to the ledger
+ * file that its header identifies (ledger_binding.h). A seal is valid if the ledger has its entry
+ * with the same term and record. By Raft's Log Matching property, all earlier entries are then
+ * equal too (Raft thesis, section 3.5).
  *
  * Invariants:
- * 1. Steps are in the order of their entries. Rows behind the last good seal are dropped when the
- *    file is opened: whoever replays the ledger adds them again.
- * 2. Room is allocated on the disk before it is written to, so a full disk is a status. */
+ * 1. Steps are stored in the order of their entries. Opening the file drops the rows after the last
+ *    valid seal, and the caller adds them again when it replays the ledger.
+ * 2. Disk space is allocated before it is written to, so a full disk causes an error status and not
+ *    a memory fault.
+ */
 #ifndef KZ_HISTORY_CHANGE_INDEX_H
 #define KZ_HISTORY_CHANGE_INDEX_H
 
@@ -35,42 +42,47 @@
 struct kz_change_index {
     int file;
     struct kz_ledger_binding ledger;
-    struct kz_step *rows; /* mapped; the first is the header */
+    struct kz_step *rows; /* The memory-mapped rows. The first row is the header. */
     uint32_t count;
     uint32_t capacity;
-    uint32_t sealed;   /* rows up to the last seal */
-    uint64_t checksum; /* of that seal */
-    uint64_t end;      /* the last entry whose steps are sealed; 0: none */
+    uint32_t sealed;   /* The number of rows up to and including the last seal. */
+    uint64_t checksum; /* The checksum in the last seal. */
+    /* The index of the last entry whose steps are sealed, or 0 if there is none. */
+    uint64_t end;
     struct kz_change_rows lists;
 };
 
-/* Opens the trail of DATA, whose ledger is LOG, or begins one. Where no file can be written, or a
- * running follower writes it, this one is kept in memory. O(steps): 0.1 s for two million. Errors:
- * KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
+/* Opens or creates the change index in the directory DATA, whose ledger is LOG. If the file cannot
+ * be written, or a running mirror has locked it, this works on a copy in memory. The cost is
+ * O(steps), about 0.1 s for two million.
+ * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
-                                    struct kz_change_index *out_trail, struct kz_error *error);
+                                    struct kz_change_index *out_changes, struct kz_error *error);
 
-/* Returns: whether another process has the trail of DATA open, a running follower, say. */
+/* Returns true if another process, such as a running mirror, has the change index in DATA open. */
 bool kz_change_index_is_open(const char *data);
 
-/* Gives back the room that is not used. Rows without a seal are lost. */
-void kz_change_index_close(struct kz_change_index *trail);
+/* Closes the index and releases its unused disk space. Rows after the last seal are discarded. */
+void kz_change_index_close(struct kz_change_index *changes);
 
-/* Adds COUNT steps of the next entry. Errors: KZ_NO_SPACE, KZ_IO; nothing was added. */
-enum kz_status kz_change_index_add(struct kz_change_index *trail, const struct kz_step *steps,
+/* Appends the COUNT steps of the next entry.
+ * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. Nothing is added then. */
+enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct kz_step *steps,
                                    uint32_t count, struct kz_error *error);
 
-/* Makes room for COUNT more steps. Errors: as above. */
-enum kz_status kz_change_index_reserve(struct kz_change_index *trail, uint32_t count,
+/* Allocates disk space for COUNT more steps.
+ * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
+enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t count,
                                        struct kz_error *error);
 
-/* Notes that all steps up to the last entry of BATCH are there. Errors: as above. */
-enum kz_status kz_change_index_seal(struct kz_change_index *trail, const struct kz_batch *batch,
+/* Appends a seal, which records that the steps of all entries up to the end of BATCH were added.
+ * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
+enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struct kz_batch *batch,
                                     struct kz_error *error);
 
-/* Finds the step with which APPLICATION came. Returns: NULL if the ledger has no such application,
- * or refused it. O(log steps). */
-const struct kz_step *kz_change_index_find(const struct kz_change_index *trail,
+/* Returns the step with which APPLICATION entered its first queue, or NULL if the application does
+ * not exist or was refused. The cost is O(log steps). */
+const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The lists of each queue's rows, kept in a hash table with linear probing. */
 #include "client/replay/history/change_index_rows.h"
 
 #include "statemachine/base/assert.h"
@@ -11,16 +12,16 @@ static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
-/* Returns: the place of QUEUE, or the free one where it belongs. */
-static struct kz_list *find_place(const struct kz_change_rows *lists, struct kz_queue_id queue)
+/* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
+static struct kz_list *find_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
 {
     uint64_t key =
         (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
     uint32_t mask = lists->capacity - 1;
-    uint32_t place = (uint32_t)kz_checksum(&key, sizeof key) & mask;
-    while (lists->items[place].queue.territory != 0 && !is_same(lists->items[place].queue, queue))
-        place = (place + 1) & mask;
-    return &lists->items[place];
+    uint32_t slot = (uint32_t)kz_checksum(&key, sizeof key) & mask;
+    while (lists->items[slot].queue.territory != 0 && !is_same(lists->items[slot].queue, queue))
+        slot = (slot + 1) & mask;
+    return &lists->items[slot];
 }
 
 static void grow(struct kz_change_rows *lists)
@@ -31,7 +32,7 @@ static void grow(struct kz_change_rows *lists)
     KZ_ASSERT(larger.items != NULL);
     for (uint32_t i = 0; i < lists->capacity; i++) {
         const struct kz_list *list = &lists->items[i];
-        if (list->queue.territory != 0) *find_place(&larger, list->queue) = *list;
+        if (list->queue.territory != 0) *find_slot(&larger, list->queue) = *list;
     }
     free(lists->items);
     *lists = larger;
@@ -41,7 +42,7 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
 {
     KZ_ASSERT(queue.territory != 0);
     if (2 * lists->count >= lists->capacity) grow(lists);
-    struct kz_list *list = find_place(lists, queue);
+    struct kz_list *list = find_slot(lists, queue);
     if (list->queue.territory == 0) {
         list->queue = queue;
         lists->count++;
@@ -68,7 +69,7 @@ const struct kz_list *kz_change_rows_find(const struct kz_change_rows *lists,
                                           struct kz_queue_id queue)
 {
     if (lists->capacity == 0 || queue.territory == 0) return NULL;
-    const struct kz_list *list = find_place(lists, queue);
+    const struct kz_list *list = find_slot(lists, queue);
     return list->queue.territory == 0 ? NULL : list;
 }
 

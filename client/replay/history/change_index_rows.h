@@ -1,31 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For each queue the numbers of its rows in a trail, in their order. */
+/* An in-memory table that lists, for each queue, its row numbers in the queue change index in
+ * ascending order. */
 #ifndef KZ_HISTORY_CHANGE_INDEX_ROWS_H
 #define KZ_HISTORY_CHANGE_INDEX_ROWS_H
 
 #include "statemachine/rules/machine.h"
 
 struct kz_list {
-    struct kz_queue_id queue; /* territory 0: the place is free */
+    struct kz_queue_id queue; /* The queue. Territory 0 marks a free slot. */
     uint32_t count;
     uint32_t capacity;
     uint32_t *rows;
 };
 
-/* A hash table. Zero is an empty one. */
+/* A hash table from a queue to its list of rows. A zeroed struct is an empty table. */
 struct kz_change_rows {
     struct kz_list *items;
     uint32_t count;
-    uint32_t capacity; /* a power of two, and at most half of it is used; or 0 */
+    /* The number of slots: 0 or a power of two. At most half of them are used. */
+    uint32_t capacity;
 };
 
-/* Adds ROW, which is above all before it. Without memory it ends the process. O(1). */
+/* Appends ROW to the list of QUEUE in amortized constant time. ROW must be greater than all rows
+ * added before. Aborts the process if memory runs out. */
 void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, uint32_t row);
 
-/* Removes the rows from ROW on. O(queues + rows). */
+/* Removes ROW and all later rows from every list. The cost is O(queues + rows). */
 void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row);
 
-/* Returns: the list of QUEUE, valid until the next change; NULL if nothing ever happened there. */
+/* Returns the list of QUEUE, or NULL if the queue has never had a step. The list is valid until the
+ * table is next changed. */
 const struct kz_list *kz_change_rows_find(const struct kz_change_rows *lists,
                                           struct kz_queue_id queue);
 

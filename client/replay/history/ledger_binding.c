@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Identifies a ledger's LMDB file by its device, inode and creation time, using statx(). */
 #include "client/replay/history/ledger_binding.h"
 
 #include "log/files/directory.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which ledger's file something was made beside. What answers questions in the ledger's place is
- * believed only there: nobody can slip a false one under a copy. */
+/* A binding that ties derived files (the queue change index and state images) to the ledger file
+ * from which they were built. Queries use these files instead of the ledger, so they are trusted
+ * only next to that exact file. A copied directory therefore cannot carry forged ones. */
 #ifndef KZ_HISTORY_LEDGER_BINDING_H
 #define KZ_HISTORY_LEDGER_BINDING_H
 
@@ -9,13 +10,15 @@
 #include <stdint.h>
 
 struct kz_ledger_binding {
-    uint64_t device; /* of the ledger's file, and so on */
+    /* The device of the ledger file. The next members are its inode and its creation time. */
+    uint64_t device;
     uint64_t inode;
     int64_t born_s;
     int64_t born_ns;
 };
 
-/* Finds out about the ledger of DATA. Errors: KZ_IO, KZ_USAGE. */
+/* Reads the binding of the ledger file in the directory DATA.
+ * Errors: KZ_IO or KZ_USAGE if the file's metadata cannot be read. */
 enum kz_status kz_ledger_binding_read(const char *data, struct kz_ledger_binding *out,
                                       struct kz_error *error);
 

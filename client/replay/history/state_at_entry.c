@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Rebuilds an earlier state by replaying the ledger in chunks, starting from a state image. */
 #include "client/replay/history/state_at_entry.h"
 
 #include "client/replay/history/state_images.h"
 
 #include <inttypes.h>
 
-#define PIECE_COUNT_MAX 4096
-#define PIECE_SIZE_MAX  ((size_t)1 << 20)
-#define AHEAD           16 /* entries decoded before the first of them is applied */
+#define CHUNK_COUNT_MAX 4096
+#define CHUNK_SIZE_MAX  ((size_t)1 << 20)
+#define PREFETCH_COUNT  16 /* The number of entries that are decoded and prefetched together. */
 
 static enum kz_status apply(struct kz_machine *machine, uint64_t index,
                             const struct kz_entry *entry, struct kz_error *error)
@@ -16,8 +17,9 @@ static enum kz_status apply(struct kz_machine *machine, uint64_t index,
     enum kz_status status = kz_machine_apply(machine, index, entry, &outcome);
     if (status == KZ_NEWER) {
         return kz_error_set(error, status,
-                            "entry %" PRIu64 " begins rules %" PRIu32
-                            ", and this program knows rules %" PRIu32 ": use a later version of it",
+                            "entry %" PRIu64 " activates version %" PRIu32
+                            " of the rules, but this program supports only version %" PRIu32
+                            ": upgrade it",
                             index, entry->version.rules, kz_rules_known());
     }
     if (status != KZ_OK)
@@ -30,11 +32,11 @@ static enum kz_status apply(struct kz_machine *machine, uint64_t index,
 static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_batch *batch,
                                   kz_past_visit visit, void *context, struct kz_error *error)
 {
-    struct kz_entry entries[AHEAD];
+    struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status status = KZ_OK;
     for (uint32_t from = 0; from < batch->count && status == KZ_OK;) {
         uint32_t count = 0;
-        for (; count < AHEAD && from + count < batch->count; count++) {
+        for (; count < PREFETCH_COUNT && from + count < batch->count; count++) {
             uint32_t size = 0;
             const uint8_t *record = kz_batch_record(batch, from + count, &size);
             if (kz_record_decode(record, size, &entries[count]) != KZ_OK) break;
@@ -62,9 +64,9 @@ enum kz_status kz_history_state_advance(struct kz_history_state *state, struct k
     while (status == KZ_OK && kz_machine_applied(machine) < to) {
         struct kz_batch *batch = NULL;
         uint64_t left = to - kz_machine_applied(machine);
-        uint32_t count = left < PIECE_COUNT_MAX ? (uint32_t)left : PIECE_COUNT_MAX;
+        uint32_t count = left < CHUNK_COUNT_MAX ? (uint32_t)left : CHUNK_COUNT_MAX;
         status =
-            kz_log_read(log, kz_machine_applied(machine) + 1, count, PIECE_SIZE_MAX, &batch, error);
+            kz_log_read(log, kz_machine_applied(machine) + 1, count, CHUNK_SIZE_MAX, &batch, error);
         if (status != KZ_OK) return status;
         status = apply_batch(machine, batch, visit, context, error);
         kz_batch_release(batch);
@@ -107,6 +109,6 @@ enum kz_status kz_history_state_open(const char *data, struct kz_log *log, uint6
 
 void kz_history_state_close(struct kz_history_state *state)
 {
-    kz_arena_destroy(state->arena); /* and with it the machine */
+    kz_arena_destroy(state->arena); /* This frees the state machine too. */
     *state = (struct kz_history_state){0};
 }

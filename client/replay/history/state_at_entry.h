@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state after an earlier entry: the newest image before it, and a short replay. */
+/* The state after an earlier entry, for point-in-time queries. It is rebuilt from the newest state
+ * image up to that entry and a short replay. */
 #ifndef KZ_HISTORY_STATE_AT_ENTRY_H
 #define KZ_HISTORY_STATE_AT_ENTRY_H
 
@@ -10,26 +11,36 @@
 #include <stdbool.h>
 
 struct kz_history_state {
-    struct kz_arena *arena; /* of the machine */
+    struct kz_arena *arena; /* The memory of the state machine. */
     struct kz_machine *machine;
 };
 
-/* Gives the state after the entry AT of LOG, whose directory is DATA. Any thread. Half a second per
- * million entries behind the image, or from the beginning when there is none. Errors: KZ_NOT_FOUND
- * (LOG ends before), KZ_CORRUPT (ERROR names the entry), KZ_NEWER, KZ_IO, KZ_NO_MEMORY. */
+/* Rebuilds the state after the entry AT of LOG, whose directory is DATA. Any thread may call this.
+ * It takes about 0.5 s per million entries after the nearest image, or after the beginning if there
+ * is no image.
+ *
+ * Errors:
+ * - KZ_NOT_FOUND if LOG ends before AT.
+ * - KZ_CORRUPT if an entry is corrupted. ERROR names the entry.
+ * - KZ_NEWER if the ledger requires a newer version of this program.
+ * - KZ_IO or KZ_NO_MEMORY if the ledger cannot be read.
+ */
 enum kz_status kz_history_state_open(const char *data, struct kz_log *log, uint64_t at,
                                      struct kz_history_state *out_state, struct kz_error *error);
 
-/* Opens the newest image up to AT alone. Returns: false when there is none. */
+/* Opens the newest state image at or before the entry AT, without replaying anything. Returns false
+ * if there is no such image. */
 bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_history_state *out_state);
 
-/* Is told each entry once it is applied. Returns: KZ_OK; anything else ends the walk. */
+/* The callback that receives each entry after it was applied. Any result other than KZ_OK stops the
+ * replay. */
 typedef enum kz_status (*kz_past_visit)(void *context, const struct kz_machine *machine,
                                         const struct kz_entry *entry, struct kz_error *error);
 
-/* Applies the entries of LOG behind STATE, up to TO. VISIT may be NULL. Errors: those of
- * kz_history_state_open(), and of VISIT. */
+/* Applies the entries of LOG that follow STATE, up to and including the index TO. VISIT may be
+ * NULL.
+ * Errors: those of kz_history_state_open() and of VISIT. */
 enum kz_status kz_history_state_advance(struct kz_history_state *state, struct kz_log *log,
                                         uint64_t to, kz_past_visit visit, void *context,
                                         struct kz_error *error);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Serializes, validates and restores the state images of a mirror. */
 #include "client/replay/history/state_images.h"
 
 #include "log/files/image_files.h"
@@ -6,20 +7,20 @@
 
 #include <string.h>
 
-#define TAG_PLACE 0x32434c50U /* "PLC2" */
-#define TAG_TILES 0x31534c54U /* "TLS1" */
+#define TAG_HEADER 0x32434c50U /* "PLC2" */
+#define TAG_TILES  0x31534c54U /* "TLS1" */
 
-struct place {
+struct header {
     struct kz_ledger_binding ledger;
     uint64_t index;
     uint64_t term;
     struct kz_hash128 record;
-    uint8_t state[KZ_ID_SIZE]; /* the digest */
+    uint8_t state[KZ_ID_SIZE]; /* The digest of the state. */
 };
 
 /* ---- Saving ---- */
 
-/* Writes the roots of all full tiles of leaves, a tile of them in each block. */
+/* Writes the root hashes of all full leaf tiles. Each block holds up to KZ_TILE_WIDTH of them. */
 static void save_tiles(struct kz_tiles *tiles, struct kz_image_writer *writer)
 {
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
@@ -41,13 +42,13 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 {
     const struct kz_history_image *image = what;
     struct kz_image_writer writer;
-    struct place place = {.ledger = image->ledger,
-                          .index = image->index,
-                          .term = image->term,
-                          .record = image->record};
-    kz_machine_digest(image->machine, place.state);
+    struct header header = {.ledger = image->ledger,
+                            .index = image->index,
+                            .term = image->term,
+                            .record = image->record};
+    kz_machine_digest(image->machine, header.state);
     kz_image_writer_init(&writer, context, write, image->seed);
-    kz_image_write(&writer, TAG_PLACE, &place, sizeof place);
+    kz_image_write(&writer, TAG_HEADER, &header, sizeof header);
     save_tiles(image->tiles, &writer);
     kz_checkpoint_verifier_save(image->examiner, &writer);
     kz_machine_save(image->machine, &writer);
@@ -56,26 +57,27 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 
 /* ---- Opening ---- */
 
-/* Returns: whether PLACE names the ledger LOG of DATA, and its entry INDEX. */
-static bool stands(const struct place *place, const char *data, struct kz_log *log, uint64_t index,
-                   struct kz_error *error)
+/* Returns true if HEADER matches the ledger LOG in the directory DATA, and its entry INDEX. */
+static bool matches_ledger(const struct header *header, const char *data, struct kz_log *log,
+                           uint64_t index, struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
     struct kz_ledger_binding ledger;
     uint32_t size = 0;
     if (kz_ledger_binding_read(data, &ledger, error) != KZ_OK ||
-        memcmp(&ledger, &place->ledger, sizeof ledger) != 0 || place->index != index ||
+        memcmp(&ledger, &header->ledger, sizeof ledger) != 0 || header->index != index ||
         kz_log_read(log, index, 1, SIZE_MAX, &batch, error) != KZ_OK)
         return false;
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     struct kz_hash128 hash = kz_hash128(record, size);
-    bool is_same = place->term == kz_batch_term(batch, 0) && hash.low == place->record.low &&
-                   hash.high == place->record.high;
+    bool is_same = header->term == kz_batch_term(batch, 0) && hash.low == header->record.low &&
+                   hash.high == header->record.high;
     kz_batch_release(batch);
     return is_same;
 }
 
-/* Reads the full tiles, and takes the leaves behind them from LOG. */
+/* Restores the Merkle tree of SIZE leaves. The full tiles come from the image, and the remaining
+ * leaves from LOG. */
 static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_log *log,
                        struct kz_tiles *tiles, struct kz_error *error)
 {
@@ -96,7 +98,7 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
     return true;
 }
 
-static bool open_machine(struct kz_image_reader *reader, const struct place *place,
+static bool open_machine(struct kz_image_reader *reader, const struct header *header,
                          struct kz_arena *arena, struct kz_history_image *image)
 {
     uint8_t state[KZ_ID_SIZE];
@@ -104,8 +106,8 @@ static bool open_machine(struct kz_image_reader *reader, const struct place *pla
         return false;
     kz_machine_digest(image->machine, state);
     return kz_image_reader_finish(reader) == KZ_OK &&
-           kz_machine_applied(image->machine) == place->index &&
-           memcmp(state, place->state, sizeof state) == 0;
+           kz_machine_applied(image->machine) == header->index &&
+           memcmp(state, header->state, sizeof state) == 0;
 }
 
 static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
@@ -116,16 +118,16 @@ static bool open_image(const char *data, struct kz_log *log, uint64_t index, str
     if (kz_state_files_read(data, index, arena, &file, error) != KZ_OK ||
         kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
         return false;
-    const struct place *place = kz_image_read(&reader, TAG_PLACE, sizeof *place);
-    if (place == NULL || !stands(place, data, log, index, error)) return false;
+    const struct header *header = kz_image_read(&reader, TAG_HEADER, sizeof *header);
+    if (header == NULL || !matches_ledger(header, data, log, index, error)) return false;
     image->index = index;
-    image->term = place->term;
-    image->record = place->record;
+    image->term = header->term;
+    image->record = header->record;
     return kz_tlog_tiles(log, 0, &image->tiles, error) == KZ_OK &&
            open_tiles(&reader, index, log, image->tiles, error) &&
            (image->examiner = kz_checkpoint_verifier_create(NULL)) != NULL &&
            kz_checkpoint_verifier_restore(image->examiner, &reader) &&
-           open_machine(&reader, place, arena, image);
+           open_machine(&reader, header, arena, image);
 }
 
 bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,

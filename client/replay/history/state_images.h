@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Images of the state beside a follower's ledger (log/files/image_files.h): one for every so many
- * entries. So an earlier state is an image and a short replay, and a follower starts from the
- * newest.
+/* The state images that a mirror saves next to its ledger at regular intervals
+ * (log/files/image_files.h). With them, an earlier state needs only a short replay. A mirror also
+ * starts from its newest image. An image has these parts:
  *
- *   place | tiles of the Merkle tree | what the examiner noted | the machine's blocks
+ *     header | Merkle tree tiles | checkpoint verifier's state | state machine's blocks
  *
  * Invariants:
- * 1. An image is never trusted over the ledger. It is opened only beside the file that it was made
- *    of (ledger_binding.h), if its last entry stands there, with that term and record, and if its
- * state has the digest that was noted.
- * 2. An image that is refused changes nothing: an earlier one is taken, or none. */
+ * 1. An image is never trusted more than the ledger. It is opened only if it is next to the ledger
+ *    file from which it was made (ledger_binding.h), if the ledger has its last entry with the same
+ *    term and record, and if the restored state has the recorded digest.
+ * 2. A refused image has no effect. An earlier image is used instead, if there is one.
+ */
 #ifndef KZ_HISTORY_STATE_IMAGES_H
 #define KZ_HISTORY_STATE_IMAGES_H
 
@@ -21,26 +22,29 @@
 #include "statemachine/base/checksum.h"
 #include "statemachine/rules/machine.h"
 
-/* Where the state stands, and all that a follower needs to go on from there. */
+/* The content of a state image: the entry to which it belongs, and everything that a mirror needs
+ * to continue from there. */
 struct kz_history_image {
     struct kz_ledger_binding ledger;
-    uint64_t index; /* the last entry; 0: the image is none */
+    uint64_t index; /* The index of the last applied entry, or 0 if there is no image. */
     uint64_t term;
-    struct kz_hash128 record; /* of that entry */
-    uint64_t seed;            /* of the machine's tables */
+    struct kz_hash128 record; /* The hash of that entry's record. */
+    uint64_t seed;            /* The seed of the state machine's hash tables. */
     struct kz_machine *machine;
     struct kz_checkpoint_verifier *examiner;
     struct kz_tiles *tiles;
 };
 
-/* Writes IMAGE, as kz_fork_writer_save. */
+/* Serializes IMAGE, which is a struct kz_history_image, by calling WRITE. This function is a
+ * kz_fork_writer_save callback. */
 enum kz_status kz_history_image_save(const void *image, void *context,
                                      enum kz_status (*write)(void *context, const void *bytes,
                                                              size_t size));
 
-/* Opens the newest image of an entry up to AT beside the ledger LOG of DATA, in memory of ARENA,
- * which is empty. Returns: false when there is none. O(state): 0.05 s for a million applications.
- * An image or a directory that cannot be read is skipped and sets WARNING, which may be NULL. */
+/* Opens the newest image at or before the entry AT for the ledger LOG in the directory DATA. It is
+ * read into ARENA, which must be empty. Returns false if there is no usable image. An image or a
+ * directory that cannot be read is skipped, and is reported in WARNING unless that is NULL. The
+ * cost is O(state), about 0.05 s for a million applications. */
 bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_arena *arena, struct kz_history_image *out_image,
                            struct kz_error *warning);

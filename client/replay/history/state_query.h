@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks a state what libkezek asks nodes (struct kezek_question), and gets the same answers. */
+/* Runs libkezek's queries (struct kezek_question) against a local state machine, with the same
+ * results that a node would return. */
 #ifndef KZ_HISTORY_STATE_QUERY_H
 #define KZ_HISTORY_STATE_QUERY_H
 
@@ -9,18 +10,19 @@
 struct kz_state_query {
     const struct kz_machine *machine;
     struct kz_client_query asked;
-    uint8_t *content; /* of the last answer, as it would be sent */
+    uint8_t *content; /* The content of the last response, in its wire encoding. */
     struct kz_contents contents;
     struct kezek_answer answer;
 };
 
-/* Begins to ask MACHINE, which outlives ASKING. */
-void kz_state_query_init(struct kz_state_query *asking, const struct kz_machine *machine);
-void kz_state_query_finish(struct kz_state_query *asking);
+/* Prepares SESSION for queries against MACHINE, which must outlive it. */
+void kz_state_query_init(struct kz_state_query *session, const struct kz_machine *machine);
+void kz_state_query_finish(struct kz_state_query *session);
 
-/* Answers QUESTION as of the last entry of the state. KEZEK_USAGE for KEZEK_ASK_STATUS and
- * KEZEK_ASK_MEMBERS, which are about a node. DATA is the struct kz_state_query
- * (client/lib/queries.h). Returns: never NULL, valid until the next question. */
+/* Responds to QUESTION as of the state's last entry. DATA is the struct kz_state_query, so that
+ * this function can serve as a callback (client/lib/queries.h). The result is never NULL, and is
+ * valid until the next query. Its code is KEZEK_USAGE for KEZEK_ASK_STATUS and KEZEK_ASK_MEMBERS,
+ * which need a running node. */
 const struct kezek_answer *kz_state_query_answer(void *data, const struct kezek_question *question);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* A binary search over the timestamps of a ledger's entries, which never decrease. */
 #include "client/replay/history/time_search.h"
 
 #include "statemachine/record/record.h"

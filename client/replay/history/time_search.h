@@ -5,8 +5,10 @@
 
 #include "log/log.h"
 
-/* Finds the first entry of LOG at or after TIME, milliseconds since 1970 UTC; the one after the
- * last if there is none. O(log entries): some 0.1 ms. Errors: those of kz_log_read(). */
+/* Finds the index of the first entry of LOG at or after TIME, which is in milliseconds since 1970
+ * UTC. If there is no such entry, the result is the last index plus 1. The cost is O(log entries),
+ * about 0.1 ms.
+ * Errors: those of kz_log_read(). */
 enum kz_status kz_time_search_find(struct kz_log *log, int64_t time, uint64_t *out_index,
                                    struct kz_error *error);
 

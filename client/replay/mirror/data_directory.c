@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opens and closes a mirror's data directory: its lock, identity file, ledger and queue change
+ * index. */
 #include "client/replay/mirror/data_directory.h"
 
 #include "log/files/directory.h"
@@ -6,7 +8,7 @@
 
 #include <inttypes.h>
 
-static enum kz_status sign(const char *data, struct kz_error *error)
+static enum kz_status ensure_identity(const char *data, struct kz_error *error)
 {
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote = {.term = 0};
@@ -14,7 +16,7 @@ static enum kz_status sign(const char *data, struct kz_error *error)
     if (status == KZ_NOT_FOUND) return kz_identity_write(data, &identity, &vote, error);
     if (status != KZ_OK || identity.id == 0) return status;
     return kz_error_set(error, KZ_EXISTS,
-                        "%s belongs to node %" PRIu64 ": a follower needs a directory of its own",
+                        "%s belongs to node %" PRIu64 ": a mirror needs a directory of its own",
                         data, identity.id);
 }
 
@@ -25,32 +27,33 @@ static enum kz_status drop_unapplied(struct kz_log *log, struct kz_error *error)
     return kz_log_append(log, &(struct kz_log_write){.drop_from = applied + 1}, error);
 }
 
-enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_home,
+enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_directory,
                                         struct kz_error *error)
 {
-    struct kz_mirror_directory home = {.lock = -1};
-    enum kz_status status = kz_directory_lock(data, true, &home.lock, error);
+    struct kz_mirror_directory directory = {.lock = -1};
+    enum kz_status status = kz_directory_lock(data, true, &directory.lock, error);
     if (status != KZ_OK) return status;
-    status = sign(data, error);
-    if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_CREATE, 0, &home.log, error);
+    status = ensure_identity(data, error);
+    if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_CREATE, 0, &directory.log, error);
     if (status != KZ_OK) {
-        kz_directory_unlock(home.lock);
+        kz_directory_unlock(directory.lock);
         return status;
     }
-    status = drop_unapplied(home.log, error);
-    if (status == KZ_OK) status = kz_change_index_open(data, home.log, &home.trail, error);
+    status = drop_unapplied(directory.log, error);
+    if (status == KZ_OK)
+        status = kz_change_index_open(data, directory.log, &directory.trail, error);
     if (status != KZ_OK) {
-        kz_log_close(home.log);
-        kz_directory_unlock(home.lock);
+        kz_log_close(directory.log);
+        kz_directory_unlock(directory.lock);
         return status;
     }
-    *out_home = home;
+    *out_directory = directory;
     return KZ_OK;
 }
 
-void kz_mirror_directory_close(struct kz_mirror_directory *home)
+void kz_mirror_directory_close(struct kz_mirror_directory *directory)
 {
-    kz_change_index_close(&home->trail);
-    kz_log_close(home->log);
-    kz_directory_unlock(home->lock);
+    kz_change_index_close(&directory->trail);
+    kz_log_close(directory->log);
+    kz_directory_unlock(directory->lock);
 }

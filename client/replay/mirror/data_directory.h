@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The directory of a follower: a ledger like a node's, and the identity of nobody, so that no node
- * takes it for its own. */
+/* A mirror's data directory. It has a ledger in the same format as a node's, and an identity file
+ * without a node id or a cluster id, so that no node mistakes the directory for its own. */
 #ifndef KZ_MIRROR_DATA_DIRECTORY_H
 #define KZ_MIRROR_DATA_DIRECTORY_H
 
@@ -8,15 +8,16 @@
 
 struct kz_mirror_directory {
     int lock;
-    struct kz_log *log; /* all of its entries have results */
+    struct kz_log *log; /* The ledger. All of its entries have results. */
     struct kz_change_index trail;
 };
 
-/* Locks DATA and opens its ledger, making what is missing. Entries without a result are dropped: a
- * node may have replaced them. Errors: KZ_EXISTS (DATA belongs to a node), KZ_LOCKED, and those of
+/* Locks the directory DATA and opens its ledger, creating whatever is missing. Entries without a
+ * result are dropped, because they may not have been committed.
+ * Errors: KZ_EXISTS if DATA belongs to a node, KZ_LOCKED if another process uses it, and those of
  * kz_log_open() and kz_change_index_open(). */
-enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_home,
+enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_directory,
                                         struct kz_error *error);
-void kz_mirror_directory_close(struct kz_mirror_directory *home);
+void kz_mirror_directory_close(struct kz_mirror_directory *directory);
 
 #endif

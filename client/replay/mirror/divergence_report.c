@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Writes a divergence report, with each version of the entry as one line of JSON. */
 #include "client/replay/mirror/divergence_report.h"
 
 #include "client/common/json/json_lines.h"
@@ -23,7 +24,8 @@ static bool write_version(int file, const char *name, uint64_t index,
     return dprintf(file, "%s: %s\n", name, line) > 0;
 }
 
-/* The line does not have all of a record that this program can not read. */
+/* Writes the record in hexadecimal, because the JSON line cannot represent a record that this
+ * program cannot decode. */
 static bool write_bytes(int file, const struct kz_version *version)
 {
     bool is_written = dprintf(file, "sent, byte by byte: ") > 0;

@@ -1,28 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps what a node sent beside what is right here, in DIR/difference-N.txt for the entry N.
- * Whoever has to prove a difference later needs both, and the node may be gone then. */
+/* Evidence of a divergence. For the entry N, the file DIR/difference-N.txt stores the version that
+ * a node sent and the mirror's own version. Both are needed to prove the divergence later, when the
+ * node may no longer exist. */
 #ifndef KZ_MIRROR_DIVERGENCE_REPORT_H
 #define KZ_MIRROR_DIVERGENCE_REPORT_H
 
 #include "statemachine/record/record.h"
 
-/* An entry as one side has it. */
+/* One side's version of an entry. */
 struct kz_version {
     uint64_t term;
-    const uint8_t *record; /* NULL: it has none */
+    const uint8_t *record; /* The record, or NULL if this side has none. */
     uint32_t size;
     enum kz_result result;
 };
 
 struct kz_divergence_report {
     uint64_t index;
-    const char *text; /* what differs */
-    const char *node; /* the address of the one that sent it */
+    const char *text; /* A description of the difference. */
+    const char *node; /* The address of the node that sent the entry. */
     struct kz_version sent;
     struct kz_version own;
 };
 
-/* Adds DIFFERENCE to its file in the directory DATA, durably. Errors: KZ_IO, KZ_NO_SPACE. */
+/* Appends DIFFERENCE to its file in the directory DATA, and syncs the file.
+ * Errors: KZ_IO or KZ_NO_SPACE if the file cannot be written. */
 enum kz_status kz_divergence_report_save(const char *data,
                                          const struct kz_divergence_report *difference,
                                          struct kz_error *error);

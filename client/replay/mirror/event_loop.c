@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A libuv event loop that reports a lack of memory before the process exits. */
+/* Creates a libuv event loop whose allocator prints a message before it aborts for lack of
+ * memory. */
 #include "client/replay/mirror/event_loop.h"
 
 #include "statemachine/base/memory.h"

@@ -8,8 +8,9 @@
 #include <uv.h>
 
 /* Initializes LOOP. libuv aborts without a message when some of its allocations fail, so this also
- * gives it an allocator that prints the reason first. That affects the whole process: only a
- * program may call this, before it starts threads. Errors: KZ_IO. */
+ * installs an allocator that prints the reason first. The allocator affects the whole process, so
+ * only a program's startup code may call this, before it starts any thread.
+ * Errors: KZ_IO if the loop cannot be created. */
 enum kz_status kz_event_loop_init(uv_loop_t *loop, struct kz_error *error);
 
 #endif

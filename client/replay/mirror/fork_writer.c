@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the copy runs comes after a fork of a process with threads: every call is
- * async-signal-safe. */
+/* The child process that writes memory to a file. It runs after a multithreaded process has forked,
+ * so every function that it calls must be async-signal-safe. */
 #include "client/replay/mirror/fork_writer.h"
 
 #include <errno.h>
@@ -15,17 +15,19 @@
 #include <unistd.h>
 
 #define BUFFER_SIZE ((size_t)1 << 20)
-/* The copy syncs after so many bytes, then rests for as long as they took. So the ledger's own
- * syncs find the disk free at least half of the time, and never wait for more than this. */
-#define SYNC_SIZE ((size_t)4 << 20)
-#define COPY_FILE 3 /* its descriptor in the copy, the only one left */
-/* Behind its parent, but not behind everything else: while it runs, memory is held twice. */
+/* The child syncs after this many bytes, and then sleeps for as long as they took to write. The
+ * ledger's own syncs therefore find the disk free at least half of the time, and never wait for
+ * more than this amount of data. */
+#define SYNC_SIZE  ((size_t)4 << 20)
+#define CHILD_FILE 3 /* The file's descriptor in the child. All higher ones are closed. */
+/* The child's nice value. It is not the lowest priority, because modified pages use twice the
+ * memory for as long as the child runs. */
 #define LOW_NICE 10
 
 static struct output {
-    size_t size; /* in the buffer */
+    size_t size; /* The number of bytes in the buffer. */
     size_t unsynced;
-    int64_t begun_ns; /* when the first of them was written */
+    int64_t begun_ns; /* The time at which writing of the unsynced bytes began. */
     uint8_t buffer[BUFFER_SIZE];
 } output;
 
@@ -41,10 +43,10 @@ static int64_t now_ns(void)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-/* Syncs what was written since the last time, and rests. */
-static enum kz_status sync_and_rest(void)
+/* Syncs the bytes written since the previous sync, and then sleeps for as long as they took. */
+static enum kz_status sync_and_sleep(void)
 {
-    if (fdatasync(COPY_FILE) != 0) return status_of_errno();
+    if (fdatasync(CHILD_FILE) != 0) return status_of_errno();
     int64_t took_ns = now_ns() - output.begun_ns;
     struct timespec rest = {took_ns / 1000000000, took_ns % 1000000000};
     (void)nanosleep(&rest, NULL);
@@ -56,14 +58,14 @@ static enum kz_status sync_and_rest(void)
 static enum kz_status write_all(const uint8_t *bytes, size_t size)
 {
     while (size > 0) {
-        ssize_t written = write(COPY_FILE, bytes, size < SYNC_SIZE ? size : SYNC_SIZE);
+        ssize_t written = write(CHILD_FILE, bytes, size < SYNC_SIZE ? size : SYNC_SIZE);
         if (written < 0 && errno == EINTR) continue;
         if (written < 0) return status_of_errno();
         bytes += written;
         size -= (size_t)written;
         output.unsynced += (size_t)written;
         if (output.unsynced < SYNC_SIZE) continue;
-        enum kz_status status = sync_and_rest();
+        enum kz_status status = sync_and_sleep();
         if (status != KZ_OK) return status;
     }
     return KZ_OK;
@@ -76,7 +78,7 @@ static enum kz_status flush(void)
     return write_all(output.buffer, size);
 }
 
-static enum kz_status put(void *context, const void *bytes, size_t size)
+static enum kz_status write_buffered(void *context, const void *bytes, size_t size)
 {
     (void)context;
     if (size > BUFFER_SIZE - output.size) {
@@ -89,17 +91,18 @@ static enum kz_status put(void *context, const void *bytes, size_t size)
     return KZ_OK;
 }
 
-/* Lets go of all that is the parent's: a lock or a socket that is held here would outlive it. */
-static void part(int file, int parent)
+/* Ties the child's lifetime to its parent's, and closes the inherited descriptors. A lock or a
+ * socket that the child kept open could outlive the parent. */
+static void detach(int file, int parent)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) _exit(KZ_IO);
-    if (file != COPY_FILE && dup2(file, COPY_FILE) != COPY_FILE) _exit(KZ_IO);
-    if (syscall(SYS_close_range, COPY_FILE + 1, ~0U, 0) != 0) _exit(KZ_IO);
+    if (file != CHILD_FILE && dup2(file, CHILD_FILE) != CHILD_FILE) _exit(KZ_IO);
+    if (syscall(SYS_close_range, CHILD_FILE + 1, ~0U, 0) != 0) _exit(KZ_IO);
 }
 
-/* Asks to be served last, and killed first. */
-static void be_humble(void)
+/* Lowers the child's CPU priority, and makes it the first victim of the out-of-memory killer. */
+static void lower_priority(void)
 {
     (void)setpriority(PRIO_PROCESS, 0, LOW_NICE);
     int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
@@ -110,16 +113,17 @@ static void be_humble(void)
 
 static _Noreturn void run(int file, int parent, kz_fork_writer_save *save, const void *what)
 {
-    part(file, parent);
-    be_humble();
+    detach(file, parent);
+    lower_priority();
     output.begun_ns = now_ns();
-    enum kz_status status = save(what, NULL, put);
+    enum kz_status status = save(what, NULL, write_buffered);
     if (status == KZ_OK) status = flush();
-    if (status == KZ_OK && fsync(COPY_FILE) != 0) status = status_of_errno();
+    if (status == KZ_OK && fsync(CHILD_FILE) != 0) status = status_of_errno();
     _exit((int)status);
 }
 
-/* All signals are blocked in the copy, whose handlers would write into the parent's pipes. */
+/* All signals stay blocked in the child, because the inherited handlers would write to the parent's
+ * pipes. */
 pid_t kz_fork_writer_begin(int file, kz_fork_writer_save *save, const void *what)
 {
     sigset_t all;

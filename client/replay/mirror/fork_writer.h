@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A forked copy of the process that writes memory to a file, as it was at the fork. So nobody waits
- * for the disk.
+/* A forked child process that writes a copy-on-write view of the parent's memory to a file, so that
+ * the parent does not wait for the disk.
  *
- * The copy holds none of its parent's sockets and locks, ends with it (killed or not), runs at a
- * low priority, and is the first that a system without memory kills. It rests between its syncs, so
- * that the disk is free for others in between. */
+ * The child holds none of the parent's sockets and locks. It exits when the parent does, even if
+ * the parent is killed. It runs at a low priority, and is the first victim of the out-of-memory
+ * killer. It pauses between its syncs to leave the disk free for other writers.
+ */
 #ifndef KZ_MIRROR_FORK_WRITER_H
 #define KZ_MIRROR_FORK_WRITER_H
 
@@ -13,14 +14,15 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* Writes WHAT by calls of WRITE with CONTEXT. It runs after a fork of a process with threads, so it
- * neither allocates nor takes a lock. */
+/* The callback that serializes WHAT by calling WRITE with CONTEXT. It runs after a multithreaded
+ * process has forked, so it must not allocate memory or take a lock. */
 typedef enum kz_status kz_fork_writer_save(const void *what, void *context,
                                            enum kz_status (*write)(void *context, const void *bytes,
                                                                    size_t size));
 
-/* Forks. The copy has WHAT saved to FILE, syncs it, and ends: with 0, or with the status of what
- * failed. Returns: its process id; -1 with errno when there is none. */
+/* Forks a child that calls SAVE to write WHAT to FILE, syncs the file, and exits. The child's exit
+ * code is 0, or the enum kz_status of the failure. Returns its process id, or -1 with errno set if
+ * the fork failed. */
 pid_t kz_fork_writer_begin(int file, kz_fork_writer_save *save, const void *what);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Schedules a mirror's state images, supervises the child that writes them, and removes surplus
+ * ones. */
 #include "client/replay/mirror/image_saver.h"
 
 #include "client/replay/mirror/fork_writer.h"
@@ -10,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define EVERY ((uint64_t)500000)
-#define ROOM  ((uint64_t)256 << 20) /* of the disk, for the ledger */
+#define DEFAULT_INTERVAL ((uint64_t)500000)
+#define RESERVED_SPACE   ((uint64_t)256 << 20) /* Disk space to leave free for the ledger. */
 
 /* Lists the images, and reports a directory that cannot be read. */
 static unsigned list_images(const struct kz_state_saver *saver,
@@ -23,7 +25,7 @@ static unsigned list_images(const struct kz_state_saver *saver,
     return count;
 }
 
-/* Removes every second image, the newest not among them. Returns: whether there was one. */
+/* Removes every second image, but never the newest. Returns true if any image was removed. */
 static bool thin_out(const struct kz_state_saver *saver)
 {
     uint64_t indexes[KZ_STATE_FILES_MAX];
@@ -33,14 +35,14 @@ static bool thin_out(const struct kz_state_saver *saver)
     return count > 1;
 }
 
-/* Reports that the new image is lost, and removes its file. */
-static void give_up(struct kz_state_saver *saver, const struct kz_error *error)
+/* Removes the unfinished image, and reports ERROR. */
+static void discard_image(struct kz_state_saver *saver, const struct kz_error *error)
 {
     kz_state_files_remove_new(saver->data);
     saver->on_error(saver->context, error);
 }
 
-static void on_ended(uv_signal_t *signal, int number)
+static void on_child_exit(uv_signal_t *signal, int number)
 {
     struct kz_state_saver *saver = signal->data;
     int code = 0;
@@ -54,7 +56,7 @@ static void on_ended(uv_signal_t *signal, int number)
                                              : strsignal(WTERMSIG(code));
         (void)kz_error_set(&error, KZ_IO, "cannot save a state image in %s: %s", saver->data,
                            reason);
-        give_up(saver, &error);
+        discard_image(saver, &error);
     }
     kz_state_saver_settle(saver, saver->stored);
     saver->on_free(saver->context);
@@ -64,14 +66,14 @@ void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const c
                           uint64_t every, uint64_t last)
 {
     saver->data = data;
-    saver->every = every == 0 ? EVERY : every;
+    saver->every = every == 0 ? DEFAULT_INTERVAL : every;
     saver->last = last;
     while (saver->last / saver->every >= KZ_SAVED_MAX)
         saver->every *= 2;
     kz_state_files_remove_new(data);
     (void)uv_signal_init(loop, &saver->ended);
     saver->ended.data = saver;
-    (void)uv_signal_start(&saver->ended, on_ended, SIGCHLD);
+    (void)uv_signal_start(&saver->ended, on_child_exit, SIGCHLD);
 }
 
 bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index)
@@ -85,11 +87,11 @@ void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_i
     struct kz_error error;
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
-    while (!kz_state_files_have_room(saver->data, size, ROOM)) {
-        if (!thin_out(saver)) return; /* the ledger's own writes report a full disk */
+    while (!kz_state_files_have_room(saver->data, size, RESERVED_SPACE)) {
+        if (!thin_out(saver)) return; /* The ledger's writes report the full disk. */
     }
     if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) {
-        give_up(saver, &error);
+        discard_image(saver, &error);
         return;
     }
     pid_t child = kz_fork_writer_begin(file, kz_history_image_save, image);
@@ -97,7 +99,7 @@ void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_i
         saver->child = child;
     } else {
         (void)kz_error_set(&error, KZ_IO, "cannot fork to save a state image: %s", strerror(errno));
-        give_up(saver, &error);
+        discard_image(saver, &error);
     }
     (void)close(file);
 }
@@ -111,7 +113,7 @@ void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
     if (!saver->is_written || stored < saver->last) return;
     saver->is_written = false;
     if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
-        give_up(saver, &error);
+        discard_image(saver, &error);
     } else if (list_images(saver, indexes) > KZ_SAVED_MAX) {
         (void)thin_out(saver);
         saver->every *= 2;

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Saves an image of the state now and then (client/replay/history/state_images.h), by a forked copy
- * of the process: the loop stands still for the fork alone, some milliseconds.
+/* Saves a mirror's state images (client/replay/history/state_images.h) at regular intervals. A
+ * forked child writes each image, so the event loop is blocked only for the fork, which takes a few
+ * milliseconds.
  *
  * Invariants:
- * 1. One image at a time. It counts once the copy ended well and its entry is stored.
- * 2. There are never more than KZ_SAVED_MAX. Of more, every second one goes, and the distance
- *    between two doubles. So it does where the disk has no room. */
+ * 1. Only one image is written at a time. It is kept once the child has exited successfully and the
+ *    image's last entry is stored in the ledger.
+ * 2. At most KZ_SAVED_MAX images are kept. When there are more, every second one is removed and the
+ *    interval doubles. Every second image is also removed when the disk is short of space.
+ */
 #ifndef KZ_MIRROR_IMAGE_SAVER_H
 #define KZ_MIRROR_IMAGE_SAVER_H
 
@@ -17,35 +20,39 @@
 #define KZ_SAVED_MAX 40
 
 struct kz_state_saver {
-    uv_signal_t ended; /* a child */
+    uv_signal_t ended; /* The handle for SIGCHLD. */
     const char *data;
-    uint64_t every;  /* entries from one image to the next */
-    uint64_t last;   /* the entry of the newest, or of the one under way */
-    uint64_t stored; /* the last entry of the ledger, as it was told */
-    pid_t child;     /* 0: none */
+    uint64_t every;  /* The number of entries between two images. */
+    uint64_t last;   /* The entry index of the newest image, or of the image being written. */
+    uint64_t stored; /* The last stored entry of the ledger, as reported by the caller. */
+    pid_t child;     /* The process id of the child, or 0 if none is running. */
     bool is_written;
-    void (*on_free)(void *context); /* called when an image is done: the next one may be due */
+    /* Called when the child has exited, because the next image may already be due. */
+    void (*on_free)(void *context);
     /* Called when an image could not be saved, or the images could not be listed. */
     void (*on_error)(void *context, const struct kz_error *error);
     void *context;
 };
 
-/* DATA outlives the saver. EVERY: entries from one image to the next; 0: 500,000. LAST: the entry
- * of the image that was opened, 0 for none. Later ones are of no use, and are written again. The
- * callbacks of SAVER are set. */
+/* Starts SAVER, whose callbacks must already be set. DATA must outlive it. EVERY is the number of
+ * entries between two images, or 0 for the default of 500,000. LAST is the entry index of the image
+ * that the mirror started from, or 0 if it used none. Any later images were unusable, and are
+ * written again. */
 void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
 
-/* Returns: whether an image of entry INDEX is due, and none is under way. */
+/* Returns true if an image is due at the entry INDEX and no other image is in progress. */
 bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index);
 
-/* Saves IMAGE. If that is not possible, the next one will be. */
+/* Starts to save IMAGE. If that fails, the image is skipped until the next one is due. */
 void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_image *image);
 
-/* Notes that the ledger has STORED entries: a written image up to there counts. */
+/* Records that the ledger has stored the entries up to STORED. A written image of one of these
+ * entries now gets its final name. */
 void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored);
 
-/* Ends the copy, if there is one. The caller closes the handle `ended`. */
+/* Kills the child, if one is running, and removes its unfinished image. The caller must close the
+ * handle `ended`. */
 void kz_state_saver_finish(struct kz_state_saver *saver);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The list of callbacks that wait for an entry, implemented as an unordered array. */
 #include "client/replay/mirror/index_waits.h"
 
 #include "statemachine/base/assert.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who waits until an entry is applied. */
+/* A list of callbacks that each wait until a particular entry is applied. */
 #ifndef KZ_MIRROR_INDEX_WAITS_H
 #define KZ_MIRROR_INDEX_WAITS_H
 
@@ -11,22 +11,21 @@ struct kz_wait {
     void *data;
 };
 
-/* Zero is an empty list. */
+/* The list of waiting callbacks. A zeroed struct is an empty list. */
 struct kz_index_waits {
     struct kz_wait *items;
     uint32_t count;
     uint32_t capacity;
 };
 
-/* Without memory it ends the process. */
+/* Adds WAIT to the list. Aborts the process if memory runs out. */
 void kz_index_waits_add(struct kz_index_waits *waits, struct kz_wait wait);
 
-/* Calls and forgets those that wait for an entry up to APPLIED. A callback may add or cancel
- * others.
- */
+/* Removes and calls the callbacks that wait for an entry up to APPLIED. A callback may add or
+ * cancel other waits. */
 void kz_index_waits_end(struct kz_index_waits *waits, uint64_t applied);
 
-/* Forgets all with DATA. */
+/* Removes all waits whose `data` is DATA, without calling them. */
 void kz_index_waits_cancel(struct kz_index_waits *waits, const void *data);
 
 void kz_index_waits_finish(struct kz_index_waits *waits);

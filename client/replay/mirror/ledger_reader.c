@@ -1,45 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads and hashes chunks of a mirror's ledger, with one libuv work request at a time. */
 #include "client/replay/mirror/ledger_reader.h"
 
 #include "statemachine/base/assert.h"
 
 #include <stdlib.h>
 
-/* Applying so many takes a few milliseconds, for which the loop does nothing else. */
-#define PIECE_COUNT_MAX 4096
-#define PIECE_SIZE_MAX  ((size_t)1 << 20)
+/* The limits of one chunk. Applying a full chunk blocks the event loop for a few milliseconds. */
+#define CHUNK_COUNT_MAX 4096
+#define CHUNK_SIZE_MAX  ((size_t)1 << 20)
 
-static void finish(struct kz_mirror_chunk *piece)
+static void release_chunk(struct kz_mirror_chunk *chunk)
 {
-    kz_batch_release(piece->batch);
-    free(piece->results);
-    free(piece->leaves);
-    *piece = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
+    kz_batch_release(chunk->batch);
+    free(chunk->results);
+    free(chunk->leaves);
+    *chunk = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
 }
 
-static enum kz_status read_details(struct kz_mirror_reader *reader, struct kz_mirror_chunk *piece)
+static enum kz_status read_details(struct kz_mirror_reader *reader, struct kz_mirror_chunk *chunk)
 {
-    uint32_t count = piece->batch->count;
-    piece->results = malloc(count);
-    piece->leaves = calloc(count, sizeof *piece->leaves);
-    if (piece->results == NULL || piece->leaves == NULL)
-        return kz_error_set(&piece->error, KZ_NO_MEMORY, "no memory to read the ledger");
-    kz_batch_hash(piece->batch, piece->leaves);
-    return kz_log_read_results(reader->log, reader->next, count, piece->results, &piece->error);
+    uint32_t count = chunk->batch->count;
+    chunk->results = malloc(count);
+    chunk->leaves = calloc(count, sizeof *chunk->leaves);
+    if (chunk->results == NULL || chunk->leaves == NULL)
+        return kz_error_set(&chunk->error, KZ_NO_MEMORY, "not enough memory to read the ledger");
+    kz_batch_hash(chunk->batch, chunk->leaves);
+    return kz_log_read_results(reader->log, reader->next, count, chunk->results, &chunk->error);
 }
 
-static void read_piece(uv_work_t *work)
+static void read_chunk(uv_work_t *work)
 {
     struct kz_mirror_reader *reader = work->data;
-    struct kz_mirror_chunk *piece = &reader->piece;
+    struct kz_mirror_chunk *chunk = &reader->piece;
     if (reader->next > reader->to) return;
     uint64_t left = reader->to - reader->next + 1;
-    uint32_t count_max = left < PIECE_COUNT_MAX ? (uint32_t)left : PIECE_COUNT_MAX;
-    enum kz_status status = kz_log_read(reader->log, reader->next, count_max, PIECE_SIZE_MAX,
-                                        &piece->batch, &piece->error);
-    if (status != KZ_OK || read_details(reader, piece) == KZ_OK) return;
-    kz_batch_release(piece->batch);
-    piece->batch = NULL;
+    uint32_t count_max = left < CHUNK_COUNT_MAX ? (uint32_t)left : CHUNK_COUNT_MAX;
+    enum kz_status status = kz_log_read(reader->log, reader->next, count_max, CHUNK_SIZE_MAX,
+                                        &chunk->batch, &chunk->error);
+    if (status != KZ_OK || read_details(reader, chunk) == KZ_OK) return;
+    kz_batch_release(chunk->batch);
+    chunk->batch = NULL;
 }
 
 static void on_read(uv_work_t *work, int status);
@@ -47,28 +48,28 @@ static void on_read(uv_work_t *work, int status);
 static void begin(struct kz_mirror_reader *reader)
 {
     reader->is_busy = true;
-    int queued = uv_queue_work(reader->loop, &reader->work, read_piece, on_read);
+    int queued = uv_queue_work(reader->loop, &reader->work, read_chunk, on_read);
     KZ_ASSERT(queued == 0);
 }
 
 static void on_read(uv_work_t *work, int status)
 {
     struct kz_mirror_reader *reader = work->data;
-    struct kz_mirror_chunk piece = reader->piece;
+    struct kz_mirror_chunk chunk = reader->piece;
     (void)status;
     reader->piece = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
     reader->is_busy = false;
     if (reader->is_stopped) {
-        finish(&piece);
+        release_chunk(&chunk);
         reader->on_idle(reader->data);
         return;
     }
-    if (piece.batch != NULL) {
-        reader->next = kz_batch_end(piece.batch);
+    if (chunk.batch != NULL) {
+        reader->next = kz_batch_end(chunk.batch);
         begin(reader);
     }
-    reader->on_piece(reader->data, &piece);
-    finish(&piece);
+    reader->on_piece(reader->data, &chunk);
+    release_chunk(&chunk);
 }
 
 void kz_mirror_reader_start(struct kz_mirror_reader *reader, uv_loop_t *loop, struct kz_log *log,

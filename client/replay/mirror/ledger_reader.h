@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a ledger piece by piece on a thread of the loop's pool, while the loop uses the piece
- * before. */
+/* Reads a ledger in chunks on libuv's thread pool. The next chunk is read while the event loop
+ * processes the current one. */
 #ifndef KZ_MIRROR_LEDGER_READER_H
 #define KZ_MIRROR_LEDGER_READER_H
 
@@ -8,9 +8,10 @@
 
 #include <uv.h>
 
-/* Consecutive entries, and for each its result and the hash of its leaf. */
+/* A run of consecutive entries, with the result and the Merkle leaf hash of each. */
 struct kz_mirror_chunk {
-    struct kz_batch *batch; /* NULL: the end, or ERROR */
+    /* The entries. NULL means the end of the range, or a failure if `error` is set. */
+    struct kz_batch *batch;
     uint8_t *results;
     uint8_t (*leaves)[KZ_HASH_SIZE];
     struct kz_error error;
@@ -22,21 +23,26 @@ struct kz_mirror_reader {
     uv_work_t work;
     uint64_t next;
     uint64_t to;
-    struct kz_mirror_chunk piece; /* the thread's, while is_busy */
+    /* The chunk being read. The pool thread owns it while `is_busy` is set. */
+    struct kz_mirror_chunk piece;
     bool is_busy;
     bool is_stopped;
-    /* Called in the loop for each piece, which lives until it returns, and once more at the end,
-     * without a batch. Not called after kz_mirror_reader_stop(). */
-    void (*on_piece)(void *data, const struct kz_mirror_chunk *piece);
-    void (*on_idle)(void *data); /* after a stop: the thread is done */
+    /* Called on the loop for each chunk, which is valid only during the call. At the end, it is
+     * called once more with a chunk that has no batch. It is not called after
+     * kz_mirror_reader_stop(). */
+    void (*on_piece)(void *data, const struct kz_mirror_chunk *chunk);
+    /* Called when a read that was in progress at kz_mirror_reader_stop() has completed. */
+    void (*on_idle)(void *data);
     void *data;
 };
 
-/* Reads the entries FROM … TO of LOG, whose results are stored. The callbacks of READER are set. */
+/* Starts to read the entries FROM to TO of LOG, inclusive. Their results must be stored, and the
+ * callbacks of READER must already be set. */
 void kz_mirror_reader_start(struct kz_mirror_reader *reader, uv_loop_t *loop, struct kz_log *log,
                             uint64_t from, uint64_t to);
 
-/* Returns: whether the thread still reads: then on_idle will be called. */
+/* Stops READER. Returns true if a read is still in progress, in which case `on_idle` is called
+ * later. */
 bool kz_mirror_reader_stop(struct kz_mirror_reader *reader);
 
 #endif

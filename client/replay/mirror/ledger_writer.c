@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The mirror's ledger writer. It collects entries in one group while the thread pool writes the
+ * other. */
 #include "client/replay/mirror/ledger_writer.h"
 
 #include "log/store/free_space.h"
@@ -7,66 +9,66 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define GATHER_MS   100
-#define GATHER_SIZE ((size_t)4 << 20) /* as much is not waited for */
-#define AGAIN_MS    5000              /* after a full disk */
-#define LOOK_NS     UINT64_C(60000000000)
+#define GATHER_MS       100
+#define GATHER_SIZE     ((size_t)4 << 20) /* This many bytes are written without delay. */
+#define RETRY_MS        5000              /* The retry interval after a full disk. */
+#define READER_CHECK_NS UINT64_C(60000000000)
 
-static void empty(struct kz_pile *pile)
+static void clear(struct kz_pile *group)
 {
-    for (uint32_t i = 0; i < pile->count; i++) {
+    for (uint32_t i = 0; i < group->count; i++) {
         struct kz_batch *batch = NULL;
-        memcpy(&batch, &pile->batches[i], sizeof batch);
+        memcpy(&batch, &group->batches[i], sizeof batch);
         kz_batch_release(batch);
     }
-    pile->count = 0;
-    pile->result_count = 0;
-    pile->bytes = 0;
+    group->count = 0;
+    group->result_count = 0;
+    group->bytes = 0;
 }
 
-/* ---- On the thread ---- */
+/* ---- On the pool thread ---- */
 
-/* Auditors read the ledger meanwhile. Pages that one held who was killed are free again after this.
- */
-static void look_at_readers(struct kz_mirror_writer *keeper)
+/* Auditors may read the ledger while the mirror runs. This periodic check frees the pages that a
+ * killed reader still holds. */
+static void check_readers(struct kz_mirror_writer *writer)
 {
     struct kz_readers readers;
-    if (uv_hrtime() - keeper->looked_ns < LOOK_NS) return;
-    keeper->looked_ns = uv_hrtime();
-    (void)kz_readers_look(kz_log_store(keeper->log), &readers, NULL);
+    if (uv_hrtime() - writer->looked_ns < READER_CHECK_NS) return;
+    writer->looked_ns = uv_hrtime();
+    (void)kz_readers_look(kz_log_store(writer->log), &readers, NULL);
 }
 
-static void write_pile(uv_work_t *work)
+static void write_group(uv_work_t *work)
 {
-    struct kz_mirror_writer *keeper = work->data;
-    const struct kz_pile *pile = &keeper->writing;
-    const struct kz_log_write write = {.batches = pile->batches,
-                                       .batch_count = pile->count,
-                                       .result_first = pile->batches[0]->first_index,
-                                       .results = pile->results,
-                                       .result_count = pile->result_count};
-    keeper->written = (struct kz_error){.status = KZ_OK};
-    enum kz_status status = kz_log_append(keeper->log, &write, &keeper->written);
-    KZ_ASSERT(status == keeper->written.status);
-    look_at_readers(keeper);
+    struct kz_mirror_writer *writer = work->data;
+    const struct kz_pile *group = &writer->writing;
+    const struct kz_log_write write = {.batches = group->batches,
+                                       .batch_count = group->count,
+                                       .result_first = group->batches[0]->first_index,
+                                       .results = group->results,
+                                       .result_count = group->result_count};
+    writer->written = (struct kz_error){.status = KZ_OK};
+    enum kz_status status = kz_log_append(writer->log, &write, &writer->written);
+    KZ_ASSERT(status == writer->written.status);
+    check_readers(writer);
 }
 
-/* ---- In the loop ---- */
+/* ---- On the loop thread ---- */
 
 static void on_written(uv_work_t *work, int status);
 
-static void begin(struct kz_mirror_writer *keeper)
+static void begin(struct kz_mirror_writer *writer)
 {
-    if (keeper->is_busy) return;
-    if (keeper->writing.count == 0) {
-        struct kz_pile pile = keeper->waiting;
-        keeper->waiting = keeper->writing;
-        keeper->writing = pile;
+    if (writer->is_busy) return;
+    if (writer->writing.count == 0) {
+        struct kz_pile group = writer->waiting;
+        writer->waiting = writer->writing;
+        writer->writing = group;
     }
-    if (keeper->writing.count == 0) return;
-    (void)uv_timer_stop(&keeper->timer);
-    keeper->is_busy = true;
-    int queued = uv_queue_work(keeper->timer.loop, &keeper->work, write_pile, on_written);
+    if (writer->writing.count == 0) return;
+    (void)uv_timer_stop(&writer->timer);
+    writer->is_busy = true;
+    int queued = uv_queue_work(writer->timer.loop, &writer->work, write_group, on_written);
     KZ_ASSERT(queued == 0);
 }
 
@@ -75,97 +77,98 @@ static void on_timer(uv_timer_t *timer)
     begin(timer->data);
 }
 
-static bool is_passing(enum kz_status status)
+static bool is_transient(enum kz_status status)
 {
     return status == KZ_NO_SPACE || status == KZ_NO_MEMORY;
 }
 
-static void begin_soon(struct kz_mirror_writer *keeper)
+static void begin_soon(struct kz_mirror_writer *writer)
 {
-    if (keeper->is_busy || keeper->waiting.count == 0) return;
-    if (keeper->is_hurried || keeper->waiting.bytes >= GATHER_SIZE) {
-        begin(keeper);
-    } else if (!uv_is_active((uv_handle_t *)&keeper->timer)) {
-        (void)uv_timer_start(&keeper->timer, on_timer, GATHER_MS, 0);
+    if (writer->is_busy || writer->waiting.count == 0) return;
+    if (writer->is_hurried || writer->waiting.bytes >= GATHER_SIZE) {
+        begin(writer);
+    } else if (!uv_is_active((uv_handle_t *)&writer->timer)) {
+        (void)uv_timer_start(&writer->timer, on_timer, GATHER_MS, 0);
     }
 }
 
 static void on_written(uv_work_t *work, int status)
 {
-    struct kz_mirror_writer *keeper = work->data;
+    struct kz_mirror_writer *writer = work->data;
     (void)status;
-    keeper->is_busy = false;
-    keeper->error = keeper->written;
-    kz_log_take_warnings(keeper->log, &keeper->warnings);
-    if (keeper->error.status == KZ_OK) {
-        keeper->stored = kz_log_last_index(keeper->log);
-        empty(&keeper->writing);
-        begin_soon(keeper);
-    } else if (is_passing(keeper->error.status) && !keeper->is_hurried) {
-        (void)uv_timer_start(&keeper->timer, on_timer, AGAIN_MS, 0);
+    writer->is_busy = false;
+    writer->error = writer->written;
+    kz_log_take_warnings(writer->log, &writer->warnings);
+    if (writer->error.status == KZ_OK) {
+        writer->stored = kz_log_last_index(writer->log);
+        clear(&writer->writing);
+        begin_soon(writer);
+    } else if (is_transient(writer->error.status) && !writer->is_hurried) {
+        (void)uv_timer_start(&writer->timer, on_timer, RETRY_MS, 0);
     }
-    keeper->on_stored(keeper->data, &keeper->error);
+    writer->on_stored(writer->data, &writer->error);
 }
 
-void kz_mirror_writer_start(struct kz_mirror_writer *keeper, uv_loop_t *loop, struct kz_log *log,
+void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
                             void (*on_stored)(void *data, const struct kz_error *error), void *data)
 {
-    *keeper = (struct kz_mirror_writer){
+    *writer = (struct kz_mirror_writer){
         .log = log, .stored = kz_log_last_index(log), .on_stored = on_stored, .data = data};
-    (void)uv_timer_init(loop, &keeper->timer);
-    keeper->timer.data = keeper;
-    keeper->work.data = keeper;
+    (void)uv_timer_init(loop, &writer->timer);
+    writer->timer.data = writer;
+    writer->work.data = writer;
 }
 
-/* Without memory it ends the process: a restart loses nothing. */
-static void make_room(struct kz_pile *pile, uint32_t result_count)
+/* Grows GROUP to fit one more batch with RESULT_COUNT results. Aborts the process if memory runs
+ * out, which is safe because a restart loses nothing. */
+static void reserve(struct kz_pile *group, uint32_t result_count)
 {
-    if (pile->count == pile->capacity) {
-        pile->capacity = pile->capacity == 0 ? 64 : 2 * pile->capacity;
-        pile->batches = realloc(pile->batches, pile->capacity * sizeof *pile->batches);
-        KZ_ASSERT(pile->batches != NULL);
+    if (group->count == group->capacity) {
+        group->capacity = group->capacity == 0 ? 64 : 2 * group->capacity;
+        group->batches = realloc(group->batches, group->capacity * sizeof *group->batches);
+        KZ_ASSERT(group->batches != NULL);
     }
-    if (pile->result_capacity - pile->result_count < result_count) {
-        pile->result_capacity = 2 * pile->result_capacity + result_count;
-        pile->results = realloc(pile->results, pile->result_capacity);
-        KZ_ASSERT(pile->results != NULL);
+    if (group->result_capacity - group->result_count < result_count) {
+        group->result_capacity = 2 * group->result_capacity + result_count;
+        group->results = realloc(group->results, group->result_capacity);
+        KZ_ASSERT(group->results != NULL);
     }
 }
 
-void kz_mirror_writer_put(struct kz_mirror_writer *keeper, struct kz_batch *batch,
+void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batch,
                           const uint8_t *results)
 {
-    struct kz_pile *pile = &keeper->waiting;
+    struct kz_pile *group = &writer->waiting;
     if (batch->count == 0) {
         kz_batch_release(batch);
         return;
     }
-    make_room(pile, batch->count);
-    memcpy(&pile->results[pile->result_count], results, batch->count);
-    pile->result_count += batch->count;
-    pile->batches[pile->count++] = batch;
-    pile->bytes += batch->size;
-    if (keeper->error.status == KZ_OK) begin_soon(keeper);
+    reserve(group, batch->count);
+    memcpy(&group->results[group->result_count], results, batch->count);
+    group->result_count += batch->count;
+    group->batches[group->count++] = batch;
+    group->bytes += batch->size;
+    if (writer->error.status == KZ_OK) begin_soon(writer);
 }
 
-size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *keeper)
+size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer)
 {
-    return keeper->waiting.bytes + keeper->writing.bytes;
+    return writer->waiting.bytes + writer->writing.bytes;
 }
 
-bool kz_mirror_writer_hurry(struct kz_mirror_writer *keeper)
+bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer)
 {
-    keeper->is_hurried = true;
-    if (!keeper->is_busy && keeper->error.status == KZ_OK) begin(keeper);
-    return keeper->is_busy;
+    writer->is_hurried = true;
+    if (!writer->is_busy && writer->error.status == KZ_OK) begin(writer);
+    return writer->is_busy;
 }
 
-void kz_mirror_writer_finish(struct kz_mirror_writer *keeper)
+void kz_mirror_writer_finish(struct kz_mirror_writer *writer)
 {
-    struct kz_pile *piles[] = {&keeper->waiting, &keeper->writing};
+    struct kz_pile *groups[] = {&writer->waiting, &writer->writing};
     for (size_t i = 0; i < 2; i++) {
-        empty(piles[i]);
-        free(piles[i]->batches);
-        free(piles[i]->results);
+        clear(groups[i]);
+        free(groups[i]->batches);
+        free(groups[i]->results);
     }
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Stores entries in the ledger on a thread of the loop's pool. What comes while it writes is stored
- * with the next write.
+/* Stores a mirror's entries in its ledger, on libuv's thread pool. Entries that arrive during a
+ * write are stored together by the next write.
  *
- * Invariant: entries are stored in their order. If a write failed for want of space, the same
- * entries are tried again. */
+ * Invariant: entries are stored in order. If a write fails for lack of space, the same entries are
+ * retried.
+ */
 #ifndef KZ_MIRROR_LEDGER_WRITER_H
 #define KZ_MIRROR_LEDGER_WRITER_H
 
@@ -11,7 +12,7 @@
 
 #include <uv.h>
 
-/* Entries that are stored in one write. */
+/* A group of entries that are stored in one write. */
 struct kz_pile {
     const struct kz_batch **batches;
     uint32_t count;
@@ -27,36 +28,42 @@ struct kz_mirror_writer {
     uv_timer_t timer;
     uv_work_t work;
     struct kz_pile waiting;
-    struct kz_pile writing; /* the thread's, while is_busy */
+    /* The group being written. The pool thread owns it while `is_busy` is set. */
+    struct kz_pile writing;
     bool is_busy;
-    bool is_hurried;                 /* all is written at once, and nothing is tried again */
-    uint64_t stored;                 /* the last entry on the disk */
-    struct kz_error error;           /* of the last write that ended */
-    struct kz_error written;         /* of the one under way: the thread's */
-    struct kz_log_warnings warnings; /* of the last write that ended */
-    uint64_t looked_ns;              /* when it looked at other readers: the thread's */
-    /* Called in the loop after each write, with KZ_OK, or with what failed. After KZ_NO_SPACE and
-     * KZ_NO_MEMORY the keeper tries again by itself. */
+    /* True during shutdown, when writes start without delay and are not retried. */
+    bool is_hurried;
+    uint64_t stored;       /* The index of the last entry on disk. */
+    struct kz_error error; /* The outcome of the last completed write. */
+    /* The outcome of the write in progress. The pool thread owns it. */
+    struct kz_error written;
+    /* The failures that the ledger survived during the last completed write. */
+    struct kz_log_warnings warnings;
+    /* The time of the last check for other readers of the ledger. The pool thread owns it. */
+    uint64_t looked_ns;
+    /* Called on the loop after each write, with its outcome. After KZ_NO_SPACE or KZ_NO_MEMORY, the
+     * writer retries automatically. */
     void (*on_stored)(void *data, const struct kz_error *error);
     void *data;
 };
 
-void kz_mirror_writer_start(struct kz_mirror_writer *keeper, uv_loop_t *loop, struct kz_log *log,
+void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, struct kz_log *log,
                             void (*on_stored)(void *data, const struct kz_error *error),
                             void *data);
 
-/* Takes over BATCH, the next entries (none is fine), and copies its RESULTS. */
-void kz_mirror_writer_put(struct kz_mirror_writer *keeper, struct kz_batch *batch,
+/* Queues BATCH, which holds the next entries and may be empty. Takes ownership of BATCH, and copies
+ * its RESULTS. */
+void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batch,
                           const uint8_t *results);
 
-/* Returns: how many bytes are not stored yet. */
-size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *keeper);
+/* Returns the number of bytes that are not stored yet. */
+size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer);
 
-/* Writes what is left now. Returns: whether there is something left, or a write under way: then
- * on_stored will be called. After a failure nothing is tried any more. */
-bool kz_mirror_writer_hurry(struct kz_mirror_writer *keeper);
+/* Starts to write the remaining entries immediately, for shutdown. Returns true if a write is in
+ * progress, in which case `on_stored` is called later. Failed writes are no longer retried. */
+bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer);
 
-/* Frees what it holds; its timer was closed. */
-void kz_mirror_writer_finish(struct kz_mirror_writer *keeper);
+/* Frees the writer's memory. The caller must have closed its timer. */
+void kz_mirror_writer_finish(struct kz_mirror_writer *writer);
 
 #endif

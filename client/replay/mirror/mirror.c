@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What follows what:
- *   1. The reader gives what the directory has, and the replica applies it.
- *   2. The receiver gives what the nodes have; the replica applies it, and the keeper stores it.
- * While too much is not stored yet, nothing is received. */
+/* The life cycle of a mirror, which connects its components. It runs in two phases:
+ * 1. The reader loads the entries that are already in the directory, and the replica applies them.
+ * 2. The receiver gets new entries from the nodes, the replica applies them, and the writer stores
+ *    them. Receiving pauses while too many entries are waiting to be stored. */
 #include "client/replay/mirror/mirror_internal.h"
 
 #include "statemachine/base/assert.h"
@@ -11,39 +11,38 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define UNSTORED_MAX ((size_t)64 << 20) /* bytes: then it stops receiving … */
-#define UNSTORED_LOW ((size_t)8 << 20)  /* … until so few are left */
-#define TRAIL_ROOM   65536              /* steps: there is always room on the disk for so many */
-#define AGAIN_MS     5000               /* after a full disk */
+#define UNSTORED_MAX   ((size_t)64 << 20) /* Receiving pauses above this many unstored bytes. */
+#define UNSTORED_LOW   ((size_t)8 << 20)  /* Receiving resumes at this many unstored bytes. */
+#define RESERVED_STEPS 65536              /* Steps of free space to keep in the change index. */
+#define RETRY_MS       5000               /* The retry interval after a full disk. */
 
-#define WARNING_PERIOD_MS 1000 /* between two warnings about the disk */
+#define WARNING_PERIOD_MS 1000 /* The minimum interval between two disk warnings. */
 
-/* ---- Telling ---- */
+/* ---- Callbacks to the owner ---- */
 
-static void tell(void *data, enum kz_logger_level level, const char *text)
+static void log_event(void *data, enum kz_logger_level level, const char *text)
 {
-    const struct kz_mirror *follower = data;
-    if (follower->options.on_event != NULL)
-        follower->options.on_event(follower->options.context, level, text);
+    const struct kz_mirror *mirror = data;
+    if (mirror->options.on_event != NULL)
+        mirror->options.on_event(mirror->options.context, level, text);
 }
 
-static void tell_entry(void *data, const struct kz_mirror_entry *entry)
+static void report_entry(void *data, const struct kz_mirror_entry *entry)
 {
-    const struct kz_mirror *follower = data;
-    if (follower->options.on_entry != NULL)
-        follower->options.on_entry(follower->options.context, entry);
+    const struct kz_mirror *mirror = data;
+    if (mirror->options.on_entry != NULL) mirror->options.on_entry(mirror->options.context, entry);
 }
 
-void kz_mirror_note_disk_error(struct kz_mirror *follower, const struct kz_error *error)
+void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error)
 {
     struct kz_error warning;
-    uint64_t now_ms = uv_now(follower->timer.loop);
-    follower->disk_error_count++;
-    if (now_ms < follower->disk_error_quiet_until_ms) return;
-    follower->disk_error_quiet_until_ms = now_ms + WARNING_PERIOD_MS;
+    uint64_t now_ms = uv_now(mirror->timer.loop);
+    mirror->disk_error_count++;
+    if (now_ms < mirror->disk_error_quiet_until_ms) return;
+    mirror->disk_error_quiet_until_ms = now_ms + WARNING_PERIOD_MS;
     (void)kz_error_set(&warning, error->status,
                        "%s. The nodes have all entries, but check this disk", error->text);
-    tell(follower, KZ_LEVEL_WARNING, warning.text);
+    log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 
 static void on_saver_error(void *data, const struct kz_error *error)
@@ -51,99 +50,102 @@ static void on_saver_error(void *data, const struct kz_error *error)
     kz_mirror_note_disk_error(data, error);
 }
 
-/* Tells once why there is no room. */
-static void tell_full(struct kz_mirror *follower, const struct kz_error *error)
+/* Logs that disk space or memory has run out, unless that was already logged. */
+static void log_full(struct kz_mirror *mirror, const struct kz_error *error)
 {
-    struct kz_error told;
-    if (follower->is_full) return;
-    follower->is_full = true;
-    (void)kz_error_set(&told, error->status,
-                       "%s: make room. It goes on by itself then, and nothing is lost",
-                       error->text);
-    tell(follower, KZ_LEVEL_WARNING, told.text);
+    struct kz_error warning;
+    if (mirror->is_full) return;
+    mirror->is_full = true;
+    (void)kz_error_set(
+        &warning, error->status,
+        "%s: free some space. The mirror then resumes automatically, and no data is lost",
+        error->text);
+    log_event(mirror, KZ_LEVEL_WARNING, warning.text);
 }
 
-/* ---- Following ---- */
+/* ---- Receiving entries ---- */
 
-static void stop(struct kz_mirror *follower, const struct kz_error *error)
+static void stop(struct kz_mirror *mirror, const struct kz_error *error)
 {
-    if (follower->stopped.status != KZ_OK || follower->is_closing) return;
-    follower->stopped = *error;
-    kz_receiver_stop(&follower->receiver);
-    tell(follower, KZ_LEVEL_ERROR, error->text);
+    if (mirror->stopped.status != KZ_OK || mirror->is_closing) return;
+    mirror->stopped = *error;
+    kz_receiver_stop(&mirror->receiver);
+    log_event(mirror, KZ_LEVEL_ERROR, error->text);
 }
 
-/* Keeps both versions, and says in ERROR where they are. */
-static void keep_both(const struct kz_mirror *follower,
-                      const struct kz_divergence_report *difference, struct kz_error *error)
+/* Saves both versions of a diverging entry, and sets ERROR to a message that names the file. */
+static void save_divergence(const struct kz_mirror *mirror,
+                            const struct kz_divergence_report *difference, struct kz_error *error)
 {
-    struct kz_error trouble;
-    const char *directory = follower->options.data;
-    if (kz_divergence_report_save(directory, difference, &trouble) == KZ_OK) {
+    struct kz_error failure;
+    const char *directory = mirror->options.data;
+    if (kz_divergence_report_save(directory, difference, &failure) == KZ_OK) {
         (void)kz_error_set(error, KZ_MISMATCH,
                            "%s; both versions are in %s/difference-%" PRIu64 ".txt",
                            difference->text, directory, difference->index);
     } else {
-        (void)kz_error_set(error, KZ_MISMATCH, "%s; %s", difference->text, trouble.text);
+        (void)kz_error_set(error, KZ_MISMATCH, "%s; %s", difference->text, failure.text);
     }
 }
 
 static void on_difference(void *data, const struct kz_divergence_report *difference)
 {
-    struct kz_mirror *follower = data;
+    struct kz_mirror *mirror = data;
     struct kz_error error;
-    keep_both(follower, difference, &error);
-    stop(follower, &error);
+    save_divergence(mirror, difference, &error);
+    stop(mirror, &error);
 }
 
-/* What is here may be the only copy of what the nodes have lost, so it stays as it is. */
+/* Handles nodes that lack the mirror's last entry. The mirror's data is left unchanged, because it
+ * may be the only copy of the entries that the nodes have lost. */
 static void on_apart(void *data, uint64_t ledger_end, const struct kz_divergence_report *difference)
 {
-    struct kz_mirror *follower = data;
-    const char *directory = follower->options.data;
-    enum kz_status before = follower->apart.status;
+    struct kz_mirror *mirror = data;
+    const char *directory = mirror->options.data;
+    enum kz_status before = mirror->apart.status;
     struct kz_error error;
-    if (difference != NULL && before == KZ_MISMATCH) return; /* that was kept and told */
+    if (difference != NULL && before == KZ_MISMATCH) return; /* It was already reported. */
     if (difference != NULL) {
-        keep_both(follower, difference, &error);
+        save_divergence(mirror, difference, &error);
     } else {
         (void)kz_error_set(&error, KZ_NOT_FOUND,
-                           "the nodes' ledger ends at entry %" PRIu64 ", and this copy has entry "
-                           "%" PRIu64,
-                           ledger_end, kz_mirror_applied(follower));
+                           "the nodes' ledger ends at entry %" PRIu64
+                           ", but this copy has entry %" PRIu64,
+                           ledger_end, kz_mirror_applied(mirror));
     }
-    (void)kz_error_set(&follower->apart, error.status,
-                       "%s. End this program. Then `kezek snapshot save best --data %s` keeps the "
-                       "entries of this copy, and `kezek snapshot restore best` on each node gives "
-                       "them back. To go on without them, move %s away",
+    (void)kz_error_set(&mirror->apart, error.status,
+                       "%s. Stop this program. To recover this copy's entries, run `kezek snapshot "
+                       "save best --data %s`, then `kezek snapshot restore best` on each node. To "
+                       "go on without them, move %s away",
                        error.text, directory, directory);
-    if (error.status != before) tell(follower, KZ_LEVEL_ERROR, follower->apart.text);
+    if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->apart.text);
 }
 
-/* The nodes have the last entry that is here. */
-static void rejoin(struct kz_mirror *follower)
+/* Records that the nodes have the mirror's last entry, and logs it if they lacked it before. */
+static void rejoin(struct kz_mirror *mirror)
 {
-    if (follower->apart.status == KZ_OK) return;
-    follower->apart = (struct kz_error){.status = KZ_OK};
-    tell(follower, KZ_LEVEL_INFO, "the nodes have the entries of this copy again");
+    if (mirror->apart.status == KZ_OK) return;
+    mirror->apart = (struct kz_error){.status = KZ_OK};
+    log_event(mirror, KZ_LEVEL_INFO, "the nodes have the entries of this copy again");
 }
 
-/* Stops because the entry PLACE of BATCH, which came with RESULT, is not right. */
-static void refuse(struct kz_mirror *follower, const struct kz_batch *batch, uint32_t place,
+/* Stops the mirror because the entry at OFFSET in BATCH, which the node sent with RESULT, failed
+ * verification. */
+static void refuse(struct kz_mirror *mirror, const struct kz_batch *batch, uint32_t offset,
                    uint8_t result, const struct kz_error *error)
 {
-    uint8_t room[KZ_RECORD_SIZE_MAX];
+    uint8_t buffer[KZ_RECORD_SIZE_MAX];
     struct kz_divergence_report difference = {
-        .index = batch->first_index + place,
+        .index = batch->first_index + offset,
         .text = error->text,
-        .node = follower->receiver.node,
-        .sent = {.term = kz_batch_term(batch, place), .result = (enum kz_result)result}};
-    difference.sent.record = kz_batch_record(batch, place, &difference.sent.size);
-    difference.own = kz_replica_own(&follower->replica, difference.index, &difference.sent, room);
-    on_difference(follower, &difference);
+        .node = mirror->receiver.node,
+        .sent = {.term = kz_batch_term(batch, offset), .result = (enum kz_result)result}};
+    difference.sent.record = kz_batch_record(batch, offset, &difference.sent.size);
+    difference.own = kz_replica_own(&mirror->replica, difference.index, &difference.sent, buffer);
+    on_difference(mirror, &difference);
 }
 
-/* Returns: the first COUNT entries of BATCH, which is released. */
+/* Returns a copy of the first COUNT entries of BATCH, and releases BATCH. */
 static struct kz_batch *cut(struct kz_batch *batch, uint32_t count)
 {
     struct kz_batch *start = kz_batch_create(batch->first_index, count, batch->size);
@@ -158,90 +160,93 @@ static struct kz_batch *cut(struct kz_batch *batch, uint32_t count)
 
 static void on_timer(uv_timer_t *timer);
 
-/* Receives, if there is room for what comes; else tries again. */
-static void receive(struct kz_mirror *follower)
+/* Starts to receive entries if the change index has enough disk space, and otherwise schedules a
+ * retry. */
+static void receive(struct kz_mirror *mirror)
 {
     struct kz_error error;
-    if (kz_change_index_reserve(&follower->home.trail, TRAIL_ROOM, &error) == KZ_OK) {
-        if (follower->is_full) tell(follower, KZ_LEVEL_INFO, "there is room again");
-        follower->is_full = false;
-        follower->is_paused = false;
-        kz_receiver_start(&follower->receiver);
+    if (kz_change_index_reserve(&mirror->home.trail, RESERVED_STEPS, &error) == KZ_OK) {
+        if (mirror->is_full) log_event(mirror, KZ_LEVEL_INFO, "space is available again");
+        mirror->is_full = false;
+        mirror->is_paused = false;
+        kz_receiver_start(&mirror->receiver);
         return;
     }
-    tell_full(follower, &error);
-    follower->is_paused = true;
-    (void)uv_timer_start(&follower->timer, on_timer, AGAIN_MS, 0);
+    log_full(mirror, &error);
+    mirror->is_paused = true;
+    (void)uv_timer_start(&mirror->timer, on_timer, RETRY_MS, 0);
 }
 
-static void pause_receiving(struct kz_mirror *follower)
+static void pause_receiving(struct kz_mirror *mirror)
 {
-    follower->is_paused = true;
-    kz_receiver_stop(&follower->receiver);
+    mirror->is_paused = true;
+    kz_receiver_stop(&mirror->receiver);
 }
 
-/* Saves an image of the state after BATCH, if one is due. The trail has to reach as far. */
-static void save(struct kz_mirror *follower, const struct kz_batch *batch)
+/* Saves an image of the state after BATCH, if one is due. The change index is sealed first, because
+ * the mirror cannot start from an image that is ahead of it. */
+static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
 {
     struct kz_error error;
-    if (batch->count == 0 || !kz_state_saver_is_due(&follower->saver, kz_batch_end(batch) - 1))
+    if (batch->count == 0 || !kz_state_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
         return;
-    if (kz_change_index_seal(&follower->home.trail, batch, &error) != KZ_OK) {
-        follower->saver.last = kz_batch_end(batch) - 1; /* try again when the next one is due */
-        kz_mirror_note_disk_error(follower, &error);
+    if (kz_change_index_seal(&mirror->home.trail, batch, &error) != KZ_OK) {
+        mirror->saver.last = kz_batch_end(batch) - 1; /* Retry when the next one is due. */
+        kz_mirror_note_disk_error(mirror, &error);
         return;
     }
-    struct kz_history_image image = kz_replica_image(&follower->replica, batch);
-    kz_state_saver_save(&follower->saver, &image);
+    struct kz_history_image image = kz_replica_image(&mirror->replica, batch);
+    kz_state_saver_save(&mirror->saver, &image);
 }
 
-/* An image that was due while the last one was written is saved now. */
+/* Saves an image that became due while the previous one was being written. */
 static void on_saver_free(void *data)
 {
-    struct kz_mirror *follower = data;
-    const struct kz_batch *last = follower->receiver.last;
-    if (last != NULL && !follower->is_closing && follower->stopped.status == KZ_OK &&
-        kz_batch_end(last) - 1 == kz_mirror_applied(follower))
-        save(follower, last);
+    struct kz_mirror *mirror = data;
+    const struct kz_batch *last = mirror->receiver.last;
+    if (last != NULL && !mirror->is_closing && mirror->stopped.status == KZ_OK &&
+        kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
+        save(mirror, last);
 }
 
-static void proceed_closing(struct kz_mirror *follower);
+static void proceed_closing(struct kz_mirror *mirror);
 
-static void on_placed(void *context, void *data, struct kz_history_state *state,
-                      const struct kz_error *error)
+static void on_checkpoint_state(void *context, void *data, struct kz_history_state *state,
+                                const struct kz_error *error)
 {
-    struct kz_mirror *follower = context;
-    const struct kz_vouched *placed = kz_checkpoint_verifier_placed(follower->replica.examiner);
+    struct kz_mirror *mirror = context;
+    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(mirror->replica.examiner);
     (void)data;
-    follower->recalls--;
-    if (follower->is_closing) {
-        proceed_closing(follower);
+    mirror->recalls--;
+    if (mirror->is_closing) {
+        proceed_closing(mirror);
     } else if (error->status != KZ_OK) {
-        tell(follower, KZ_LEVEL_WARNING, error->text);
-    } else if (kz_machine_applied(state->machine) == placed->checkpoint.at) {
+        log_event(mirror, KZ_LEVEL_WARNING, error->text);
+    } else if (kz_machine_applied(state->machine) == verified->checkpoint.at) {
         struct kz_waiting_copy waiting;
         kz_waiting_take(state->machine, &kz_allocator_system, &waiting);
-        kz_prover_take(&follower->prover, placed, &waiting);
+        kz_prover_take(&mirror->prover, verified, &waiting);
         kz_waiting_release(&waiting, &kz_allocator_system);
     }
 }
 
-/* Has the positions of the last checkpoint that commits to them proved and compared. If they were
- * not copied when the follower was there, it was catching up, and that state is made again. */
-static void prove_positions(struct kz_mirror *follower)
+/* Passes the positions of the last checkpoint that includes them to the prover, which verifies
+ * them. While the mirror catches up, it does not copy positions, so it may first have to rebuild
+ * the state at that checkpoint. */
+static void prove_positions(struct kz_mirror *mirror)
 {
-    struct kz_replica *replica = &follower->replica;
-    const struct kz_vouched *placed = kz_checkpoint_verifier_placed(replica->examiner);
-    if (!follower->receiver.is_current || placed->entry <= follower->prover.entry ||
-        follower->prover.is_busy || follower->recalls > 0)
+    struct kz_replica *replica = &mirror->replica;
+    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(replica->examiner);
+    if (!mirror->receiver.is_current || verified->entry <= mirror->prover.entry ||
+        mirror->prover.is_busy || mirror->recalls > 0)
         return;
-    if (placed->checkpoint.at == replica->waiting_at) {
-        kz_prover_take(&follower->prover, placed, &replica->waiting);
+    if (verified->checkpoint.at == replica->waiting_at) {
+        kz_prover_take(&mirror->prover, verified, &replica->waiting);
         replica->waiting_at = 0;
-    } else if (placed->checkpoint.at <= follower->keeper.stored) {
-        follower->recalls++;
-        kz_history_worker_begin(follower->timer.loop, follower->options.data, follower->home.log,
-                                placed->checkpoint.at, on_placed, follower, NULL);
+    } else if (verified->checkpoint.at <= mirror->keeper.stored) {
+        mirror->recalls++;
+        kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->home.log,
+                                verified->checkpoint.at, on_checkpoint_state, mirror, NULL);
     }
 }
 
@@ -251,311 +256,312 @@ static void on_current(void *data)
     prove_positions(data);
 }
 
-static void on_agreed(void *context, void *data, struct kz_history_state *state,
-                      const struct kz_error *error)
+static void on_agreed_state(void *context, void *data, struct kz_history_state *state,
+                            const struct kz_error *error)
 {
-    struct kz_mirror *follower = context;
+    struct kz_mirror *mirror = context;
     (void)data;
-    follower->recalls--;
+    mirror->recalls--;
     if (error->status == KZ_OK) {
-        struct kz_history_state past = follower->replica.state;
-        follower->replica.state = *state;
+        struct kz_history_state past = mirror->replica.state;
+        mirror->replica.state = *state;
         *state = past;
     }
-    if (follower->is_closing) proceed_closing(follower);
+    if (mirror->is_closing) proceed_closing(mirror);
 }
 
-/* The entry that made the difference was applied already. Once all before it are stored, their
- * state is made again, and takes the place of the present one. */
-static void go_back(struct kz_mirror *follower)
+/* Rolls the state back after a divergence, because the diverging entry was already applied. Once
+ * all earlier entries are stored, their state is rebuilt and replaces the current one. */
+static void roll_back(struct kz_mirror *mirror)
 {
-    uint64_t agreed = follower->keeper.stored;
-    if (follower->stopped.status == KZ_OK || follower->is_closing || follower->recalls > 0 ||
-        kz_mirror_writer_bytes(&follower->keeper) > 0 || agreed == kz_mirror_applied(follower))
+    uint64_t agreed = mirror->keeper.stored;
+    if (mirror->stopped.status == KZ_OK || mirror->is_closing || mirror->recalls > 0 ||
+        kz_mirror_writer_bytes(&mirror->keeper) > 0 || agreed == kz_mirror_applied(mirror))
         return;
-    follower->recalls++;
-    kz_history_worker_begin(follower->timer.loop, follower->options.data, follower->home.log,
-                            agreed, on_agreed, follower, NULL);
+    mirror->recalls++;
+    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->home.log, agreed,
+                            on_agreed_state, mirror, NULL);
 }
 
 static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
 {
-    struct kz_mirror *follower = data;
+    struct kz_mirror *mirror = data;
     uint32_t taken = 0;
     struct kz_error error = {.status = KZ_OK};
-    rejoin(follower);
-    follower->replica.copies_waiting = follower->receiver.is_current;
-    enum kz_status status =
-        kz_replica_take(&follower->replica, batch, results, NULL, &taken, &error);
+    rejoin(mirror);
+    mirror->replica.copies_waiting = mirror->receiver.is_current;
+    enum kz_status status = kz_replica_take(&mirror->replica, batch, results, NULL, &taken, &error);
     if (status == KZ_MISMATCH) {
-        refuse(follower, batch, taken, results[taken], &error);
+        refuse(mirror, batch, taken, results[taken], &error);
     } else if (status != KZ_OK) {
-        stop(follower, &error);
+        stop(mirror, &error);
     }
     if (taken < batch->count) batch = cut(batch, taken);
-    if (status == KZ_OK) save(follower, batch);
-    kz_mirror_writer_put(&follower->keeper, batch, results);
-    prove_positions(follower);
+    if (status == KZ_OK) save(mirror, batch);
+    kz_mirror_writer_put(&mirror->keeper, batch, results);
+    prove_positions(mirror);
     if (status != KZ_OK) {
-        go_back(follower);
-    } else if (!follower->is_closing &&
-               (kz_mirror_writer_bytes(&follower->keeper) > UNSTORED_MAX ||
-                kz_change_index_reserve(&follower->home.trail, TRAIL_ROOM, &error) != KZ_OK)) {
-        pause_receiving(follower);
-        if (error.status != KZ_OK) receive(follower);
+        roll_back(mirror);
+    } else if (!mirror->is_closing &&
+               (kz_mirror_writer_bytes(&mirror->keeper) > UNSTORED_MAX ||
+                kz_change_index_reserve(&mirror->home.trail, RESERVED_STEPS, &error) != KZ_OK)) {
+        pause_receiving(mirror);
+        if (error.status != KZ_OK) receive(mirror);
     }
-    kz_index_waits_end(&follower->waits, kz_mirror_applied(follower));
+    kz_index_waits_end(&mirror->waits, kz_mirror_applied(mirror));
 }
 
 static void on_stored(void *data, const struct kz_error *error)
 {
-    struct kz_mirror *follower = data;
-    if (follower->keeper.warnings.count > 0)
-        kz_mirror_note_disk_error(follower, &follower->keeper.warnings.last);
-    if (follower->is_closing) {
-        proceed_closing(follower);
+    struct kz_mirror *mirror = data;
+    if (mirror->keeper.warnings.count > 0)
+        kz_mirror_note_disk_error(mirror, &mirror->keeper.warnings.last);
+    if (mirror->is_closing) {
+        proceed_closing(mirror);
         return;
     }
-    kz_state_saver_settle(&follower->saver, follower->keeper.stored);
-    go_back(follower);
-    prove_positions(follower);
+    kz_state_saver_settle(&mirror->saver, mirror->keeper.stored);
+    roll_back(mirror);
+    prove_positions(mirror);
     if (error->status == KZ_NO_SPACE || error->status == KZ_NO_MEMORY) {
-        tell_full(follower, error);
-        if (!follower->is_paused && follower->stopped.status == KZ_OK) pause_receiving(follower);
+        log_full(mirror, error);
+        if (!mirror->is_paused && mirror->stopped.status == KZ_OK) pause_receiving(mirror);
     } else if (error->status != KZ_OK) {
-        stop(follower, error);
-    } else if (follower->is_paused && follower->stopped.status == KZ_OK &&
-               kz_mirror_writer_bytes(&follower->keeper) <= UNSTORED_LOW) {
-        receive(follower);
+        stop(mirror, error);
+    } else if (mirror->is_paused && mirror->stopped.status == KZ_OK &&
+               kz_mirror_writer_bytes(&mirror->keeper) <= UNSTORED_LOW) {
+        receive(mirror);
     }
 }
 
-/* ---- What the directory has ---- */
+/* ---- Replaying the stored entries ---- */
 
-static void on_piece(void *data, const struct kz_mirror_chunk *piece)
+static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
 {
-    struct kz_mirror *follower = data;
+    struct kz_mirror *mirror = data;
     uint32_t taken = 0;
-    struct kz_error error = piece->error;
-    if (piece->batch == NULL) {
+    struct kz_error error = chunk->error;
+    if (chunk->batch == NULL) {
         if (error.status == KZ_OK) {
-            follower->replica.on_entry = tell_entry;
-            receive(follower);
+            mirror->replica.on_entry = report_entry;
+            receive(mirror);
         } else {
-            stop(follower, &error);
+            stop(mirror, &error);
         }
         return;
     }
-    if (kz_replica_take(&follower->replica, piece->batch, piece->results,
-                        (const uint8_t(*)[KZ_HASH_SIZE])piece->leaves, &taken, &error) != KZ_OK) {
-        (void)kz_mirror_reader_stop(&follower->reader);
-        stop(follower, &error);
+    if (kz_replica_take(&mirror->replica, chunk->batch, chunk->results,
+                        (const uint8_t(*)[KZ_HASH_SIZE])chunk->leaves, &taken, &error) != KZ_OK) {
+        (void)kz_mirror_reader_stop(&mirror->reader);
+        stop(mirror, &error);
     } else {
-        save(follower, piece->batch);
-        kz_state_saver_settle(&follower->saver, follower->keeper.stored);
+        save(mirror, chunk->batch);
+        kz_state_saver_settle(&mirror->saver, mirror->keeper.stored);
     }
-    kz_index_waits_end(&follower->waits, kz_mirror_applied(follower));
+    kz_index_waits_end(&mirror->waits, kz_mirror_applied(mirror));
 }
 
-/* ---- The end ---- */
+/* ---- Closing ---- */
 
-static void release_texts(struct kz_mirror *follower)
+static void release_texts(struct kz_mirror *mirror)
 {
-    for (size_t i = 0; i < sizeof follower->texts / sizeof follower->texts[0]; i++)
-        free(follower->texts[i]);
+    for (size_t i = 0; i < sizeof mirror->texts / sizeof mirror->texts[0]; i++)
+        free(mirror->texts[i]);
 }
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    struct kz_mirror *follower = handle->data;
-    if (--follower->handles > 0) return;
-    kz_mirror_writer_finish(&follower->keeper);
-    kz_prover_finish(&follower->prover);
-    kz_replica_finish(&follower->replica);
-    kz_mirror_directory_close(&follower->home);
-    release_texts(follower);
-    kz_steps_finish(&follower->steps);
-    kz_index_waits_finish(&follower->waits);
-    if (follower->closed != NULL) follower->closed(follower->data_of_closed);
-    free(follower);
+    struct kz_mirror *mirror = handle->data;
+    if (--mirror->handles > 0) return;
+    kz_mirror_writer_finish(&mirror->keeper);
+    kz_prover_finish(&mirror->prover);
+    kz_replica_finish(&mirror->replica);
+    kz_mirror_directory_close(&mirror->home);
+    release_texts(mirror);
+    kz_steps_finish(&mirror->steps);
+    kz_index_waits_finish(&mirror->waits);
+    if (mirror->closed != NULL) mirror->closed(mirror->data_of_closed);
+    free(mirror);
 }
 
-/* Called after the end of each thing that has to end: the reader's thread, the connections, the
- * last write. */
-static void proceed_closing(struct kz_mirror *follower)
+/* Closes the mirror's handles if no background work remains. It is called again whenever such work
+ * ends, for example a read, a connection or the last write. */
+static void proceed_closing(struct kz_mirror *mirror)
 {
-    bool is_reading = kz_mirror_reader_stop(&follower->reader);
-    bool is_receiving = kz_receiver_finish(&follower->receiver);
-    bool is_writing = kz_mirror_writer_hurry(&follower->keeper);
-    if (is_reading || is_receiving || is_writing || follower->prover.is_busy ||
-        follower->recalls > 0 || follower->handles > 0)
+    bool is_reading = kz_mirror_reader_stop(&mirror->reader);
+    bool is_receiving = kz_receiver_finish(&mirror->receiver);
+    bool is_writing = kz_mirror_writer_hurry(&mirror->keeper);
+    if (is_reading || is_receiving || is_writing || mirror->prover.is_busy || mirror->recalls > 0 ||
+        mirror->handles > 0)
         return;
-    kz_state_saver_finish(&follower->saver);
-    uv_handle_t *handles[] = {
-        (uv_handle_t *)&follower->timer, (uv_handle_t *)&follower->keeper.timer,
-        (uv_handle_t *)&follower->receiver.timer, (uv_handle_t *)&follower->saver.ended};
+    kz_state_saver_finish(&mirror->saver);
+    uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->keeper.timer,
+                              (uv_handle_t *)&mirror->receiver.timer,
+                              (uv_handle_t *)&mirror->saver.ended};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
-        handles[i]->data = follower;
+        handles[i]->data = mirror;
         uv_close(handles[i], on_handle_closed);
-        follower->handles++;
+        mirror->handles++;
     }
 }
 
-/* So the next start finds all steps, if all entries are stored. */
-static void seal(struct kz_mirror *follower)
+/* Seals the change index, so that the next start can use all its steps if all entries were
+ * stored. */
+static void seal(struct kz_mirror *mirror)
 {
-    struct kz_error error; /* then they are made again */
-    const struct kz_batch *last = follower->receiver.last;
-    if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(follower))
-        (void)kz_change_index_seal(&follower->home.trail, last, &error);
+    struct kz_error error; /* After a failure, the next start rebuilds the steps. */
+    const struct kz_batch *last = mirror->receiver.last;
+    if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
+        (void)kz_change_index_seal(&mirror->home.trail, last, &error);
 }
 
 static void on_ended(void *data)
 {
-    struct kz_mirror *follower = data;
-    if (follower->is_closing) proceed_closing(follower);
+    struct kz_mirror *mirror = data;
+    if (mirror->is_closing) proceed_closing(mirror);
 }
 
-/* The positions of a checkpoint that is in the ledger already are not right. */
-static void refuse_positions(struct kz_mirror *follower, const struct kz_error *error)
+/* Stops the mirror because the positions in a checkpoint that it has already applied are wrong. */
+static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *error)
 {
     struct kz_entry entry;
-    struct kz_error trouble;
+    struct kz_error failure;
     struct kz_batch *batch = NULL;
-    uint8_t room[KZ_RECORD_SIZE_MAX];
-    uint64_t index = follower->prover.entry_made;
+    uint8_t buffer[KZ_RECORD_SIZE_MAX];
+    uint64_t index = mirror->prover.entry_made;
     struct kz_divergence_report difference = {
-        .index = index, .text = error->text, .node = follower->receiver.node};
-    if (kz_log_read(follower->home.log, index, 1, SIZE_MAX, &batch, &trouble) != KZ_OK) {
-        stop(follower, error); /* it is not stored yet */
+        .index = index, .text = error->text, .node = mirror->receiver.node};
+    if (kz_log_read(mirror->home.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
+        stop(mirror, error); /* The checkpoint is not stored yet. */
         return;
     }
     difference.sent.term = difference.own.term = kz_batch_term(batch, 0);
     difference.sent.record = kz_batch_record(batch, 0, &difference.sent.size);
     if (kz_record_decode(difference.sent.record, difference.sent.size, &entry) == KZ_OK) {
-        entry.checkpoint = follower->prover.own;
-        difference.own.size = (uint32_t)kz_record_encode(&entry, room, sizeof room);
-        difference.own.record = room;
+        entry.checkpoint = mirror->prover.own;
+        difference.own.size = (uint32_t)kz_record_encode(&entry, buffer, sizeof buffer);
+        difference.own.record = buffer;
     }
-    on_difference(follower, &difference);
+    on_difference(mirror, &difference);
     kz_batch_release(batch);
 }
 
 static void on_proved(void *data, const struct kz_error *error)
 {
-    struct kz_mirror *follower = data;
-    if (follower->is_closing) {
-        proceed_closing(follower);
+    struct kz_mirror *mirror = data;
+    if (mirror->is_closing) {
+        proceed_closing(mirror);
     } else if (error->status == KZ_MISMATCH) {
-        refuse_positions(follower, error);
+        refuse_positions(mirror, error);
     } else if (error->status != KZ_OK) {
-        tell(follower, KZ_LEVEL_WARNING, error->text);
+        log_event(mirror, KZ_LEVEL_WARNING, error->text);
     }
 }
 
 static void on_timer(uv_timer_t *timer)
 {
-    struct kz_mirror *follower = timer->data;
-    if (follower->is_closing) {
-        seal(follower);
-        proceed_closing(follower);
-    } else if (follower->is_paused && follower->stopped.status == KZ_OK) {
-        receive(follower);
+    struct kz_mirror *mirror = timer->data;
+    if (mirror->is_closing) {
+        seal(mirror);
+        proceed_closing(mirror);
+    } else if (mirror->is_paused && mirror->stopped.status == KZ_OK) {
+        receive(mirror);
     }
 }
 
-void kz_mirror_close(struct kz_mirror *follower, void (*closed)(void *data), void *data)
+void kz_mirror_close(struct kz_mirror *mirror, void (*closed)(void *data), void *data)
 {
-    if (follower == NULL || follower->is_closing) return;
-    follower->is_closing = true;
-    follower->closed = closed;
-    follower->data_of_closed = data;
-    /* In the next turn, since this may be one of the follower's callbacks. */
-    (void)uv_timer_start(&follower->timer, on_timer, 0, 0);
+    if (mirror == NULL || mirror->is_closing) return;
+    mirror->is_closing = true;
+    mirror->closed = closed;
+    mirror->data_of_closed = data;
+    /* Closing is deferred to the next loop iteration, because the caller may be one of the mirror's
+     * callbacks. */
+    (void)uv_timer_start(&mirror->timer, on_timer, 0, 0);
 }
 
-/* ---- The beginning ---- */
+/* ---- Opening ---- */
 
-static bool copy_texts(struct kz_mirror *follower)
+static bool copy_texts(struct kz_mirror *mirror)
 {
-    const char **texts[] = {&follower->options.data, &follower->options.cluster_file,
-                            &follower->options.endpoints, &follower->options.key_file};
+    const char **texts[] = {&mirror->options.data, &mirror->options.cluster_file,
+                            &mirror->options.endpoints, &mirror->options.key_file};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (*texts[i] == NULL) continue;
-        follower->texts[i] = strdup(*texts[i]);
-        if (follower->texts[i] == NULL) return false;
-        *texts[i] = follower->texts[i];
+        mirror->texts[i] = strdup(*texts[i]);
+        if (mirror->texts[i] == NULL) return false;
+        *texts[i] = mirror->texts[i];
     }
     return true;
 }
 
-/* The receiver goes on behind the ledger's last entry. */
-static enum kz_status note_last(struct kz_mirror *follower, struct kz_error *error)
+/* Passes the ledger's last entry to the receiver, which resumes after it. */
+static enum kz_status note_last(struct kz_mirror *mirror, struct kz_error *error)
 {
     struct kz_batch *last = NULL;
-    struct kz_log *log = follower->home.log;
+    struct kz_log *log = mirror->home.log;
     if (kz_log_last_index(log) == 0) return KZ_OK;
     enum kz_status status = kz_log_read(log, kz_log_last_index(log), 1, SIZE_MAX, &last, error);
     if (status != KZ_OK) return status;
-    kz_receiver_note(&follower->receiver, last);
+    kz_receiver_note(&mirror->receiver, last);
     kz_batch_release(last);
     return KZ_OK;
 }
 
-static void begin(struct kz_mirror *follower, uv_loop_t *loop)
+static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
 {
-    (void)uv_timer_init(loop, &follower->timer);
-    follower->timer.data = follower;
-    follower->on_ended = on_ended;
+    (void)uv_timer_init(loop, &mirror->timer);
+    mirror->timer.data = mirror;
+    mirror->on_ended = on_ended;
     struct kz_error warning = {.status = KZ_OK};
-    kz_replica_init(&follower->replica, follower->options.data, follower->home.log,
-                    &follower->home.trail, &warning);
-    if (warning.status != KZ_OK) kz_mirror_note_disk_error(follower, &warning);
-    follower->replica.data = follower;
-    kz_mirror_writer_start(&follower->keeper, loop, follower->home.log, on_stored, follower);
-    follower->receiver = (struct kz_receiver){.last = follower->receiver.last,
-                                              .on_batch = on_batch,
-                                              .on_current = on_current,
-                                              .on_difference = on_difference,
-                                              .on_apart = on_apart,
-                                              .on_event = tell,
-                                              .on_closed = on_ended,
-                                              .data = follower};
-    kz_receiver_init(&follower->receiver, loop, &follower->options);
-    follower->prover = (struct kz_prover){.loop = loop, .on_made = on_proved, .data = follower};
-    follower->reader =
-        (struct kz_mirror_reader){.on_piece = on_piece, .on_idle = on_ended, .data = follower};
-    uint64_t applied = kz_mirror_applied(follower);
-    follower->saver = (struct kz_state_saver){
-        .on_free = on_saver_free, .on_error = on_saver_error, .context = follower};
-    kz_state_saver_start(&follower->saver, loop, follower->options.data,
-                         follower->options.image_every, applied);
-    kz_mirror_reader_start(&follower->reader, loop, follower->home.log, applied + 1,
-                           kz_log_last_index(follower->home.log));
+    kz_replica_init(&mirror->replica, mirror->options.data, mirror->home.log, &mirror->home.trail,
+                    &warning);
+    if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
+    mirror->replica.data = mirror;
+    kz_mirror_writer_start(&mirror->keeper, loop, mirror->home.log, on_stored, mirror);
+    mirror->receiver = (struct kz_receiver){.last = mirror->receiver.last,
+                                            .on_batch = on_batch,
+                                            .on_current = on_current,
+                                            .on_difference = on_difference,
+                                            .on_apart = on_apart,
+                                            .on_event = log_event,
+                                            .on_closed = on_ended,
+                                            .data = mirror};
+    kz_receiver_init(&mirror->receiver, loop, &mirror->options);
+    mirror->prover = (struct kz_prover){.loop = loop, .on_made = on_proved, .data = mirror};
+    mirror->reader =
+        (struct kz_mirror_reader){.on_piece = on_chunk, .on_idle = on_ended, .data = mirror};
+    uint64_t applied = kz_mirror_applied(mirror);
+    mirror->saver = (struct kz_state_saver){
+        .on_free = on_saver_free, .on_error = on_saver_error, .context = mirror};
+    kz_state_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
+                         applied);
+    kz_mirror_reader_start(&mirror->reader, loop, mirror->home.log, applied + 1,
+                           kz_log_last_index(mirror->home.log));
 }
 
 enum kz_status kz_mirror_open(struct uv_loop_s *loop, const struct kz_mirror_options *options,
-                              struct kz_mirror **out_follower, struct kz_error *error)
+                              struct kz_mirror **out_mirror, struct kz_error *error)
 {
-    struct kz_mirror *follower = calloc(1, sizeof *follower);
-    if (follower == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for a follower");
-    follower->options = *options;
+    struct kz_mirror *mirror = calloc(1, sizeof *mirror);
+    if (mirror == NULL) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a mirror");
+    mirror->options = *options;
     enum kz_status status = KZ_OK;
-    if (!copy_texts(follower))
-        status = kz_error_set(error, KZ_NO_MEMORY, "no memory for a follower");
-    if (status == KZ_OK) status = kz_receiver_check(&follower->options, error);
+    if (!copy_texts(mirror))
+        status = kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a mirror");
+    if (status == KZ_OK) status = kz_receiver_check(&mirror->options, error);
     if (status == KZ_OK)
-        status = kz_mirror_directory_open(follower->options.data, &follower->home, error);
+        status = kz_mirror_directory_open(mirror->options.data, &mirror->home, error);
     if (status == KZ_OK) {
-        status = note_last(follower, error);
-        if (status != KZ_OK) kz_mirror_directory_close(&follower->home);
+        status = note_last(mirror, error);
+        if (status != KZ_OK) kz_mirror_directory_close(&mirror->home);
     }
     if (status != KZ_OK) {
-        release_texts(follower);
-        free(follower);
+        release_texts(mirror);
+        free(mirror);
         return status;
     }
-    begin(follower, loop);
-    *out_follower = follower;
+    begin(mirror, loop);
+    *out_mirror = mirror;
     return KZ_OK;
 }

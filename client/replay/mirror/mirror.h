@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A follower receives every entry from a node, keeps a ledger of its own, and applies the rules
- * again. Each result is compared with the node's, so a follower is an auditor, too. Whoever has one
- * asks it about now, then and why, which costs the nodes nothing.
+/* A mirror: a verified copy of the ledger outside the cluster. It receives every entry from a node,
+ * stores it in its own ledger, applies the rules again, and compares each result with the node's.
+ * Its owner can query current and earlier states and explain positions, without any load on the
+ * nodes.
  *
  * Invariants:
- * 1. The state is that of the entries 1 … kz_mirror_applied(), without a gap.
- * 2. At the first difference the follower stops. It goes on answering as of the last entry on which
- *    it and the nodes agreed.
- * 3. It never mixes two ledgers. Where the nodes do not have its last entry, it keeps what it has,
- *    receives nothing, and asks them again until they do.
+ * 1. The state reflects the entries from 1 to kz_mirror_applied(), without a gap.
+ * 2. The mirror stops at the first divergence. It continues to answer queries as of the last entry
+ *    on which it agreed with the nodes.
+ * 3. The mirror never mixes two ledgers. If the nodes do not have its last entry, it keeps its
+ *    data, accepts no new entries, and retries until the nodes have that entry.
  *
- * Threads: it lives on the loop of its caller, and all calls are made in that loop's thread. Disk
- * and hashing are on threads of the loop's pool. The state changes only in callbacks of the loop,
- * so what is read in one callback belongs together.
+ * The mirror runs on its caller's libuv loop, and all functions must be called on that loop's
+ * thread. Disk access and hashing use libuv's thread pool. The state changes only in the mirror's
+ * own loop callbacks, so everything that is read within one callback is consistent.
  *
- * Writing to a lost connection may raise SIGPIPE: a program ignores it. */
+ * Writing to a lost connection may raise SIGPIPE, so the program must ignore that signal.
+ */
 #ifndef KZ_MIRROR_MIRROR_H
 #define KZ_MIRROR_MIRROR_H
 
@@ -28,132 +30,149 @@
 struct uv_loop_s;
 struct kz_mirror;
 
-/* An entry that was just applied. All pointers are valid during the callback. */
+/* An entry that was just applied. Its pointers are valid only during the callback. */
 struct kz_mirror_entry {
     uint64_t index;
     uint64_t term;
-    const struct kz_entry *entry; /* `record` is set */
+    const struct kz_entry *entry; /* The decoded entry, with its `record` member set. */
     enum kz_result result;
-    const struct kz_step *steps; /* what it did to the queues */
+    const struct kz_step *steps; /* The changes that the entry made to the queues. */
     uint32_t step_count;
 };
 
-/* Texts are copied. */
+/* The options for kz_mirror_open(), which copies the strings. */
 struct kz_mirror_options {
-    const char *data; /* the directory of its ledger, made if there is none */
-    /* How to reach the nodes, as in struct kezek_options: a cluster file or endpoints, and the key
-     * of an auditor or a portal. */
+    const char *data; /* The mirror's data directory. It is created if it does not exist. */
+    /* The connection settings, as in struct kezek_options: a cluster file or a list of endpoints,
+     * and the key of an actor with the role `auditor` or `portal`. */
     const char *cluster_file;
     const char *endpoints;
     const char *key_file;
-    /* Save an image of the state after so many entries, for past states and the next start. 0:
-     * 500,000. */
+    /* The number of entries between two state images, or 0 for the default of 500,000. The images
+     * speed up point-in-time queries and the next start. */
     uint64_t image_every;
-    /* Called with CONTEXT for each entry that came from a node, in order, once it is applied. After
-     * a restart the last ones may come again. Not called for what the directory had already. NULL:
-     * nobody wants to know. */
+    /* Called with CONTEXT for each entry from a node, in order, after it is applied. It is not
+     * called for the entries that were already stored in the directory. After a restart, the last
+     * entries may be delivered again. May be NULL. */
     void (*on_entry)(void *context, const struct kz_mirror_entry *entry);
-    /* Called with CONTEXT and a sentence for a log. NULL: nobody wants to know. */
+    /* Called with CONTEXT for each message that should be logged. May be NULL. */
     void (*on_event)(void *context, enum kz_logger_level level, const char *text);
     void *context;
 };
 
-/* Opens a follower on LOOP. It first applies what its directory has, in pieces of a few
- * milliseconds, and then asks the nodes for more. A stopped node's directory is refused; a snapshot
- * is a good beginning. Errors: KZ_LOCKED, KZ_EXISTS (the directory is a node's), KZ_USAGE (what the
- * options say of the nodes), KZ_CORRUPT, KZ_NEWER, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
+/* Opens a mirror on LOOP. The mirror first replays the entries in its directory, in chunks that
+ * take a few milliseconds each, and then requests newer ones from the nodes. The directory may
+ * start as a snapshot, but must not be a node's, even if that node is stopped.
+ *
+ * Errors:
+ * - KZ_LOCKED if another process uses the directory.
+ * - KZ_EXISTS if the directory belongs to a node.
+ * - KZ_USAGE if the connection settings are invalid.
+ * - KZ_CORRUPT, KZ_NEWER, KZ_IO, KZ_NO_SPACE or KZ_NO_MEMORY if the ledger cannot be opened.
+ */
 enum kz_status kz_mirror_open(struct uv_loop_s *loop, const struct kz_mirror_options *options,
-                              struct kz_mirror **out_follower, struct kz_error *error);
+                              struct kz_mirror **out_mirror, struct kz_error *error);
 
-/* Stores what is not stored yet, and ends the follower, which may not be used any more. CLOSED (may
- * be NULL) is called when all is done. Allowed in the follower's callbacks, too. */
-void kz_mirror_close(struct kz_mirror *follower, void (*closed)(void *data), void *data);
+/* Stores the remaining entries and closes MIRROR, which must not be used afterwards. CLOSED, which
+ * may be NULL, is called when that is complete. The mirror's own callbacks may call this
+ * function. */
+void kz_mirror_close(struct kz_mirror *mirror, void (*closed)(void *data), void *data);
 
-/* Returns: the state after the last entry that the follower has. Valid until the follower's next
- * turn of the loop. */
-const struct kz_machine *kz_mirror_machine(const struct kz_mirror *follower);
+/* Returns the state after the last applied entry. The pointer is valid until control returns to the
+ * event loop. */
+const struct kz_machine *kz_mirror_machine(const struct kz_mirror *mirror);
 
-/* Returns: the index of that entry; 0 at the very beginning. */
-uint64_t kz_mirror_applied(const struct kz_mirror *follower);
+/* Returns the index of the last applied entry, or 0 if there is none. */
+uint64_t kz_mirror_applied(const struct kz_mirror *mirror);
 
-/* Returns: whether the follower had all that its node had, a moment ago. */
-bool kz_mirror_is_current(const struct kz_mirror *follower);
+/* Returns true if the mirror has caught up with its node and is still connected. */
+bool kz_mirror_is_current(const struct kz_mirror *mirror);
 
-/* Counts a failed read, write or sync in the follower's directory that does not stop it, and logs a
- * warning, at most once a second. The follower does this for state images, the trail and the
- * high-water mark; a caller does it for its own reads of kz_mirror_log(). */
-void kz_mirror_note_disk_error(struct kz_mirror *follower, const struct kz_error *error);
-uint64_t kz_mirror_disk_error_count(const struct kz_mirror *follower);
+/* Counts a failed read, write or sync in the mirror's directory that does not stop the mirror, and
+ * logs a warning at most once a second. The mirror calls this for state images, the queue change
+ * index and the high-water mark. Callers use it for their own reads of kz_mirror_log(). */
+void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error);
+uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
 
-/* Returns: KZ_OK while it follows. Else why it does not go on, with a sentence in OUT_TEXT (may be
- * NULL): KZ_MISMATCH (a difference), KZ_NEWER (rules or records that this program does not know),
- * KZ_CORRUPT (its own ledger is damaged), KZ_IO (its disk). */
-enum kz_status kz_mirror_stopped(const struct kz_mirror *follower, const char **out_text);
+/* Returns KZ_OK while the mirror is running. Otherwise, it returns the reason why the mirror
+ * stopped, with a message in OUT_TEXT unless that is NULL:
+ * - KZ_MISMATCH if it detected a divergence.
+ * - KZ_NEWER if it received rules or records that this program does not support.
+ * - KZ_CORRUPT if its own ledger is corrupted.
+ * - KZ_IO if its disk failed. */
+enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **out_text);
 
-/* Returns: KZ_OK unless the nodes do not have the last entry that is here: they were put back from
- * a backup, say. Then its state is not theirs, and nobody should be told of it. OUT_TEXT (may be
- * NULL) says what to do. KZ_NOT_FOUND: their ledger ends before it; KZ_MISMATCH: they have another
- * one there, and both versions were kept. */
-enum kz_status kz_mirror_apart(const struct kz_mirror *follower, const char **out_text);
+/* Returns KZ_OK unless the nodes lack the mirror's last entry, for example because they were
+ * restored from a backup. The mirror's state then differs from the cluster's, and must not be shown
+ * to users. OUT_TEXT, which may be NULL, receives recovery instructions. The other results are:
+ * - KZ_NOT_FOUND if the nodes' ledger ends before that entry.
+ * - KZ_MISMATCH if the nodes have a different entry at that index. Both versions were saved. */
+enum kz_status kz_mirror_apart(const struct kz_mirror *mirror, const char **out_text);
 
-/* Calls CALLBACK once, as soon as entry INDEX is applied; at once if it is already. So whoever
- * wrote an entry can read its effects. */
-void kz_mirror_wait(struct kz_mirror *follower, uint64_t index, void (*callback)(void *data),
+/* Calls CALLBACK once, as soon as the entry INDEX is applied, or immediately if it already is. This
+ * lets a client read its own writes. */
+void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(void *data),
                     void *data);
 
-/* Forgets all waits with DATA. */
-void kz_mirror_cancel(struct kz_mirror *follower, const void *data);
+/* Cancels all waits that were registered with DATA. */
+void kz_mirror_cancel(struct kz_mirror *mirror, const void *data);
 
-/* Tells what happened to APPLICATION, and what moved its position, up to now. Costs O(what happened
- * in its queue): some milliseconds for a hundred thousand steps. Returns: false if there is no such
- * application. */
-bool kz_mirror_explain(const struct kz_mirror *follower, uint64_t application, kz_story_visit visit,
+/* Calls VISIT for each change to APPLICATION and each move of its position, up to the last applied
+ * entry. Returns false if there is no such application. The cost is O(steps of its queue), a few
+ * milliseconds for 100,000 steps. */
+bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_story_visit visit,
                        void *context);
 
-/* Gives all that happened in QUEUE, in order, at OUT_STEPS, valid until the next call. For graphs
- * and forecasts. O(steps). Returns: false if nothing ever did. */
-bool kz_mirror_steps(struct kz_mirror *follower, struct kz_queue_id queue,
+/* Stores all steps of QUEUE, in order, in OUT_STEPS, for charts and forecasts. They are valid until
+ * the next call. Returns false if the queue has no steps. The cost is O(steps). */
+bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
                      const struct kz_step **out_steps, uint32_t *out_count);
 
-/* MACHINE is valid during the call; NULL if ERROR, whose status is then not KZ_OK, says why. */
+/* The callback that receives an earlier state. MACHINE is valid only during the call. After a
+ * failure, MACHINE is NULL and ERROR gives the reason. */
 typedef void (*kz_follower_recalled)(void *data, const struct kz_machine *machine,
                                      const struct kz_error *error);
 
-/* Works out the state after the entry AT, at most kz_mirror_stored(), on a thread, and then calls
- * CALLBACK, which may be after kz_mirror_close(). Some tenths of a second.
- * client/replay/history/time_search.h finds AT by a time, and client/replay/history/state_query.h
- * asks the state as libkezek asks nodes. Errors: those of kz_history_state_open(). */
-void kz_mirror_recall(struct kz_mirror *follower, uint64_t at, kz_follower_recalled callback,
+/* Rebuilds the state after the entry AT on the thread pool, and then calls CALLBACK, possibly after
+ * kz_mirror_close() was called. AT must not exceed kz_mirror_stored(). This takes a few tenths of a
+ * second. Use client/replay/history/time_search.h to find AT for a given time, and
+ * client/replay/history/state_query.h to run queries on the state.
+ * Errors: CALLBACK receives those of kz_history_state_open(). */
+void kz_mirror_recall(struct kz_mirror *mirror, uint64_t at, kz_follower_recalled callback,
                       void *data);
 
-/* Returns: the last checkpoint that came and was right; `entry` 0: none yet. Valid until the next
- * turn of the loop. */
-const struct kz_vouched *kz_mirror_checkpoint(const struct kz_mirror *follower);
+/* Returns the last verified checkpoint. Its `entry` is 0 if there is none yet. The pointer is valid
+ * until control returns to the event loop. */
+const struct kz_vouched *kz_mirror_checkpoint(const struct kz_mirror *mirror);
 
-/* Returns: the last one that has positions, in the same way. */
-const struct kz_vouched *kz_mirror_placed(const struct kz_mirror *follower);
+/* Like kz_mirror_checkpoint(), but returns the last verified checkpoint that includes positions. */
+const struct kz_vouched *kz_mirror_placed(const struct kz_mirror *mirror);
 
-/* Proves the entry INDEX by that checkpoint. Some 20 µs. Errors: KZ_NOT_FOUND (it came after the
- * checkpoint, or there is none), KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
-enum kz_status kz_mirror_prove_entry(struct kz_mirror *follower, uint64_t index,
+/* Writes a proof that the last verified checkpoint includes the entry INDEX. This takes about 20
+ * µs.
+ * Errors: KZ_NOT_FOUND if no checkpoint covers the entry yet, and KZ_CORRUPT, KZ_IO or KZ_NO_MEMORY
+ * if the ledger cannot be read. */
+enum kz_status kz_mirror_prove_entry(struct kz_mirror *mirror, uint64_t index,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error);
 
-/* Proves where APPLICATION stood at the last checkpoint with positions: the first one after each
- * evening and morning. Errors: KZ_NOT_FOUND (it did not wait then, or none came yet). */
-enum kz_status kz_mirror_prove_position(const struct kz_mirror *follower, uint64_t application,
+/* Writes a proof of the position of APPLICATION at the last checkpoint that includes positions.
+ * Such a checkpoint follows each evening's publication and each morning.
+ * Errors: KZ_NOT_FOUND if the application was not waiting then, or if there is no such checkpoint
+ * yet. */
+enum kz_status kz_mirror_prove_position(const struct kz_mirror *mirror, uint64_t application,
                                         char out_text[static KZ_PROOF_TEXT_SIZE],
                                         struct kz_error *error);
 
-/* Returns: the tiles of its ledger's Merkle tree, for this thread. Leaves that are not stored yet
- * can not be read. */
-struct kz_tiles *kz_mirror_tiles(const struct kz_mirror *follower);
+/* Returns the tiles of the ledger's Merkle tree, for use on the loop thread only. The leaves of
+ * entries that are not stored yet cannot be read. */
+struct kz_tiles *kz_mirror_tiles(const struct kz_mirror *mirror);
 
-/* Returns: its ledger, to read from (any thread). It may be some entries behind the state: those
- * that are not stored yet. */
-struct kz_log *kz_mirror_log(const struct kz_mirror *follower);
+/* Returns the mirror's ledger, which any thread may read. It may lag behind the state by the
+ * entries that are not stored yet. */
+struct kz_log *kz_mirror_log(const struct kz_mirror *mirror);
 
-/* Returns: the last entry that its ledger has on disk. */
-uint64_t kz_mirror_stored(const struct kz_mirror *follower);
+/* Returns the index of the last entry that the mirror has stored on disk. */
+uint64_t kz_mirror_stored(const struct kz_mirror *mirror);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A follower's insides, for its own files: mirror.c runs it, queries.c answers. */
+/* The internal state of a mirror. mirror.c maintains it, and queries.c reads it. */
 #ifndef KZ_MIRROR_MIRROR_INTERNAL_H
 #define KZ_MIRROR_MIRROR_INTERNAL_H
 
@@ -15,7 +15,7 @@
 
 struct kz_mirror {
     struct kz_mirror_options options;
-    char *texts[4]; /* that the options point to */
+    char *texts[4]; /* The copies of the strings that `options` points to. */
     uv_timer_t timer;
     struct kz_mirror_directory home;
     struct kz_replica replica;
@@ -24,18 +24,23 @@ struct kz_mirror {
     struct kz_mirror_writer keeper;
     struct kz_prover prover;
     struct kz_state_saver saver;
-    uint32_t recalls;                 /* under way */
-    void (*on_ended)(void *follower); /* called after each: closing waits for them */
-    bool is_paused;                   /* too much is not stored, or there is no room for more */
-    bool is_full;                     /* there was no room, and that was told */
-    struct kz_error stopped;          /* KZ_OK: it follows */
-    struct kz_error apart;            /* KZ_OK: as far as it knows, the nodes have what it has */
+    uint32_t recalls; /* The number of earlier states that are being rebuilt. */
+    /* Called after an earlier state was rebuilt, so that a pending close can continue. */
+    void (*on_ended)(void *mirror);
+    /* True while receiving is paused, because too many entries are unstored or the disk is full. */
+    bool is_paused;
+    /* True if a lack of space was logged and has not been resolved yet. */
+    bool is_full;
+    /* The reason why the mirror stopped, or KZ_OK while it runs. */
+    struct kz_error stopped;
+    /* KZ_OK unless the nodes are known to lack the mirror's last entry. */
+    struct kz_error apart;
     uint64_t disk_error_count;
     uint64_t disk_error_quiet_until_ms;
     struct kz_index_waits waits;
     bool is_closing;
-    struct kz_steps steps; /* of the queue that was asked about last */
-    uint32_t handles;      /* that are still open */
+    struct kz_steps steps; /* The result of the last call of kz_mirror_steps(). */
+    uint32_t handles;      /* The number of libuv handles that are still closing. */
     void (*closed)(void *data);
     void *data_of_closed;
 };

@@ -1,29 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and verifies the Merkle tree of a checkpoint's positions in a libuv work request. */
 #include "client/replay/mirror/position_prover.h"
 
 #include "statemachine/base/assert.h"
 
 #include <string.h>
 
-/* Works out the positions that the checkpoint should have had. */
-static void correct(struct kz_prover *prover)
+/* Computes the positions that the checkpoint should have had. */
+static void compute_expected(struct kz_prover *prover)
 {
     const struct kz_waiting_copy *waiting = &prover->waiting;
     prover->own = prover->checkpoint;
-    prover->own.count = 0; /* nobody signed it */
+    prover->own.count = 0; /* The corrected checkpoint has no signatures. */
     prover->own.queues = waiting->count;
     memset(prover->own.positions, 0, sizeof prover->own.positions);
     if (waiting->count > 0)
         kz_positions_root(waiting->queues, waiting->count, prover->own.positions);
 }
 
-static void make(uv_work_t *work)
+static void build_positions(uv_work_t *work)
 {
     struct kz_prover *prover = work->data;
     prover->error = (struct kz_error){.status = KZ_OK};
     (void)kz_proved_positions_create(prover->cluster, &prover->checkpoint, &prover->waiting,
                                      &kz_allocator_system, &prover->made, &prover->error);
-    if (prover->error.status == KZ_MISMATCH) correct(prover);
+    if (prover->error.status == KZ_MISMATCH) compute_expected(prover);
 }
 
 static void on_made(uv_work_t *work, int status)
@@ -52,7 +53,7 @@ void kz_prover_take(struct kz_prover *prover, const struct kz_vouched *vouched,
     prover->waiting = *waiting;
     *waiting = (struct kz_waiting_copy){0};
     prover->work.data = prover;
-    int queued = uv_queue_work(prover->loop, &prover->work, make, on_made);
+    int queued = uv_queue_work(prover->loop, &prover->work, build_positions, on_made);
     KZ_ASSERT(queued == 0);
 }
 

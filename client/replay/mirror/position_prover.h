@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the positions that the last checkpoint with positions commits to, to prove them at once.
- * They are hashed, and compared with the checkpoint, on a thread of the loop's pool. */
+/* Keeps the positions that the last checkpoint with positions commits to, so that a proof needs no
+ * replay. They are hashed and compared with the checkpoint on libuv's thread pool. */
 #ifndef KZ_MIRROR_POSITION_PROVER_H
 #define KZ_MIRROR_POSITION_PROVER_H
 
@@ -12,28 +12,31 @@
 struct kz_prover {
     uv_loop_t *loop;
     uv_work_t work;
-    struct kz_proved_positions *positions; /* NULL: none yet */
-    uint64_t entry;                        /* that has their checkpoint */
+    /* The verified positions, or NULL if there are none yet. */
+    struct kz_proved_positions *positions;
+    uint64_t entry; /* The index of their checkpoint entry. */
     bool is_busy;
-    /* The thread's, while is_busy. */
+    /* The pool thread owns the following members, up to `error`, while `is_busy` is set. */
     uint64_t entry_made;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_waiting_copy waiting;
     struct kz_proved_positions *made;
-    struct kz_checkpoint_fields own; /* after a mismatch: what the checkpoint should have been */
+    /* After a mismatch, the values that the checkpoint should have had. */
+    struct kz_checkpoint_fields own;
     struct kz_error error;
-    /* Called in the loop after each, with KZ_OK, or with KZ_MISMATCH: the nodes signed others. */
+    /* Called on the loop after each verification. The status is KZ_MISMATCH if the nodes signed
+     * different positions. */
     void (*on_made)(void *data, const struct kz_error *error);
     void *data;
 };
 
-/* Takes over WAITING, who waited where at the checkpoint of VOUCHED. Does nothing while it is busy
- * with the one before. */
+/* Starts to verify WAITING, the waiting applications at the checkpoint VOUCHED, and takes ownership
+ * of it. Does nothing while the previous verification is in progress. */
 void kz_prover_take(struct kz_prover *prover, const struct kz_vouched *vouched,
                     struct kz_waiting_copy *waiting);
 
-/* Frees what it holds; it is not busy. */
+/* Frees the prover's memory. No verification may be in progress. */
 void kz_prover_finish(struct kz_prover *prover);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Watches the cluster's entries through libkezek, checks their terms, and converts them to
+ * batches. */
 #include "client/replay/mirror/receiver.h"
 
 #include "statemachine/base/assert.h"
@@ -7,20 +9,21 @@
 #include <stdio.h>
 #include <string.h>
 
-#define AGAIN_MS 10000 /* what is wrong with keys or files is not mended in a moment */
+#define RETRY_MS 10000 /* The retry interval. Errors in keys or files take a while to fix. */
 
 static void connect_later(struct kz_receiver *receiver);
 
 /* ---- Entries ---- */
 
-static uint8_t result_of(const char *word)
+static uint8_t result_of(const char *name)
 {
     uint8_t result = KZ_RESULT_NONE;
-    (void)kz_enum_name_find(&kz_result_words, word, strlen(word), &result);
+    (void)kz_enum_name_find(&kz_result_words, name, strlen(name), &result);
     return result;
 }
 
-/* Returns: the node's ENTRY beside what stands in its place here, if anything does. */
+/* Returns a report that pairs the node's ENTRY with the mirror's entry at the same index, if it has
+ * one. */
 static struct kz_divergence_report compare(const struct kz_receiver *receiver,
                                            const struct kezek_entry *entry, const char *text)
 {
@@ -41,7 +44,7 @@ static struct kz_divergence_report compare(const struct kz_receiver *receiver,
     return difference;
 }
 
-/* ENTRY can not stand behind the last one that is here. */
+/* Stops receiving and reports a divergence, because ENTRY has a lower term than its predecessor. */
 static void refuse(struct kz_receiver *receiver, const struct kezek_entry *entry)
 {
     char text[200];
@@ -70,20 +73,21 @@ static void take(struct kz_receiver *receiver, const struct kezek_entry *entries
     }
     struct kz_batch *batch = kz_batch_create(entries[0].index, count, size);
     for (uint32_t i = 0; i < count; i++) {
-        uint8_t *room = kz_batch_add(batch, entries[i].term, (uint32_t)entries[i].size);
-        memcpy(room, entries[i].record, entries[i].size);
+        uint8_t *record = kz_batch_add(batch, entries[i].term, (uint32_t)entries[i].size);
+        memcpy(record, entries[i].record, entries[i].size);
     }
     kz_receiver_note(receiver, batch);
     receiver->on_batch(receiver->data, batch, results);
 }
 
-/* The watch has ended. It is tried again later, as somebody may have put things right. */
+/* Reports why the watch has ended, and schedules a retry, because an operator may fix the cause. */
 static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *end)
 {
     if (end->code != KEZEK_OTHER_LEDGER) {
-        receiver->on_event(receiver->data, KZ_LEVEL_WARNING,
-                           "the cluster does not let this key watch its entries: it needs an actor "
-                           "with the role auditor or portal");
+        receiver->on_event(
+            receiver->data, KZ_LEVEL_WARNING,
+            "this key is not authorized to watch the cluster's entries: it needs an actor "
+            "with the role auditor or portal");
     } else if (end->other == NULL) {
         receiver->on_apart(receiver->data, end->ledger_end, NULL);
     } else {
@@ -97,10 +101,10 @@ static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *e
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
     struct kz_receiver *receiver = data;
-    if (receiver->handle == NULL) return; /* stopped, and its last frame is still read */
+    if (receiver->handle == NULL) return; /* The receiver stopped in the middle of a frame. */
     if (entries == NULL) {
         on_end(receiver, kezek_client_watch_end(kezek_uv_client(receiver->handle)));
-    } else if (count == 0) { /* later ones come as soon as they are applied */
+    } else if (count == 0) { /* The mirror has caught up with the node. */
         receiver->is_current = true;
         receiver->on_current(receiver->data);
     } else {
@@ -154,7 +158,7 @@ static void on_timer(uv_timer_t *timer)
 
 static void connect_later(struct kz_receiver *receiver)
 {
-    (void)uv_timer_start(&receiver->timer, on_timer, AGAIN_MS, 0);
+    (void)uv_timer_start(&receiver->timer, on_timer, RETRY_MS, 0);
 }
 
 static struct kezek_options connection_options(const struct kz_mirror_options *options)
@@ -170,10 +174,10 @@ static struct kezek_options connection_options(const struct kz_mirror_options *o
 
 enum kz_status kz_receiver_check(const struct kz_mirror_options *options, struct kz_error *error)
 {
-    struct kezek_error trouble;
+    struct kezek_error failure;
     const struct kezek_options nodes = connection_options(options);
-    struct kezek_client *client = kezek_client_create(&nodes, &trouble);
-    if (client == NULL) return kz_error_set(error, KZ_USAGE, "%s", trouble.text);
+    struct kezek_client *client = kezek_client_create(&nodes, &failure);
+    if (client == NULL) return kz_error_set(error, KZ_USAGE, "%s", failure.text);
     kezek_client_destroy(client);
     return KZ_OK;
 }

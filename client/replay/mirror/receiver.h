@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Receives the entries that the nodes applied, in order, from any of them.
+/* Receives the applied entries, in order, from any node of the cluster.
  *
- * Invariant: a batch begins with the entry after the last one, which the nodes have too. Where they
- * do not have it, nothing is received. They are asked again until they do. */
+ * Invariant: each batch begins directly after the mirror's last entry, and the nodes have that
+ * entry too. If they do not, nothing is received, and the receiver retries until they do.
+ */
 #ifndef KZ_MIRROR_RECEIVER_H
 #define KZ_MIRROR_RECEIVER_H
 
@@ -13,45 +14,51 @@
 #include <uv.h>
 
 struct kz_receiver {
-    uv_timer_t timer; /* to connect again */
+    uv_timer_t timer; /* The timer for reconnecting. */
     struct kezek_options options;
-    struct kezek_uv *handle; /* NULL: it does not receive */
-    uint32_t closing;        /* handles that still close */
-    struct kz_batch *last;   /* ends with the last entry; NULL: there is none */
+    struct kezek_uv *handle; /* The libkezek connection, or NULL while the receiver is stopped. */
+    uint32_t closing;        /* The number of connections that are still closing. */
+    /* The batch that ends with the mirror's last entry, or NULL if there is no entry. */
+    struct kz_batch *last;
     bool is_current;
     bool is_finished;
-    char node[KEZEK_ADDRESS_SIZE]; /* that was named last */
-    /* BATCH is the callee's. */
+    /* The address of the connected node, or "" after a disconnect. */
+    char node[KEZEK_ADDRESS_SIZE];
+    /* Called for each received batch. The callback takes ownership of BATCH. */
     void (*on_batch)(void *data, struct kz_batch *batch, const uint8_t *results);
-    void (*on_current)(void *data); /* all that the node has is here */
-    /* The node's entries can not follow those that are here. */
+    void (*on_current)(void *data); /* Called when the mirror has caught up with the node. */
+    /* Called when the node sends an entry that cannot follow the mirror's entries. */
     void (*on_difference)(void *data, const struct kz_divergence_report *difference);
-    /* The nodes do not have the last entry that is here: their ledger ends at LEDGER_END, or, when
-     * DIFFERENCE is not NULL, they have another one there. */
+    /* Called when the nodes lack the mirror's last entry. If DIFFERENCE is NULL, their ledger ends
+     * at LEDGER_END. Otherwise, they have a different entry at that index. */
     void (*on_apart)(void *data, uint64_t ledger_end,
                      const struct kz_divergence_report *difference);
     void (*on_event)(void *data, enum kz_logger_level level, const char *text);
-    void (*on_closed)(void *data); /* after kz_receiver_finish() */
+    /* Called when the last connection has closed after kz_receiver_finish(). */
+    void (*on_closed)(void *data);
     void *data;
 };
 
-/* Checks the options about the nodes, and the files that they name. Errors: KZ_USAGE. */
+/* Validates the connection settings in OPTIONS, and the files that they name.
+ * Errors: KZ_USAGE if a setting or a file is invalid. */
 enum kz_status kz_receiver_check(const struct kz_mirror_options *options, struct kz_error *error);
 
-/* Sets up the timer, and the rest of OPTIONS. The callbacks of RECEIVER are set. */
+/* Initializes the timer and the connection settings of RECEIVER, whose callbacks must already be
+ * set. */
 void kz_receiver_init(struct kz_receiver *receiver, uv_loop_t *loop,
                       const struct kz_mirror_options *options);
 
-/* Notes that BATCH ends with the last entry that is here. */
+/* Records that BATCH ends with the mirror's last entry. */
 void kz_receiver_note(struct kz_receiver *receiver, struct kz_batch *batch);
 
-/* Begins to receive what comes after that. */
+/* Starts to receive the entries that follow the mirror's last entry. */
 void kz_receiver_start(struct kz_receiver *receiver);
 
-/* Receives nothing more until the next start. Allowed in callbacks, too. */
+/* Stops receiving until the next kz_receiver_start(). The receiver's callbacks may call this. */
 void kz_receiver_stop(struct kz_receiver *receiver);
 
-/* Returns: whether something still closes: then on_closed will be called. */
+/* Stops RECEIVER permanently. Returns true if a connection is still closing, in which case
+ * `on_closed` is called later. */
 bool kz_receiver_finish(struct kz_receiver *receiver);
 
 #endif

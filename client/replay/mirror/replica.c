@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Applies and verifies a mirror's entries, and maintains its Merkle tree and its queue change
+ * index. */
 #include "client/replay/mirror/replica.h"
 
 #include "statemachine/base/assert.h"
@@ -7,31 +9,31 @@
 #include <string.h>
 #include <sys/random.h>
 
-#define AHEAD      16    /* entries decoded before the first of them is applied */
-#define SEAL_EVERY 65536 /* entries whose steps a crash may cost */
+#define PREFETCH_COUNT 16    /* The number of entries that are decoded and prefetched together. */
+#define SEAL_EVERY     65536 /* Entries between two seals. A crash loses the unsealed steps. */
 
-static uint64_t draw_seed(void)
+static uint64_t generate_seed(void)
 {
     uint64_t seed = 0;
     ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
-    return size == (ssize_t)sizeof seed ? seed : 1; /* no harm: only an attacker would care */
+    return size == (ssize_t)sizeof seed ? seed : 1; /* Only hash flooding exploits a fixed seed. */
 }
 
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_change_index *trail, struct kz_error *warning)
+                     struct kz_change_index *changes, struct kz_error *warning)
 {
     struct kz_history_image image;
     struct kz_error error;
     enum kz_status status = KZ_OK;
-    *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = trail};
-    uint64_t end = kz_log_last_index(log) < trail->end ? kz_log_last_index(log) : trail->end;
+    *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = changes};
+    uint64_t end = kz_log_last_index(log) < changes->end ? kz_log_last_index(log) : changes->end;
     if (kz_history_image_open(data, log, end, replica->state.arena, &image, warning)) {
         replica->seed = image.seed;
         replica->state.machine = image.machine;
         replica->examiner = image.examiner;
         replica->tiles = image.tiles;
     } else {
-        replica->seed = draw_seed();
+        replica->seed = generate_seed();
         replica->state.machine = kz_machine_create(&replica->state.arena->allocator, replica->seed);
         replica->examiner = kz_checkpoint_verifier_create(NULL);
         status = kz_tlog_tiles(log, 0, &replica->tiles, &error);
@@ -49,25 +51,24 @@ void kz_replica_finish(struct kz_replica *replica)
     *replica = (struct kz_replica){0};
 }
 
-static enum kz_status decode(const struct kz_batch *batch, uint32_t place,
+static enum kz_status decode(const struct kz_batch *batch, uint32_t offset,
                              struct kz_entry *out_entry, struct kz_error *error)
 {
     uint32_t size = 0;
-    const uint8_t *record = kz_batch_record(batch, place, &size);
+    const uint8_t *record = kz_batch_record(batch, offset, &size);
     enum kz_status status = kz_record_decode(record, size, out_entry);
     if (status == KZ_OK) return KZ_OK;
 
-    uint64_t index = batch->first_index + place;
+    uint64_t index = batch->first_index + offset;
     if (status == KZ_NEWER) {
-        return kz_error_set(error, status,
-                            "entry %" PRIu64 " is of a later format than this program knows: use a "
-                            "later version of it",
-                            index);
+        return kz_error_set(
+            error, status,
+            "entry %" PRIu64 " has a newer format than this program supports: upgrade it", index);
     }
     return kz_error_set(error, KZ_MISMATCH, "entry %" PRIu64 " is not a record", index);
 }
 
-/* Applies ENTRY of INDEX, and compares its result. */
+/* Applies ENTRY at INDEX, and compares the outcome with the node's RESULT. */
 static enum kz_status apply(struct kz_replica *replica, uint64_t index,
                             const struct kz_entry *entry, uint8_t result, struct kz_error *error)
 {
@@ -75,19 +76,20 @@ static enum kz_status apply(struct kz_replica *replica, uint64_t index,
     enum kz_status status = kz_machine_apply(replica->state.machine, index, entry, &outcome);
     if (status == KZ_NEWER) {
         return kz_error_set(error, KZ_NEWER,
-                            "entry %" PRIu64 " begins rules %" PRIu32
-                            ", and this program knows rules %" PRIu32 ": use a later version of it",
+                            "entry %" PRIu64 " activates version %" PRIu32
+                            " of the rules, but this program supports only version %" PRIu32
+                            ": upgrade it",
                             index, entry->version.rules, kz_rules_known());
     }
     if (status != KZ_OK) {
-        return kz_error_set(error, KZ_MISMATCH,
-                            "entry %" PRIu64 " can not follow the one before: its time is earlier",
-                            index);
+        return kz_error_set(
+            error, KZ_MISMATCH,
+            "entry %" PRIu64 " cannot follow the previous entry: its time is earlier", index);
     }
     replica->result = outcome.result;
     if (result == outcome.result) return KZ_OK;
     return kz_error_set(error, KZ_MISMATCH,
-                        "entry %" PRIu64 " came with the result %s, and the rules give %s", index,
+                        "entry %" PRIu64 " came with the result %s, but the rules give %s", index,
                         kz_enum_name(&kz_result_words, result),
                         kz_enum_name(&kz_result_words, outcome.result));
 }
@@ -101,9 +103,10 @@ static void copy_waiting(struct kz_replica *replica, uint64_t index)
     replica->waiting_at = index;
 }
 
-/* Adds the entry to the Merkle tree. LEAF may be NULL. Then compares, if it is a checkpoint. */
-static enum kz_status examine(struct kz_replica *replica, const struct kz_mirror_entry *applied,
-                              const uint8_t *leaf, struct kz_error *error)
+/* Adds the entry to the Merkle tree and passes it to the checkpoint verifier. LEAF is its leaf
+ * hash, or NULL to have it computed. */
+static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_entry *applied,
+                             const uint8_t *leaf, struct kz_error *error)
 {
     uint8_t hash[KZ_LEAF_HASH_SIZE];
     uint8_t root[KZ_LEAF_HASH_SIZE];
@@ -123,36 +126,38 @@ static enum kz_status examine(struct kz_replica *replica, const struct kz_mirror
     };
     enum kz_status status = kz_checkpoint_verifier_take(replica->examiner, &examined, error);
     if (status == KZ_CORRUPT)
-        status = error->status = KZ_MISMATCH; /* what is here is not damaged */
+        status = error->status = KZ_MISMATCH; /* The node's data is wrong, not the local copy. */
     if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
     return status;
 }
 
-/* Remembers and tells what the last entry did. */
-static enum kz_status note(struct kz_replica *replica, const struct kz_mirror_entry *applied,
-                           struct kz_error *error)
+/* Adds the steps of the entry that was just applied to the change index, and calls `on_entry`. */
+static enum kz_status record_steps(struct kz_replica *replica,
+                                   const struct kz_mirror_entry *applied, struct kz_error *error)
 {
-    struct kz_mirror_entry told = *applied;
+    struct kz_mirror_entry reported = *applied;
     bool is_new = applied->index > replica->trail->end;
     if (!is_new && replica->on_entry == NULL) return KZ_OK;
     if (!kz_steps_read(&replica->steps, replica->state.machine, applied->entry))
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for a morning's changes");
-    told.steps = replica->steps.items;
-    told.step_count = replica->steps.count;
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a morning's changes");
+    reported.steps = replica->steps.items;
+    reported.step_count = replica->steps.count;
     enum kz_status status = KZ_OK;
-    if (is_new) status = kz_change_index_add(replica->trail, told.steps, told.step_count, error);
-    if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &told);
+    if (is_new)
+        status = kz_change_index_add(replica->trail, reported.steps, reported.step_count, error);
+    if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &reported);
     return status;
 }
 
-/* Decodes up to AHEAD entries of BATCH, beginning with FROM. OUT_COUNT: how many were good. */
+/* Decodes up to PREFETCH_COUNT entries of BATCH, starting at the offset FROM. OUT_COUNT receives
+ * the number of entries that were decoded, even after an error. */
 static enum kz_status decode_ahead(const struct kz_batch *batch, uint32_t from,
-                                   struct kz_entry out_entries[static AHEAD], uint32_t *out_count,
-                                   struct kz_error *error)
+                                   struct kz_entry out_entries[static PREFETCH_COUNT],
+                                   uint32_t *out_count, struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
     *out_count = 0;
-    while (*out_count < AHEAD && from + *out_count < batch->count) {
+    while (*out_count < PREFETCH_COUNT && from + *out_count < batch->count) {
         status = decode(batch, from + *out_count, &out_entries[*out_count], error);
         if (status != KZ_OK) return status;
         (*out_count)++;
@@ -164,7 +169,7 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error)
 {
-    struct kz_entry entries[AHEAD];
+    struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status decoded = KZ_OK;
     enum kz_status status = KZ_OK;
     *out_taken = 0;
@@ -180,8 +185,8 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
                                                     .result = results[i]};
             status = apply(replica, applied.index, applied.entry, results[i], error);
             if (status == KZ_OK)
-                status = examine(replica, &applied, leaves == NULL ? NULL : leaves[i], error);
-            if (status == KZ_OK) status = note(replica, &applied, error);
+                status = verify(replica, &applied, leaves == NULL ? NULL : leaves[i], error);
+            if (status == KZ_OK) status = record_steps(replica, &applied, error);
             if (status != KZ_OK) return status;
             (*out_taken)++;
         }
@@ -192,7 +197,7 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
 
 struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
                                  const struct kz_version *sent,
-                                 uint8_t room[static KZ_RECORD_SIZE_MAX])
+                                 uint8_t buffer[static KZ_RECORD_SIZE_MAX])
 {
     struct kz_entry entry;
     struct kz_version own = {.term = sent->term, .result = replica->result};
@@ -205,8 +210,8 @@ struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t inde
         memcpy(entry.digest.state, values->state, KZ_ID_SIZE);
         memcpy(entry.digest.results, values->results, KZ_HASH_SIZE);
     }
-    own.size = (uint32_t)kz_record_encode(&entry, room, KZ_RECORD_SIZE_MAX);
-    own.record = own.size > 0 ? room : NULL;
+    own.size = (uint32_t)kz_record_encode(&entry, buffer, KZ_RECORD_SIZE_MAX);
+    own.record = own.size > 0 ? buffer : NULL;
     return own;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A state machine that applies entries as they come. It compares each result with the one that came
- * beside it, and each checkpoint with its own values. */
+/* The mirror's state machine. It applies entries as they arrive, compares each result with the one
+ * that the node reported, and compares each checkpoint with its own values. */
 #ifndef KZ_MIRROR_REPLICA_H
 #define KZ_MIRROR_REPLICA_H
 
@@ -15,46 +15,53 @@
 
 struct kz_replica {
     struct kz_history_state state;
-    uint64_t seed;         /* of its tables */
-    struct kz_steps steps; /* of the entry applied last */
-    enum kz_result result; /* the same */
+    uint64_t seed;         /* The seed of the state machine's hash tables. */
+    struct kz_steps steps; /* The queue changes of the last applied entry. */
+    enum kz_result result; /* The result of the last applied entry. */
     struct kz_change_index *trail;
-    struct kz_tiles *tiles; /* of the entries applied */
+    struct kz_tiles *tiles; /* The Merkle tree over the applied entries. */
     struct kz_checkpoint_verifier *examiner;
-    /* Who waits where after the last `barrier` whose checkpoint will have positions. Taken over by
-     * whoever proves them. */
-    bool copies_waiting; /* else there is none: a copy for each morning of years would cost more
-                            than all entries */
-    uint64_t waiting_at; /* 0: none */
+    /* True if `waiting` is maintained. It is false while the mirror catches up, because copying for
+     * every morning of several years would cost more than applying the entries. */
+    bool copies_waiting;
+    uint64_t waiting_at; /* The index at which `waiting` was copied, or 0 if there is no copy. */
+    /* A copy of the waiting applications as of the last `barrier` whose checkpoint will include
+     * positions. The prover takes ownership of it. */
     struct kz_waiting_copy waiting;
-    void (*on_entry)(void *data, const struct kz_mirror_entry *entry); /* NULL: nobody cares */
+    /* Called for each applied entry. May be NULL. */
+    void (*on_entry)(void *data, const struct kz_mirror_entry *entry);
     void *data;
 };
 
-/* Begins behind the newest image that DATA has beside its LOG, or before the first entry. TRAIL
- * gets the steps of the entries behind its end. Without memory it ends the process. An
- * image that cannot be read sets WARNING. */
+/* Initializes REPLICA from the newest usable state image of LOG in the directory DATA, or with an
+ * empty state if there is none. The replica appends the steps of new entries to CHANGES. An image
+ * that cannot be read is reported in WARNING. Aborts the process if memory runs out. */
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
-                     struct kz_change_index *trail, struct kz_error *warning);
+                     struct kz_change_index *changes, struct kz_error *warning);
 void kz_replica_finish(struct kz_replica *replica);
 
-/* Applies the entries of BATCH, which has the next ones, and compares with RESULTS, one for each.
- * LEAVES are their hashes; NULL: they are worked out.
- * OUT_TAKEN: how many were right, whatever is returned. Errors about the one after them:
- * KZ_MISMATCH (another result, a wrong checkpoint, or no entry that can follow), KZ_NEWER (records
- * or rules that this program does not know; the state is as before), KZ_NO_MEMORY, KZ_NO_SPACE (for
- * the trail). */
+/* Applies BATCH, which must hold the next entries, and compares each entry's result with RESULTS.
+ * LEAVES holds their Merkle leaf hashes, or is NULL to have them computed. OUT_TAKEN receives the
+ * number of entries that passed verification, even after an error.
+ *
+ * Errors, which concern the next entry after these:
+ * - KZ_MISMATCH if its result differs, if it is a wrong checkpoint, or if it is not a valid next
+ *   entry.
+ * - KZ_NEWER if this program does not support its format or its rules. It is not applied then.
+ * - KZ_NO_SPACE if the change index cannot grow.
+ * - KZ_NO_MEMORY if memory runs out.
+ */
 enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch *batch,
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error);
 
-/* Tells how the entry INDEX, which was SENT and refused, would be right here. ROOM gets its record.
- */
+/* Returns the replica's own version of the entry INDEX, for which the node's version SENT failed
+ * verification. The record is written to BUFFER. */
 struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
                                  const struct kz_version *sent,
-                                 uint8_t room[static KZ_RECORD_SIZE_MAX]);
+                                 uint8_t buffer[static KZ_RECORD_SIZE_MAX]);
 
-/* Gives what an image of the state after the last entry of BATCH, which was taken, is made of. */
+/* Returns the content for a state image. BATCH must end with the last applied entry. */
 struct kz_history_image kz_replica_image(const struct kz_replica *replica,
                                          const struct kz_batch *batch);
 

@@ -63,7 +63,7 @@ class PutBack(unittest.TestCase):
         town.wait_for(lambda: town.get("/readyz")[1] == b"ready\n")
 
         self.put("night", keep_as="day")
-        says = rb"the nodes' ledger ends at entry \d+, and this copy has entry \d+\. .*`kezek snapshot restore "
+        says = rb"the nodes' ledger ends at entry \d+, but this copy has entry \d+\. .*`kezek snapshot restore "
         town.wait_for(lambda: b"ledger ends" in town.get("/readyz")[1])
         self.assertRegex(town.get("/readyz")[1], says)
         while page.next()[0] != "again":

@@ -149,9 +149,9 @@ class Follow(City):
         disk.fill()
         for _ in range(20):
             self.apply()
-        self.follower.wait_for("No space left .*: make room")
+        self.follower.wait_for("No space left .*: free some space")
         disk.make_room()
-        self.follower.wait_for("there is room again")
+        self.follower.wait_for("space is available again")
         self.assertEqual(self.follower.end(), 0)
         last = self.last_index()
         self.assertEqual(self.follower.start("--to", str(last)).wait(), 0, self.follower.log())

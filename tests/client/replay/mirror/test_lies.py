@@ -80,7 +80,7 @@ class Lies(Case):
         node = self.node(*ENTRIES)
         node.change(4, 8, bytes([0]))
         follower = self.follow(node, 7)
-        self.assertIn("entry 4 came with the result ok, and the rules give duplicate", follower.log())
+        self.assertIn("entry 4 came with the result ok, but the rules give duplicate", follower.log())
         self.check_difference(follower, 4, '"result":"ok"', '"result":"duplicate"')
 
         node.change(4, 8, bytes([DUPLICATE]))
@@ -130,7 +130,7 @@ class Lies(Case):
         node = self.node(*ENTRIES, version)
         node.change(7, -4, struct.pack("<I", 99))
         follower = self.follow(node, 1)
-        self.assertRegex(follower.log(), "entry 7 begins rules 99, and this program knows rules [0-9]+: use a later version")
+        self.assertRegex(follower.log(), "entry 7 activates version 99 of the rules, but this program supports only version [0-9]+: upgrade")
         self.assertEqual(list(follower.data.glob("difference-*")), [])
         node.change(7, -4, struct.pack("<I", 1))
         self.follow(node, 0, "--to", "7")
