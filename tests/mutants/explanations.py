@@ -25,7 +25,7 @@ MUTANTS = [
      "write_ratio(old, move->old_first_priority, move->old_general);",
      "write_ratio(old, move->first_priority, move->general);"),
     ("trail-believed: what lies beside a copy is believed",
-     "memcmp(changes->rows, header, sizeof *header)", "memcmp(trail->rows, header, sizeof header->name)"),
+     "memcmp(changes->rows, header, sizeof *header)", "memcmp(changes->rows, header, sizeof header->name)"),
     ("trail-unchecked: a damaged trail is believed",
      "if (seal.checksum != kz_hash64(first, size, changes->checksum)) return false;", "(void)first, (void)size;"),
 ]
