@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R30: the `actor` entry, and who has which number and key. */
+/* The `actor` entry (R30a), and the lookup of actors by number or by key. */
 #include "statemachine/base/bytes.h"
 #include "statemachine/rules/internal.h"
 
@@ -11,7 +11,7 @@ struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot)
     return (struct kz_rank_key){(int64_t)kz_get_u64(actor->key_hash), actor->number, slot};
 }
 
-/* Whether some actor but number EXCEPT is an administrator of all territories. */
+/* Returns true if an actor whose number is not EXCEPT is an administrator of all territories. */
 static bool has_administrator(const struct kz_machine *machine, uint32_t except)
 {
     for (uint32_t slot = 0; slot < machine->actors.used; slot++) {
@@ -22,9 +22,9 @@ static bool has_administrator(const struct kz_machine *machine, uint32_t except)
     return false;
 }
 
-enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_case *it)
+enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_actor_fields *fields = &it->entry->actor_entry;
+    const struct kz_actor_fields *fields = &context->entry->actor_entry;
     bool needs_kindergarten = fields->role == KZ_ROLE_KINDERGARTEN;
     bool is_first = machine->actors.count == 0;
     bool is_for_all = fields->role == KZ_ADMINISTRATOR && fields->territory == 0;
@@ -36,9 +36,9 @@ enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_cas
     return KZ_RESULT_OK;
 }
 
-void kz_execute_actor(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_actor(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_actor_fields *fields = &it->entry->actor_entry;
+    const struct kz_actor_fields *fields = &context->entry->actor_entry;
     uint32_t slot = kz_actor_find(machine, fields->number);
     if (slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->actors);
@@ -57,12 +57,12 @@ bool kz_machine_has_actors(const struct kz_machine *machine)
     return machine->actors.count > 0;
 }
 
-bool kz_machine_actor_at(const struct kz_machine *machine, uint32_t place,
+bool kz_machine_actor_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_actor_fields *out_actor)
 {
-    if (place == 0 || place > machine->actors.used) return false;
+    if (ordinal == 0 || ordinal > machine->actors.used) return false;
 
-    *out_actor = kz_actor_at(machine, place - 1)->fields;
+    *out_actor = kz_actor_at(machine, ordinal - 1)->fields;
     return true;
 }
 

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An application's number is a ledger index. Its slot is the count of applications before it. A
- * bitmap of all indexes, with a count before each 64 of them, finds the slot in O(1). It takes 12
- * bytes for 64 entries:
+/* The mapping from application numbers to slots.
+ *
+ * An application's number is its ledger index, and its slot is the number of applications that
+ * precede it. A bitmap marks the indexes that are applications. Each 64-bit word of the bitmap is
+ * stored with the number of applications before that word, so a lookup takes O(1) time. The mapping
+ * uses 12 bytes per 64 entries.
  *
  *   indexes  0 … 63             64 … 127           128 …
  *   word     {bits, before 0}   {bits, before 17}  {bits, before 40} …
- *   slot     = before + the number of bits below the index's own
+ *   slot     = before + the number of set bits below the index's own bit
  */
 #include "statemachine/rules/internal.h"
 

@@ -1,23 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The states of an application, and what a family or a clerk writes about it but for claims: R14 to
- * R16a, R18a, R18b, R27, R38.
+/* The state transitions of applications, and the entries that create, change or withdraw an
+ * application (R14 to R16a, R18a, R18b, R27, R38). Claims and referrals are in claims.c.
  *
- *   state       stands in
- *   waiting     sets of its queue, and of the places that it wishes (preferences.c)
- *   called      its bulletin's grants
- *   referred    its territory's referrals
- *   paused      its territory's pauses
- *   the others  nothing
+ * An application's state determines which ranked sets contain it:
  *
- * Whoever changes what these sets are ordered by lifts the application out, and puts it back after.
- * The index by child holds all but the enrolled and the withdrawn. */
+ *   state         sets
+ *   waiting       the sets of its queue and of each place that it wishes (preferences.c)
+ *   called        the grants of its bulletin
+ *   referred      the referrals of its territory
+ *   paused        the pauses of its territory
+ *   other states  none
+ *
+ * Code that changes a field by which these sets are sorted must call kz_application_lift() before
+ * the change and kz_application_put() after it. The child index contains all applications that are
+ * neither enrolled nor withdrawn.
+ */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-#define CORRECTABLE (KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING) | KZ_IN(KZ_PAUSED)) /* R15a, R38 */
+/* The states in which an application can be corrected (R15a) or redated (R38). */
+#define CORRECTABLE_STATES (KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING) | KZ_IN(KZ_PAUSED))
 
-/* The states from which an application may come into each. */
+/* For each state, the set of states from which an application may enter it. */
 static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
     [KZ_WAITING] = KZ_IN_ANY & ~KZ_IN(KZ_WAITING),
     [KZ_CALLED] = KZ_IN(KZ_WAITING),
@@ -29,8 +34,9 @@ static const uint8_t entered_from[KZ_APPLICATION_STATE_END] = {
 };
 #define OWED_FROM (KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_REFERRED))
 
-/* Puts the application into the set that its state names, or takes it out. */
-static void stand(struct kz_machine *machine, uint32_t slot, bool enters)
+/* Inserts the application into the sets that belong to its state if ENTERS is true, and otherwise
+ * removes it from them. */
+static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
 
@@ -52,14 +58,14 @@ struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t 
 {
     struct kz_application *application = kz_application_at(machine, slot);
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
-    stand(machine, slot, false);
+    update_sets(machine, slot, false);
     kz_queue_unsettle(machine, application->queue);
     return application;
 }
 
 void kz_application_put(struct kz_machine *machine, uint32_t slot)
 {
-    stand(machine, slot, true);
+    update_sets(machine, slot, true);
 }
 
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to)
@@ -91,13 +97,13 @@ void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state
     KZ_ASSERT(state == KZ_ENROLLED || state == KZ_WITHDRAWN);
     const struct kz_application *application = kz_application_at(machine, slot);
     kz_application_move(machine, slot, (struct kz_transition){.state = state});
-    struct kz_plan plan = *kz_plan_of(machine, slot);
-    plan.count = 0;
-    kz_plan_set(machine, slot, plan);
+    struct kz_plan preferences = *kz_plan_of(machine, slot);
+    preferences.count = 0;
+    kz_plan_set(machine, slot, preferences);
     kz_index_remove(&machine->child_index, kz_id_hash(machine, application->child), slot);
 }
 
-/* R27. */
+/* Counts one more unused grant (R27). */
 void kz_application_count_unused(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_application *application = kz_application_at(machine, slot);
@@ -113,23 +119,25 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
     kz_application_enter(machine, slot, rests ? KZ_RESTING : KZ_WAITING);
 }
 
-/* R14. Returns: whether the child has a live application of that kind in that territory, other than
- * the one that the case names. If not, the case's search of children ended. */
-static bool is_duplicate(const struct kz_machine *machine, struct kz_case *it,
+/* Returns true if CHILD already has a live application of this KIND in TERRITORY, other than the
+ * application that the entry refers to (R14). If it returns false, CONTEXT holds the finished
+ * search of the child index, which can be used to insert the child. */
+static bool is_duplicate(const struct kz_machine *machine, struct kz_case *context,
                          const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {
-    it->children = kz_index_look(&machine->child_index, kz_id_hash(machine, child));
-    uint32_t slot = kz_index_next(&it->children);
-    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&it->children)) {
+    context->children = kz_index_look(&machine->child_index, kz_id_hash(machine, child));
+    uint32_t slot = kz_index_next(&context->children);
+    for (; slot != KZ_NO_SLOT; slot = kz_index_next(&context->children)) {
         const struct kz_application *other = kz_application_at(machine, slot);
-        if (slot == it->application || memcmp(other->child, child, KZ_ID_SIZE) != 0) continue;
+        if (slot == context->application || memcmp(other->child, child, KZ_ID_SIZE) != 0) continue;
         const struct kz_queue *queue = kz_queue_at(machine, other->queue);
         if (queue->territory == territory && queue->id.kind == kind) return true;
     }
     return false;
 }
 
-/* From version 4 on nobody applies in a year before the child's birth. */
+/* Returns true if APPLIED_AT is in a local year before BIRTH_YEAR. The rules forbid this from
+ * version 4 on, so in earlier versions the function always returns false. */
 static bool is_before_birth(const struct kz_machine *machine, uint32_t territory,
                             int64_t applied_at, uint16_t birth_year)
 {
@@ -138,139 +146,142 @@ static bool is_before_birth(const struct kz_machine *machine, uint32_t territory
            kz_local_date(applied_at, offset) < kz_date_from_civil(birth_year, 1, 1);
 }
 
-/* R14. */
-enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_case *it)
+/* An `application` entry adds a child to a queue (R14). */
+enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application_fields *fields = &it->entry->application;
+    const struct kz_application_fields *fields = &context->entry->application;
 
-    int64_t applied_at = fields->has_applied_at ? fields->applied_at : it->entry->time;
-    if (applied_at > it->entry->time) return KZ_RESULT_INVALID;
-    if (is_before_birth(machine, it->territory, applied_at, fields->birth_year))
+    int64_t applied_at = fields->has_applied_at ? fields->applied_at : context->entry->time;
+    if (applied_at > context->entry->time) return KZ_RESULT_INVALID;
+    if (is_before_birth(machine, context->territory, applied_at, fields->birth_year))
         return KZ_RESULT_INVALID;
-    if (is_duplicate(machine, it, fields->child, it->territory, fields->kind))
+    if (is_duplicate(machine, context, fields->child, context->territory, fields->kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_application(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_application(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_application_fields *fields = &it->entry->application;
+    const struct kz_application_fields *fields = &context->entry->application;
     uint32_t slot = kz_table_add(&machine->applications);
     struct kz_application *application = kz_application_at(machine, slot);
 
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
     memcpy(application->child, fields->child, KZ_ID_SIZE);
-    application->applied_at = fields->has_applied_at ? fields->applied_at : it->entry->time;
-    application->number = it->index;
-    application->queue = kz_queue_of(machine, it->territory, fields->birth_year, fields->kind);
+    application->applied_at = fields->has_applied_at ? fields->applied_at : context->entry->time;
+    application->number = context->index;
+    application->queue = kz_queue_of(machine, context->territory, fields->birth_year, fields->kind);
     application->category = fields->category;
     application->state = KZ_WAITING;
     memcpy(application->secret, fields->secret_hash, sizeof application->secret);
-    kz_number_set(machine, it->index);
-    kz_index_add_at(&machine->child_index, &it->children, slot);
+    kz_number_set(machine, context->index);
+    kz_index_add_at(&machine->child_index, &context->children, slot);
     kz_application_put(machine, slot);
 }
 
-/* R15. */
-void kz_execute_reclassify(struct kz_machine *machine, const struct kz_case *it)
+/* A `reclassify` entry changes an application's category and keeps its date (R15). */
+void kz_execute_reclassify(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_application_lift(machine, it->application)->category = it->entry->reclassify.category;
-    kz_application_put(machine, it->application);
+    kz_application_lift(machine, context->application)->category =
+        context->entry->reclassify.category;
+    kz_application_put(machine, context->application);
 }
 
-/* R15a. */
-enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_case *it)
+/* A `correct` entry changes an application's birth year or kind (R15a). */
+enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_correct_fields *fields = &it->entry->correct;
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_correct_fields *fields = &context->entry->correct;
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
     uint32_t territory = queue->territory;
 
     if (fields->birth_year != queue->id.birth_year &&
         is_before_birth(machine, territory, application->applied_at, fields->birth_year))
         return KZ_RESULT_INVALID;
-    if (!kz_is_in(application, CORRECTABLE)) return KZ_RESULT_WRONG_STATE;
-    if (is_duplicate(machine, it, application->child, territory, fields->kind))
+    if (!kz_is_in(application, CORRECTABLE_STATES)) return KZ_RESULT_WRONG_STATE;
+    if (is_duplicate(machine, context, application->child, territory, fields->kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_correct(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_correct(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_correct_fields *fields = &it->entry->correct;
-    struct kz_application *application = kz_application_lift(machine, it->application);
+    const struct kz_correct_fields *fields = &context->entry->correct;
+    struct kz_application *application = kz_application_lift(machine, context->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
     application->queue = kz_queue_of(machine, territory, fields->birth_year, fields->kind);
     application->flags &= (uint8_t)~KZ_FLAG_OWED;
-    kz_plan_move(machine, it->application);
-    kz_application_put(machine, it->application);
+    kz_plan_move(machine, context->application);
+    kz_application_put(machine, context->application);
 }
 
-/* R16. */
-void kz_execute_withdraw(struct kz_machine *machine, const struct kz_case *it)
+/* A `withdraw` entry ends an application, and returns the place of its referral if it has one
+ * (R16). */
+void kz_execute_withdraw(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
 
     if (application->state == KZ_REFERRED) kz_place_give_back(machine, application->held);
-    kz_application_end(machine, it->application, KZ_WITHDRAWN);
+    kz_application_end(machine, context->application, KZ_WITHDRAWN);
 }
 
-/* R16a. */
-enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_case *it)
+/* A `reinstate` entry restores an application that was enrolled or withdrawn by mistake (R16a). */
+enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
-    if (is_duplicate(machine, it, application->child, queue->territory, queue->id.kind))
+    if (is_duplicate(machine, context, application->child, queue->territory, queue->id.kind))
         return KZ_RESULT_DUPLICATE;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_reinstate(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_reinstate(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_index_add_at(&machine->child_index, &it->children, it->application);
-    kz_application_enter(machine, it->application, KZ_WAITING);
+    kz_index_add_at(&machine->child_index, &context->children, context->application);
+    kz_application_enter(machine, context->application, KZ_WAITING);
 }
 
-/* R18a. */
-void kz_execute_ready(struct kz_machine *machine, const struct kz_case *it)
+/* A `ready` entry ends an application's rest and resets its count of unused grants (R18a). */
+void kz_execute_ready(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_application_enter(machine, it->application, KZ_WAITING);
-    kz_application_at(machine, it->application)->unused = 0;
+    kz_application_enter(machine, context->application, KZ_WAITING);
+    kz_application_at(machine, context->application)->unused = 0;
 }
 
-/* R15b. */
-void kz_execute_secret(struct kz_machine *machine, const struct kz_case *it)
+/* A `secret` entry replaces the hash of an application's family code (R15b). */
+void kz_execute_secret(struct kz_machine *machine, const struct kz_case *context)
 {
-    struct kz_application *application = kz_application_at(machine, it->application);
-    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, it->application, &application->marks);
-    memcpy(application->secret, it->entry->secret.secret_hash, sizeof application->secret);
+    struct kz_application *application = kz_application_at(machine, context->application);
+    kz_digest_touch(machine, KZ_OBJECT_APPLICATION, context->application, &application->marks);
+    memcpy(application->secret, context->entry->secret.secret_hash, sizeof application->secret);
 }
 
-/* R38. */
-enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_case *it)
+/* A `redate` entry changes an application's date, and requires evidence (R38). */
+enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_redate_fields *fields = &it->entry->redate;
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_redate_fields *fields = &context->entry->redate;
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
     static const uint8_t none[KZ_ID_SIZE];
 
-    if (fields->applied_at > it->entry->time) return KZ_RESULT_INVALID;
+    if (fields->applied_at > context->entry->time) return KZ_RESULT_INVALID;
     if (memcmp(fields->evidence, none, sizeof none) == 0) return KZ_RESULT_INVALID;
     if (is_before_birth(machine, queue->territory, fields->applied_at, queue->id.birth_year))
         return KZ_RESULT_INVALID;
-    return kz_is_in(application, CORRECTABLE) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
+    return kz_is_in(application, CORRECTABLE_STATES) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_redate(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_redate(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_application_lift(machine, it->application)->applied_at = it->entry->redate.applied_at;
-    kz_application_put(machine, it->application);
+    kz_application_lift(machine, context->application)->applied_at =
+        context->entry->redate.applied_at;
+    kz_application_put(machine, context->application);
 }
 
-/* R18b. */
-void kz_execute_rest(struct kz_machine *machine, const struct kz_case *it)
+/* A `rest` entry suspends calls to an application until the family is ready (R18b). */
+void kz_execute_rest(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_application_enter(machine, it->application, KZ_RESTING);
+    kz_application_enter(machine, context->application, KZ_RESTING);
 }

@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R22, R25a and the life of a bulletin: published, in priority, ended.
+/* The life cycle of a bulletin, from its publication (R22) through its time in priority to its end
+ * (R23, R25a).
  *
- *   publish → KZ_PUBLISHED → morning → KZ_PRIORITY → its last day, or nobody waits → KZ_ENDED
+ *   KZ_PUBLISHED  from the `publish` entry until the next morning
+ *   KZ_PRIORITY   until its last day has passed, or it has neither grants nor calls due
+ *   KZ_ENDED      until the current entry has been applied
  *
- * A bulletin that ends leaves its queue and its places at once. Its slot is free at the end of the
- * entry, after the digest. */
+ * A bulletin that ends is removed from its queue and its places immediately. Its slot is freed only
+ * at the end of the entry, after the digest has been updated.
+ */
 #include "statemachine/rules/internal.h"
 
 static void touch(struct kz_machine *machine, uint32_t slot)
@@ -17,8 +21,9 @@ static uint32_t last_slot(const struct kz_machine *machine, const struct kz_rank
     return kz_slot_at(machine, set, set->count - 1);
 }
 
-/* Puts the bulletin among those of its queue and its territory, or takes it out. */
-static void stand(struct kz_machine *machine, uint32_t slot, bool enters)
+/* Inserts the bulletin into the bulletin sets of its queue and its territory if ENTERS is true, and
+ * otherwise removes it from them. */
+static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
     struct kz_queue *queue = kz_queue_at(machine, bulletin->queue);
@@ -29,21 +34,22 @@ static void stand(struct kz_machine *machine, uint32_t slot, bool enters)
 }
 
 static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
-                             const struct kz_case *it)
+                             const struct kz_case *context)
 {
     uint32_t slot = kz_table_add(&machine->bulletins);
     struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
 
     touch(machine, slot);
-    bulletin->index = it->index;
+    bulletin->index = context->index;
     bulletin->queue = queue_slot;
-    bulletin->published_at = it->entry->time;
+    bulletin->published_at = context->entry->time;
     bulletin->stage = KZ_PUBLISHED;
-    stand(machine, slot, true);
+    update_sets(machine, slot, true);
     return slot;
 }
 
-/* Where a share stands among those of its place and of its bulletin. */
+/* Returns the share's sort key, which is used in the share sets of both its place and its
+ * bulletin. */
 static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_share *share = kz_share_at(machine, slot);
@@ -51,7 +57,7 @@ static struct kz_rank_key share_key(const struct kz_machine *machine, uint32_t s
                                 slot};
 }
 
-/* The reported places become a share of the bulletin. */
+/* Moves the reported places of PLACE_SLOT into a new share of the bulletin. */
 static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32_t place_slot)
 {
     struct kz_bulletin *bulletin = kz_bulletin_at(machine, bulletin_slot);
@@ -70,15 +76,15 @@ static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32
     kz_ranked_insert(machine->ranks, &place->shares, share_key(machine, slot));
 }
 
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct kz_case *it)
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct kz_case *context)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
     if (place->reported == 0) return;
 
     const struct kz_ranked *bulletins = &kz_queue_at(machine, place->queue)->bulletins;
     uint32_t bulletin = bulletins->count == 0 ? KZ_NO_SLOT : last_slot(machine, bulletins);
-    if (bulletin == KZ_NO_SLOT || kz_bulletin_at(machine, bulletin)->index != it->index)
-        bulletin = bulletin_add(machine, place->queue, it);
+    if (bulletin == KZ_NO_SLOT || kz_bulletin_at(machine, bulletin)->index != context->index)
+        bulletin = bulletin_add(machine, place->queue, context);
     share_add(machine, bulletin, slot);
 }
 
@@ -130,7 +136,8 @@ void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_terr
     }
 }
 
-/* What is left of the share becomes open, and the place forgets it. */
+/* Turns the share's remaining free places into open places, and removes the share from its place
+ * record. */
 static void open_share(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_share *share = kz_share_at(machine, slot);
@@ -154,14 +161,15 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     }
     for (uint32_t rank = 0; rank < bulletin->shares.count; rank++)
         open_share(machine, kz_slot_at(machine, &bulletin->shares, rank));
-    stand(machine, slot, false);
+    update_sets(machine, slot, false);
     touch(machine, slot);
     bulletin->stage = KZ_ENDED;
     uint32_t *ended = kz_work_push(&machine->allocator, &machine->ended, sizeof(uint32_t));
     *ended = slot;
 }
 
-/* R25a. */
+/* Applies R25a to one queue: cancels the calls for which nobody can be called, and ends the
+ * bulletins in priority that have neither grants nor calls due. */
 static void settle_queue(struct kz_machine *machine, struct kz_queue *queue)
 {
     uint64_t calls_due = 0;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Local time and working days (R2, R3). There is no time zone data: a territory's offset is ledger
- * data. */
+/* Local time and working days (R2, R3). No time zone database is used, because the ledger stores
+ * each territory's UTC offset. */
 #include "statemachine/rules/internal.h"
 
-/* A ledger's time may be anything up to 2^63. Cut to this, it gives no date in range and does not
- * overflow. */
+/* An entry's time can be as large as 2^63 − 1. Times are capped at this value, which is far beyond
+ * the valid dates but small enough not to overflow. */
 #define TIME_MAX (INT64_C(1000000000) * KZ_MS_PER_DAY)
 
 int32_t kz_local_date(int64_t time, int32_t utc_offset_minutes)
@@ -19,7 +19,8 @@ int64_t kz_local_instant(int32_t date, int32_t minutes, int32_t utc_offset_minut
     return date * KZ_MS_PER_DAY + (minutes - utc_offset_minutes) * KZ_MS_PER_MINUTE;
 }
 
-/* R3. */
+/* A `calendar` entry for the date takes precedence. Otherwise Monday to Friday are working days
+ * (R3). */
 bool kz_calendar_is_working(const struct kz_machine *machine, int32_t date)
 {
     if (date >= KZ_DATE_MIN && date <= KZ_DATE_MAX) {
@@ -29,7 +30,7 @@ bool kz_calendar_is_working(const struct kz_machine *machine, int32_t date)
     return kz_date_weekday(date) < 5;
 }
 
-/* The loop ends: after KZ_DATE_MAX five days of each week are working days. */
+/* The loop always terminates, because every week after KZ_DATE_MAX has five working days. */
 int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, int32_t count)
 {
     KZ_ASSERT(count >= 1);

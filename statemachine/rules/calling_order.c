@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R7 and R25: who is called next, and who after that, before any of them is.
+/* The selection of the next applications to call in a queue (R7, R25), without changing the state.
  *
- * Without `by_wishes` the next one is the first of all who wait. By wishes it is the first of those
- * who want a place that is offered, or who have no wishes; open places go first. Nobody looks at
- * everybody for that: each place knows the first of those who want it, and the first without wishes
- * is where the sets `waiting` and `wishing` first differ.
+ * Without `by_wishes`, R7 selects among all waiting applications. With `by_wishes`, it selects
+ * among those that wish an offered place and those that have no wishes, and open places are granted
+ * before bulletins. This needs no scan of the queue. Each place record stores the first application
+ * that wishes it, and the first application without wishes is at the rank where the sets `waiting`
+ * and `wishing` first differ.
  *
- * A leader asks for several calls ahead, so they are played: each takes its application out of the
- * sets, and its place off a copy of what is offered. Two things end the play, because only the
- * applied entry tells what comes of them: a call of somebody who names a twin (R35), and by wishes
- * the last call of a bulletin (R25a). */
+ * The leader asks for several calls at once, so this file simulates the effect of each call on the
+ * next. A simulated call skips its application in the sets, and removes its place from a copy of
+ * the offered places. The simulation stops after two kinds of call, because their effects are known
+ * only once the entry has been applied: the call of an application that names a twin (R35) and,
+ * with `by_wishes`, the last call of a bulletin (R25a).
+ */
 #include "statemachine/rules/internal.h"
 
 #define BATCH 64
@@ -25,9 +28,10 @@ static struct kz_rank_key key_at(const struct kz_machine *machine, const struct 
     return rank < set->count ? kz_ranked_at(machine->ranks, set, rank) : kz_nobody;
 }
 
-/* ---- Offers: the places that somebody may choose ---- */
+/* ---- Offers: the places that an application may choose ---- */
 
-/* Returns: the open place at SLOT, or the bulletin's share. */
+/* Returns the offer for SLOT, which is a place record while open places are being granted, and
+ * otherwise a share of the current bulletin. */
 static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
 {
     if (turns->bulletin == KZ_NO_SLOT)
@@ -37,8 +41,9 @@ static struct kz_offer offer_of(const struct kz_turns *turns, uint32_t slot)
     return (struct kz_offer){share->free, share->place, .share = slot};
 }
 
-/* Notes what is offered, because the calls that are played change it. */
-static void note_offers(const struct kz_turns *turns)
+/* Copies the offers that have free places into the scratch space, where the simulated calls can
+ * modify them. */
+static void copy_offers(const struct kz_turns *turns)
 {
     const struct kz_machine *machine = turns->machine;
     const struct kz_ranked *offered = turns->bulletin == KZ_NO_SLOT
@@ -48,60 +53,62 @@ static void note_offers(const struct kz_turns *turns)
         kz_work_room(&machine->allocator, &machine->room->offers, sizeof *offers, offered->count);
     struct kz_rank_key keys[BATCH];
     uint32_t count = 0;
-    uint32_t noted = 0;
+    uint32_t copied = 0;
     for (uint32_t rank = 0; rank < offered->count; rank += count) {
         count = kz_ranked_read(machine->ranks, offered, rank, keys, BATCH);
         for (uint32_t i = 0; i < count; i++) {
-            offers[noted] = offer_of(turns, keys[i].slot);
-            noted += offers[noted].free > 0;
+            offers[copied] = offer_of(turns, keys[i].slot);
+            copied += offers[copied].free > 0;
         }
     }
-    machine->room->offers.count = noted;
+    machine->room->offers.count = copied;
 }
 
-/* Returns: for each offer, the first of SET that wants it and was not called yet. They stand side
- * by side, since each call looks at all of them. */
+/* Returns an array that holds, for each offer, the first application of SET that wishes it and has
+ * not been called yet. The keys are cached in one array because every call scans all of them. */
 static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_machine *machine = turns->machine;
     const struct kz_offer *offers = machine->room->offers.items;
     uint32_t count = machine->room->offers.count;
-    struct kz_work *work = &machine->room->firsts[set];
-    struct kz_rank_key *firsts = kz_work_room(&machine->allocator, work, sizeof *firsts, count);
-    for (uint32_t i = work->count; i < count; i++)
+    struct kz_work *vector = &machine->room->firsts[set];
+    struct kz_rank_key *firsts = kz_work_room(&machine->allocator, vector, sizeof *firsts, count);
+    for (uint32_t i = vector->count; i < count; i++)
         firsts[i] =
             offers[i].free > 0 ? kz_place_at(machine, offers[i].place)->first[set] : kz_nobody;
-    work->count = count;
+    vector->count = count;
     return firsts;
 }
 
-/* ---- Who is next ---- */
+/* ---- Finding the next application ---- */
 
-/* Returns: how many of the first RANK of SET, of whom there are more, have no wishes. */
-static uint32_t count_silent(const struct kz_machine *machine, const struct kz_queue *queue,
-                             unsigned set, uint32_t rank)
+/* Returns how many of the first RANK applications of SET have no wishes. SET must contain more than
+ * RANK applications. */
+static uint32_t count_without_wishes(const struct kz_machine *machine, const struct kz_queue *queue,
+                                     unsigned set, uint32_t rank)
 {
     struct kz_rank_key key = kz_ranked_at(machine->ranks, &queue->waiting[set], rank);
     return rank - kz_ranked_rank(machine->ranks, &queue->wishing[set], key);
 }
 
-/* Returns: number N (from 0) of those in SET who have no wishes. It is mostly near the front, so it
- * is looked for in growing steps, then by halving. */
-static struct kz_rank_key silent_at(const struct kz_machine *machine, const struct kz_queue *queue,
-                                    unsigned set, uint32_t n)
+/* Returns the Nth application, counted from 0, among those in SET that have no wishes. It is
+ * usually near the front, so the function uses an exponential search followed by a binary
+ * search. */
+static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
+                                             const struct kz_queue *queue, unsigned set, uint32_t n)
 {
     const struct kz_ranked *waiting = &queue->waiting[set];
     uint32_t wishing = queue->wishing[set].count;
     uint32_t step = 1;
     if (n >= waiting->count - wishing) return kz_nobody;
 
-    while (step < wishing && count_silent(machine, queue, set, n + step) <= n)
+    while (step < wishing && count_without_wishes(machine, queue, set, n + step) <= n)
         step *= 2;
     uint32_t low = n;
     uint32_t high = n + (step < wishing ? step : wishing);
     while (low < high) {
         uint32_t middle = high - (high - low) / 2;
-        if (count_silent(machine, queue, set, middle) <= n)
+        if (count_without_wishes(machine, queue, set, middle) <= n)
             low = middle;
         else
             high = middle - 1;
@@ -109,7 +116,7 @@ static struct kz_rank_key silent_at(const struct kz_machine *machine, const stru
     return kz_ranked_at(machine->ranks, waiting, low);
 }
 
-/* Returns: the first of SET that can be called. */
+/* Returns the first application of SET that can be called, or kz_nobody if there is none. */
 static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_queue *queue = turns->queue;
@@ -117,7 +124,7 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 
     if (!turns->by_wishes) return key_at(turns->machine, &queue->waiting[set], turns->called[set]);
     if (turns->bulletin != KZ_NO_SLOT)
-        first = silent_at(turns->machine, queue, set, turns->called[set]);
+        first = nth_without_wishes(turns->machine, queue, set, turns->called[set]);
     if (queue->wishing[set].count == 0) return first;
     const struct kz_rank_key *firsts = firsts_of(turns, set);
     for (uint32_t i = 0; i < turns->machine->room->offers.count; i++) {
@@ -126,7 +133,8 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
     return first;
 }
 
-/* R7. Returns: the next to be called, with its set and the cycle position after it. */
+/* Returns the next application to call (R7), or kz_nobody if there is none. Stores its set in
+ * OUT_SET, and the cycle position after the call in OUT_CYCLE. */
 static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_set,
                                     uint32_t *out_cycle)
 {
@@ -141,7 +149,8 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
     for (unsigned i = 0; i < KZ_WAITING_SETS; i++) {
         struct kz_rank_key first = first_of(turns, sets[i]);
         if (first.slot == KZ_NO_SLOT) continue;
-        /* Nobody was there whose turn it is, so the other category's turns begin. */
+        /* The category whose turn it was has nobody to call, so the cycle skips to the first turn
+         * of the other category. */
         if (i == KZ_WAITING_SETS - 1) c = c < f ? f : 0;
         bool takes_turns = sets[i] == KZ_FIRST_PRIORITY || sets[i] == KZ_GENERAL;
         *out_set = sets[i];
@@ -151,33 +160,33 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
     return kz_nobody;
 }
 
-/* ---- One call after the other ---- */
+/* ---- Simulating successive calls ---- */
 
-/* Takes a place of an offer. */
-static void take(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
+/* Takes one free place from offer I. An offer without free places has no candidates any more. */
+static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
-    struct kz_room *room = turns->machine->room;
+    struct kz_room *scratch = turns->machine->room;
     if (--offers[i].free > 0) return;
     for (int set = 0; set < KZ_WAITING_SETS; set++) {
-        if (i < room->firsts[set].count)
-            ((struct kz_rank_key *)room->firsts[set].items)[i] = kz_nobody;
+        if (i < scratch->firsts[set].count)
+            ((struct kz_rank_key *)scratch->firsts[set].items)[i] = kz_nobody;
     }
 }
 
-/* Takes the application, the first of SET, off the offers that it wants, and gives it one of their
- * places. */
+/* Assigns a place to the application KEY, which is the first of SET, and records the place in TURN.
+ * The application is removed as a candidate from all offers that it wishes. */
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
-                   const struct kz_plan *plan, struct kz_turn *turn)
+                   const struct kz_plan *preferences, struct kz_turn *turn)
 {
     struct kz_offer *offers = turns->machine->room->offers.items;
     struct kz_rank_key *firsts = firsts_of(turns, set);
-    uint32_t wishes[KZ_WISHES_MAX] = {0}; /* the offer of each */
+    uint32_t wishes[KZ_WISHES_MAX] = {0}; /* The index of the offer for each wish. */
     uint64_t free[KZ_WISHES_MAX] = {0};
 
     for (uint32_t i = 0; i < turns->machine->room->offers.count; i++) {
         if (firsts[i].slot != key.slot) continue;
         unsigned wish = 0;
-        while (plan->places[wish] != offers[i].place)
+        while (preferences->places[wish] != offers[i].place)
             wish++;
         free[wish] = offers[i].free;
         wishes[wish] = i;
@@ -188,10 +197,11 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
     uint32_t chosen = wishes[kz_plan_choose(turns->machine, key.slot, free)];
     turn->place = offers[chosen].place;
     turn->share = offers[chosen].share;
-    take(turns, offers, chosen);
+    take_place(turns, offers, chosen);
 }
 
-/* Goes to the next bulletin that has calls due; to none while calls are left for open places. */
+/* Advances to the next bulletin that has calls due. No bulletin is selected while calls are left
+ * for open places. */
 static void begin_bulletin(struct kz_turns *turns)
 {
     const struct kz_ranked *bulletins = &turns->queue->bulletins;
@@ -214,9 +224,10 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
     machine->room->offers.count = 0;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         machine->room->firsts[set].count = 0;
-    if (kz_queue_is_seeking(machine, queue)) turns->left = UINT32_MAX; /* open places go first */
+    /* Open places are granted before any bulletin (R25b). */
+    if (kz_queue_is_seeking(machine, queue)) turns->left = UINT32_MAX;
     begin_bulletin(turns);
-    if (turns->by_wishes && turns->left > 0) note_offers(turns);
+    if (turns->by_wishes && turns->left > 0) copy_offers(turns);
     return turns->left > 0;
 }
 
@@ -235,15 +246,15 @@ bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn)
     if (next.slot == KZ_NO_SLOT) return false;
 
     turn.application = next.slot;
-    const struct kz_plan *plan = kz_plan_of(turns->machine, next.slot);
-    if (turns->by_wishes && plan->count > 0)
-        choose(turns, set, next, plan, &turn);
+    const struct kz_plan *preferences = kz_plan_of(turns->machine, next.slot);
+    if (turns->by_wishes && preferences->count > 0)
+        choose(turns, set, next, preferences, &turn);
     else
         turns->called[set]++;
     turns->cycle = turn.cycle;
     turns->left--;
     if (turns->left == 0 && !turns->by_wishes) begin_bulletin(turns);
-    if (plan->twin != 0) turns->left = 0;
+    if (preferences->twin != 0) turns->left = 0;
     *out_turn = turn;
     return true;
 }

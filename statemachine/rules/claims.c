@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* From a place to an enrolled child: R17, R18, R21, R36, R37. */
+/* The entries that create, extend or end a referral: `claim`, `decline`, `enrol`, `extend` and
+ * `revoke` (R17, R18, R21, R36, R37). */
 #include "statemachine/rules/internal.h"
 
-#define EXTENDED_DAYS_MAX 30 /* after the local date of the entry */
+#define EXTENDED_DAYS_MAX 30 /* Counted from the local date of the `extend` entry. */
 
-/* Returns: the share with a free place that the application's grant gives access to, or
- * KZ_NO_SLOT. */
+/* Returns the share of PLACE that the application's grant gives access to. Returns KZ_NO_SLOT if
+ * the application has no grant, or if its bulletin has no free place there. */
 static uint32_t granted_share(const struct kz_machine *machine,
                               const struct kz_application *application,
                               const struct kz_place *place)
@@ -19,33 +20,36 @@ static uint32_t granted_share(const struct kz_machine *machine,
     return KZ_NO_SLOT;
 }
 
-/* R17. */
-enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_case *it)
+/* A `claim` entry takes a place, either by the application's grant or from the open places
+ * (R17). */
+enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
 
-    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, it->kindergarten);
+    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, context->kindergarten);
     if (kindergarten->territory != queue->territory) return KZ_RESULT_WRONG_TERRITORY;
     if (!kindergarten->fields.open) return KZ_RESULT_CLOSED;
-    it->place = kz_place_find(machine, it->kindergarten, application->queue);
-    if (it->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
-    const struct kz_place *place = kz_place_at(machine, it->place);
-    it->share = granted_share(machine, application, place);
-    if (it->share == KZ_NO_SLOT && place->open == 0)
+    context->place = kz_place_find(machine, context->kindergarten, application->queue);
+    if (context->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
+    const struct kz_place *place = kz_place_at(machine, context->place);
+    context->share = granted_share(machine, application, place);
+    if (context->share == KZ_NO_SLOT && place->open == 0)
         return kz_place_free(machine, place, KZ_PRIORITY) > 0 ? KZ_RESULT_NO_ACCESS
                                                               : KZ_RESULT_NO_PLACE;
-    if (it->share == KZ_NO_SLOT && kz_queue_is_seeking(machine, queue)) return KZ_RESULT_NO_ACCESS;
+    if (context->share == KZ_NO_SLOT && kz_queue_is_seeking(machine, queue))
+        return KZ_RESULT_NO_ACCESS;
     return KZ_RESULT_OK;
 }
 
-void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_t place,
+void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, uint32_t place,
                    uint32_t share)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
-    /* R26: the referral_days-th working day after the local date of the claim. */
-    int32_t claimed = kz_local_date(it->entry->time, territory->utc_offset_minutes);
+    /* The referral lasts until the referral_days-th working day after the claim's local date
+     * (R26). */
+    int32_t claimed = kz_local_date(context->entry->time, territory->utc_offset_minutes);
     int32_t last_day =
         kz_calendar_working_day(machine, claimed + 1, territory->policy.referral_days);
     bool by_grant = share != KZ_NO_SLOT;
@@ -55,37 +59,37 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_
     else
         kz_place_add_open(machine, place, -1);
     struct kz_transition referral = {KZ_REFERRED, .flags = by_grant ? KZ_FLAG_BY_GRANT : 0,
-                                     .held = place, .since = it->index, .last_day = last_day};
-    kz_application_move(machine, it->application, referral);
+                                     .held = place, .since = context->index, .last_day = last_day};
+    kz_application_move(machine, context->application, referral);
 }
 
-void kz_execute_claim(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_claim(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_claim_take(machine, it, it->place, it->share);
+    kz_claim_take(machine, context, context->place, context->share);
 }
 
-/* R18. */
-void kz_execute_decline(struct kz_machine *machine, const struct kz_case *it)
+/* A `decline` entry returns the place of a referral (R18). */
+void kz_execute_decline(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
 
-    kz_plan_decline(machine, it->application, application->held);
+    kz_plan_decline(machine, context->application, application->held);
     kz_place_give_back(machine, application->held);
     if ((application->flags & KZ_FLAG_BY_GRANT) != 0) {
-        kz_application_count_unused(machine, it->application);
-        kz_application_wait_or_rest(machine, it->application);
+        kz_application_count_unused(machine, context->application);
+        kz_application_wait_or_rest(machine, context->application);
     } else {
-        kz_application_enter(machine, it->application, KZ_WAITING);
+        kz_application_enter(machine, context->application, KZ_WAITING);
     }
 }
 
-/* R36. */
-enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_case *it)
+/* An `extend` entry moves the last day of a referral to a later date, at most once (R36). */
+enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
-    int32_t today = kz_local_date(it->entry->time, territory->utc_offset_minutes);
-    int32_t last_day = it->entry->extend.last_day;
+    int32_t today = kz_local_date(context->entry->time, territory->utc_offset_minutes);
+    int32_t last_day = context->entry->extend.last_day;
 
     if (last_day > today + EXTENDED_DAYS_MAX) return KZ_RESULT_INVALID;
     if ((application->flags & KZ_FLAG_EXTENDED) != 0 || last_day <= application->last_day)
@@ -93,26 +97,27 @@ enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_ca
     return application->state == KZ_REFERRED ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_extend(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_extend(struct kz_machine *machine, const struct kz_case *context)
 {
-    struct kz_application *application = kz_application_lift(machine, it->application);
-    application->last_day = it->entry->extend.last_day;
+    struct kz_application *application = kz_application_lift(machine, context->application);
+    application->last_day = context->entry->extend.last_day;
     application->flags |= KZ_FLAG_EXTENDED;
-    kz_application_put(machine, it->application);
+    kz_application_put(machine, context->application);
 }
 
-/* R37. The place is nowhere any more. */
-void kz_execute_revoke(struct kz_machine *machine, const struct kz_case *it)
+/* A `revoke` entry cancels a referral whose place does not exist, so the place is not returned
+ * (R37). */
+void kz_execute_revoke(struct kz_machine *machine, const struct kz_case *context)
 {
-    uint8_t flags = kz_application_at(machine, it->application)->flags;
+    uint8_t flags = kz_application_at(machine, context->application)->flags;
     if ((flags & KZ_FLAG_BY_GRANT) != 0)
-        kz_application_owe(machine, it->application);
+        kz_application_owe(machine, context->application);
     else
-        kz_application_enter(machine, it->application, KZ_WAITING);
+        kz_application_enter(machine, context->application, KZ_WAITING);
 }
 
-/* R21. */
-void kz_execute_enrol(struct kz_machine *machine, const struct kz_case *it)
+/* An `enrol` entry admits the child to the kindergarten and ends the application (R21). */
+void kz_execute_enrol(struct kz_machine *machine, const struct kz_case *context)
 {
-    kz_application_end(machine, it->application, KZ_ENROLLED);
+    kz_application_end(machine, context->application, KZ_ENROLLED);
 }

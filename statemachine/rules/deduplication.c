@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R29: repeats. Remembered requests stand in a hash index by id, and in a list by age.
+/* The detection of duplicate requests (R29), which makes retries idempotent.
  *
- *   oldest → … → newest      (times never fall along the list)
+ * Remembered requests are stored in a hash index by request id, and in a linked list from the
+ * oldest to the newest. Times never decrease along the list.
  *
- * Each entry forgets at most FORGET_A_TIME of those that are too old, so that no entry pays for a
- * whole day's; whether a remembered one still counts is judged by its time alone. */
+ * Each entry removes at most EXPIRED_PER_ENTRY_MAX expired requests, so that no single entry pays
+ * for a whole day's requests. An expired request may therefore still be stored, so lookups check
+ * its time.
+ */
 #include "statemachine/base/bytes.h"
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-#define REMEMBERED_MS (400 * KZ_MS_PER_DAY)
-#define FORGET_A_TIME 2
+#define RETENTION_MS          (400 * KZ_MS_PER_DAY)
+#define EXPIRED_PER_ENTRY_MAX 2
 
-/* Of type and fields, a missing applied_at told from any value. The seed is the first four bytes of
- * the record as version 1 has them. */
+/* Computes a fingerprint of ENTRY's type and fields, in which an omitted applied_at differs from
+ * every given value. The hash is seeded with the first four bytes that the record would have in
+ * record version 1. */
 static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
 {
     uint8_t encoded[KZ_RECORD_SIZE_MAX];
@@ -33,13 +37,13 @@ static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FING
     memcpy(out, bytes, KZ_FINGERPRINT_SIZE);
 }
 
-static bool counts(const struct kz_request *request, int64_t now)
+static bool is_unexpired(const struct kz_request *request, int64_t now)
 {
-    return now - request->time <= REMEMBERED_MS;
+    return now - request->time <= RETENTION_MS;
 }
 
-/* Returns: the slot of the request that still counts at time NOW, or KZ_NO_SLOT. Then OUT_SEARCH
- * ended. */
+/* Returns the slot of the request with this ID that has not expired at time NOW. If there is none,
+ * returns KZ_NO_SLOT, and OUT_SEARCH is a finished search that can be used to insert the id. */
 static uint32_t find(const struct kz_machine *machine, const uint8_t id[static KZ_ID_SIZE],
                      int64_t now, struct kz_index_search *out_search)
 {
@@ -47,17 +51,17 @@ static uint32_t find(const struct kz_machine *machine, const uint8_t id[static K
     uint32_t slot = kz_index_next(out_search);
     for (; slot != KZ_NO_SLOT; slot = kz_index_next(out_search)) {
         const struct kz_request *request = kz_request_at(machine, slot);
-        if (memcmp(request->id, id, KZ_ID_SIZE) == 0 && counts(request, now)) break;
+        if (memcmp(request->id, id, KZ_ID_SIZE) == 0 && is_unexpired(request, now)) break;
     }
     return slot;
 }
 
 void kz_request_forget(struct kz_machine *machine, int64_t now)
 {
-    for (int i = 0; i < FORGET_A_TIME && machine->oldest_request != KZ_NO_SLOT; i++) {
+    for (int i = 0; i < EXPIRED_PER_ENTRY_MAX && machine->oldest_request != KZ_NO_SLOT; i++) {
         uint32_t slot = machine->oldest_request;
         const struct kz_request *request = kz_request_at(machine, slot);
-        if (counts(request, now)) return;
+        if (is_unexpired(request, now)) return;
 
         kz_digest_subtract(machine, kz_digest_of_request(request));
         machine->oldest_request = request->newer;
@@ -102,9 +106,9 @@ bool kz_request_repeats(const struct kz_machine *machine, const struct kz_entry 
     if (slot == KZ_NO_SLOT) return false;
 
     const struct kz_request *request = kz_request_at(machine, slot);
-    uint8_t asked[KZ_FINGERPRINT_SIZE];
-    fingerprint(entry, asked);
-    bool same = memcmp(asked, request->fingerprint, KZ_FINGERPRINT_SIZE) == 0;
+    uint8_t incoming[KZ_FINGERPRINT_SIZE];
+    fingerprint(entry, incoming);
+    bool same = memcmp(incoming, request->fingerprint, KZ_FINGERPRINT_SIZE) == 0;
     *out_outcome = same ? (struct kz_outcome){KZ_RESULT_REPEATED, (enum kz_result)request->result,
                                               request->index}
                         : (struct kz_outcome){KZ_RESULT_CONFLICT, KZ_RESULT_CONFLICT, 0};

@@ -1,95 +1,107 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state's digest: the sum, modulo 2^128, of the XXH3-128 of every object that the rules can
- * see, and of the last entry's index and time. An object is encoded by its public numbers, never by
- * slots, as a byte that says its type (enum kz_object) and these little-endian fields:
+/* The state digest, which is updated incrementally with each entry.
+ *
+ * The digest is the sum, modulo 2^128, of the XXH3-128 hashes of all objects that affect the rules.
+ * One of these objects holds the last entry's index and time. An object's canonical encoding refers
+ * to other objects by their public numbers, never by their slots. It consists of a type byte (enum
+ * kz_object) and the following little-endian fields, with sizes in bytes:
  *
  *   territory     number 4, offset 4, policy (evening 4, morning 4, first_priority 4, general 4,
- *                 access_days 4, access_unit 1 (and 2 by_wishes, 4 halted), referral_days 4,
- *                 stop_list_days 4, unused_limit 4, register_closed 1), dates of the last publish
- *                 and morning 4 4 (−2^31: none), name
- *   kindergarten  number 4, territory 4, open 1, name; then each field that a later version of
- *                 records brought, if it is given: its place in the schema 1, value
+ *                 access_days 4, access_unit 1 (plus 2 if by_wishes, plus 4 if halted),
+ *                 referral_days 4, stop_list_days 4, unused_limit 4, register_closed 1),
+ *                 date of the last publish 4 and of the last morning 4 (−2^31 if none), name
+ *   kindergarten  number 4, territory 4, open 1, name; then, for each given field that a later
+ *                 record version added, its index in the schema 1 and its value
  *   actor         number 4, role 1, territory 4, kindergarten 4, key_hash 32
- *   application   number 4, territory 4, birth_year 2, kind 1, category 1, child 16, applied_at 8,
- *                 state 1, flags 1 (owed 1, referred by grant 2, extended 4), unused 1, since 4
- *                 (index of the grant or claim), bulletin or kindergarten 4, last day 4, secret 16
- *                 (none in version 1 of the rules); then, if it has any, twin 4 and wishes 4 each
- *   queue         territory 4, birth_year 2, kind 1, cycle 4; none for cycle 0
- *   place         kindergarten 4, birth_year 2, kind 1, reported 8, open 8; none for 0 and 0
- *   bulletin      index 4, queue 4 2 1, in priority 1, published at 8, last day 4, calls due 4
- *   share         bulletin's index 4, kindergarten 4, birth_year 2, kind 1, free 8; none for 0
+ *   application   number 4, territory 4, birth_year 2, kind 1, category 1, child 16,
+ *                 applied_at 8, state 1, flags 1 (1 if owed, 2 if referred by grant, 4 if
+ *                 extended), unused 1, index of the grant or claim 4, bulletin or kindergarten 4,
+ *                 last day 4, secret 16 (not in version 1 of the rules); then, if it has a twin
+ *                 or wishes, twin 4 and each wish 4
+ *   queue         territory 4, birth_year 2, kind 1, cycle 4; omitted if the cycle is 0
+ *   place         kindergarten 4, birth_year 2, kind 1, reported 8, open 8; omitted if both
+ *                 counts are 0
+ *   bulletin      index 4, territory 4, birth_year 2, kind 1, in priority 1, published_at 8,
+ *                 last day 4, calls due 4
+ *   share         bulletin's index 4, kindergarten 4, birth_year 2, kind 1, free 8; omitted if
+ *                 free is 0
  *   day           date 4, working 1
  *   request       id 16, time 8, index 4, fingerprint 11, result 1
- *   machine       applied 8, time 8, version of the rules 4 (none for version 1), from version 4 on
- *                 the last membership's cluster 16 and whether it founded anew 1
+ *   machine       applied 8, time 8, version of the rules 4 (not in version 1); from version 4
+ *                 on, the last membership's cluster id 16, and whether the last entry
+ *                 bootstrapped a new cluster 1
  *
- * Invariant: between entries the sum is that of all objects as they are. */
+ * Invariant: between two entries, the sum covers the current state of every object.
+ */
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/schema.h"
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-#define CANON_SIZE_MAX   256
-#define APPLICATION_SIZE 51 /* its fields before `secret` */
+#define ENCODING_SIZE_MAX 256
+#define APPLICATION_SIZE  51 /* The encoded size of the fields before `secret`. */
 
-static struct kz_writer canon_begin(uint8_t bytes[static CANON_SIZE_MAX], enum kz_object object)
+static struct kz_writer encoding_begin(uint8_t bytes[static ENCODING_SIZE_MAX],
+                                       enum kz_object object)
 {
-    struct kz_writer canon = kz_writer_init(bytes, CANON_SIZE_MAX);
-    kz_write_u8(&canon, (uint8_t)object);
-    return canon;
+    struct kz_writer writer = kz_writer_init(bytes, ENCODING_SIZE_MAX);
+    kz_write_u8(&writer, (uint8_t)object);
+    return writer;
 }
 
-static struct kz_hash128 canon_end(const struct kz_writer *canon)
+static struct kz_hash128 encoding_hash(const struct kz_writer *writer)
 {
-    KZ_ASSERT(!canon->failed);
-    return kz_hash128(canon->first, kz_writer_size(canon));
+    KZ_ASSERT(!writer->failed);
+    return kz_hash128(writer->first, kz_writer_size(writer));
 }
 
-static void write_i32(struct kz_writer *canon, int32_t value)
+static void write_i32(struct kz_writer *writer, int32_t value)
 {
-    kz_write_u32(canon, (uint32_t)value);
+    kz_write_u32(writer, (uint32_t)value);
 }
 
-static void write_queue_id(struct kz_writer *canon, struct kz_queue_id id)
+static void write_queue_id(struct kz_writer *writer, struct kz_queue_id id)
 {
-    kz_write_u32(canon, id.territory);
-    kz_write_u16(canon, id.birth_year);
-    kz_write_u8(canon, id.kind);
+    kz_write_u32(writer, id.territory);
+    kz_write_u16(writer, id.birth_year);
+    kz_write_u8(writer, id.kind);
 }
 
-/* Each writes the fields of one kind of object. They return false for an object that the rules can
- * not tell from none. */
-static bool write_territory(struct kz_writer *canon, const struct kz_machine *machine,
+/* Each of the following write_ functions that takes a slot encodes one type of object. It returns
+ * false if the object is equivalent to an absent one, and so does not contribute to the digest. */
+static bool write_territory(struct kz_writer *writer, const struct kz_machine *machine,
                             uint32_t slot)
 {
     const struct kz_territory *territory = kz_territory_at(machine, slot);
     const struct kz_policy_fields *policy = &territory->policy;
     if (territory->number == 0) return false;
 
-    kz_write_u32(canon, territory->number);
-    write_i32(canon, territory->utc_offset_minutes);
-    write_i32(canon, policy->evening);
-    write_i32(canon, policy->morning);
-    write_i32(canon, policy->first_priority);
-    write_i32(canon, policy->general);
-    write_i32(canon, policy->access_days);
-    kz_write_u8(canon,
+    kz_write_u32(writer, territory->number);
+    write_i32(writer, territory->utc_offset_minutes);
+    write_i32(writer, policy->evening);
+    write_i32(writer, policy->morning);
+    write_i32(writer, policy->first_priority);
+    write_i32(writer, policy->general);
+    write_i32(writer, policy->access_days);
+    kz_write_u8(writer,
                 (uint8_t)(policy->access_unit | (policy->by_wishes == KZ_SETTING_ON ? 2 : 0) |
                           (policy->halted == KZ_SETTING_ON ? 4 : 0)));
-    write_i32(canon, policy->referral_days);
-    write_i32(canon, policy->stop_list_days);
-    write_i32(canon, policy->unused_limit);
-    kz_write_u8(canon, policy->register_closed);
-    write_i32(canon, territory->last_publish);
-    write_i32(canon, territory->last_morning);
-    kz_write_bytes(canon, territory->name.bytes, territory->name.size);
+    write_i32(writer, policy->referral_days);
+    write_i32(writer, policy->stop_list_days);
+    write_i32(writer, policy->unused_limit);
+    kz_write_u8(writer, policy->register_closed);
+    write_i32(writer, territory->last_publish);
+    write_i32(writer, territory->last_morning);
+    kz_write_bytes(writer, territory->name.bytes, territory->name.size);
     return true;
 }
 
-/* Writes what later versions of records brought to an entry of TYPE, whose fields are at FIELDS:
- * the place in the schema and the value of each that is given. */
-static void write_later(struct kz_writer *canon, enum kz_entry_type type, const void *fields)
+/* Encodes the fields that later record versions added to entries of TYPE. FIELDS points to the
+ * type's field struct. For each such field that is given, it writes the field's index in the schema
+ * and its value. */
+static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type,
+                               const void *fields)
 {
     static const uint8_t none[KZ_HASH_SIZE];
     const struct kz_schema *schema = kz_schema_of(type);
@@ -99,39 +111,40 @@ static void write_later(struct kz_writer *canon, enum kz_entry_type type, const 
         const uint8_t *member =
             (const uint8_t *)fields + field->offset - offsetof(struct kz_entry, kindergarten);
         if (field->since == 0 || memcmp(member, none, kz_forms[field->form].size) == 0) continue;
-        kz_write_u8(canon, i);
-        kz_field_type_write(field->form, member, canon);
+        kz_write_u8(writer, i);
+        kz_field_type_write(field->form, member, writer);
     }
 }
 
-static bool write_kindergarten(struct kz_writer *canon, const struct kz_machine *machine,
+static bool write_kindergarten(struct kz_writer *writer, const struct kz_machine *machine,
                                uint32_t slot)
 {
     const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
     if (kindergarten->number == 0) return false;
 
-    kz_write_u32(canon, kindergarten->number);
-    kz_write_u32(canon, kz_territory_at(machine, kindergarten->territory)->number);
-    kz_write_u8(canon, kindergarten->fields.open);
-    kz_write_bytes(canon, kindergarten->name.bytes, kindergarten->name.size);
-    write_later(canon, KZ_KINDERGARTEN, &kindergarten->fields);
+    kz_write_u32(writer, kindergarten->number);
+    kz_write_u32(writer, kz_territory_at(machine, kindergarten->territory)->number);
+    kz_write_u8(writer, kindergarten->fields.open);
+    kz_write_bytes(writer, kindergarten->name.bytes, kindergarten->name.size);
+    write_added_fields(writer, KZ_KINDERGARTEN, &kindergarten->fields);
     return true;
 }
 
-static bool write_actor(struct kz_writer *canon, const struct kz_machine *machine, uint32_t slot)
+static bool write_actor(struct kz_writer *writer, const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_actor_fields *actor = &kz_actor_at(machine, slot)->fields;
     if (actor->number == 0) return false;
 
-    kz_write_u32(canon, actor->number);
-    kz_write_u8(canon, actor->role);
-    kz_write_u32(canon, actor->territory);
-    kz_write_u32(canon, actor->kindergarten);
-    kz_write_bytes(canon, actor->key_hash, sizeof actor->key_hash);
+    kz_write_u32(writer, actor->number);
+    kz_write_u8(writer, actor->role);
+    kz_write_u32(writer, actor->territory);
+    kz_write_u32(writer, actor->kindergarten);
+    kz_write_bytes(writer, actor->key_hash, sizeof actor->key_hash);
     return true;
 }
 
-/* The public number of what a called or referred application holds. */
+/* Returns the bulletin index of a called application, the kindergarten number of a referred
+ * application, or 0 in any other state. */
 static uint32_t held_number(const struct kz_machine *machine,
                             const struct kz_application *application)
 {
@@ -140,24 +153,24 @@ static uint32_t held_number(const struct kz_machine *machine,
     return kz_place_kindergarten(machine, application->held)->number;
 }
 
-static void write_plan(struct kz_writer *canon, const struct kz_machine *machine,
-                       uint32_t application)
+static void write_preferences(struct kz_writer *writer, const struct kz_machine *machine,
+                              uint32_t application)
 {
-    const struct kz_plan *plan = kz_plan_of(machine, application);
-    if (plan->count == 0 && plan->twin == 0) return;
-    kz_write_u32(canon, plan->twin);
-    for (uint32_t i = 0; i < plan->count; i++)
-        kz_write_u32(canon, kz_place_kindergarten(machine, plan->places[i])->number);
+    const struct kz_plan *preferences = kz_plan_of(machine, application);
+    if (preferences->count == 0 && preferences->twin == 0) return;
+    kz_write_u32(writer, preferences->twin);
+    for (uint32_t i = 0; i < preferences->count; i++)
+        kz_write_u32(writer, kz_place_kindergarten(machine, preferences->places[i])->number);
 }
 
-static bool write_application(struct kz_writer *canon, const struct kz_machine *machine,
+static bool write_application(struct kz_writer *writer, const struct kz_machine *machine,
                               uint32_t slot)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
     if (application->number == 0) return false;
 
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
-    uint8_t *fields = kz_write_room(canon, APPLICATION_SIZE);
+    uint8_t *fields = kz_write_room(writer, APPLICATION_SIZE);
     kz_put_u32(fields, application->number);
     kz_put_u32(fields + 4, id.territory);
     kz_put_u16(fields + 8, id.birth_year);
@@ -171,63 +184,64 @@ static bool write_application(struct kz_writer *canon, const struct kz_machine *
     kz_put_u32(fields + 39, application->since);
     kz_put_u32(fields + 43, held_number(machine, application));
     kz_put_u32(fields + 47, (uint32_t)application->last_day);
-    if (machine->rules > 1) kz_write_bytes(canon, application->secret, sizeof application->secret);
-    write_plan(canon, machine, slot);
+    if (machine->rules > 1) kz_write_bytes(writer, application->secret, sizeof application->secret);
+    write_preferences(writer, machine, slot);
     return true;
 }
 
-static bool write_queue(struct kz_writer *canon, const struct kz_machine *machine, uint32_t slot)
+static bool write_queue(struct kz_writer *writer, const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_queue *queue = kz_queue_at(machine, slot);
     if (queue->cycle == 0) return false;
 
-    write_queue_id(canon, queue->id);
-    kz_write_u32(canon, queue->cycle);
+    write_queue_id(writer, queue->id);
+    kz_write_u32(writer, queue->cycle);
     return true;
 }
 
-static void write_place_key(struct kz_writer *canon, const struct kz_machine *machine,
+static void write_place_key(struct kz_writer *writer, const struct kz_machine *machine,
                             const struct kz_place *place)
 {
     struct kz_queue_id id = kz_queue_at(machine, place->queue)->id;
-    kz_write_u32(canon, kz_kindergarten_at(machine, place->kindergarten)->number);
-    kz_write_u16(canon, id.birth_year);
-    kz_write_u8(canon, id.kind);
+    kz_write_u32(writer, kz_kindergarten_at(machine, place->kindergarten)->number);
+    kz_write_u16(writer, id.birth_year);
+    kz_write_u8(writer, id.kind);
 }
 
-static bool write_place(struct kz_writer *canon, const struct kz_machine *machine, uint32_t slot)
+static bool write_place(struct kz_writer *writer, const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
     if (place->reported == 0 && place->open == 0) return false;
 
-    write_place_key(canon, machine, place);
-    kz_write_u64(canon, place->reported);
-    kz_write_u64(canon, place->open);
+    write_place_key(writer, machine, place);
+    kz_write_u64(writer, place->reported);
+    kz_write_u64(writer, place->open);
     return true;
 }
 
-static bool write_bulletin(struct kz_writer *canon, const struct kz_machine *machine, uint32_t slot)
+static bool write_bulletin(struct kz_writer *writer, const struct kz_machine *machine,
+                           uint32_t slot)
 {
     const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
     if (bulletin->index == 0 || bulletin->stage == KZ_ENDED) return false;
 
-    kz_write_u32(canon, bulletin->index);
-    write_queue_id(canon, kz_queue_at(machine, bulletin->queue)->id);
-    kz_write_u8(canon, bulletin->stage == KZ_PRIORITY);
-    kz_write_u64(canon, (uint64_t)bulletin->published_at);
-    write_i32(canon, bulletin->last_day);
-    kz_write_u32(canon, bulletin->calls_due);
+    kz_write_u32(writer, bulletin->index);
+    write_queue_id(writer, kz_queue_at(machine, bulletin->queue)->id);
+    kz_write_u8(writer, bulletin->stage == KZ_PRIORITY);
+    kz_write_u64(writer, (uint64_t)bulletin->published_at);
+    write_i32(writer, bulletin->last_day);
+    kz_write_u32(writer, bulletin->calls_due);
     return true;
 }
 
-static bool write_share(struct kz_writer *canon, const struct kz_machine *machine, uint32_t slot)
+static bool write_share(struct kz_writer *writer, const struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_share *share = kz_share_at(machine, slot);
     if (share->free == 0) return false;
 
-    kz_write_u32(canon, kz_bulletin_at(machine, share->bulletin)->index);
-    write_place_key(canon, machine, kz_place_at(machine, share->place));
-    kz_write_u64(canon, share->free);
+    kz_write_u32(writer, kz_bulletin_at(machine, share->bulletin)->index);
+    write_place_key(writer, machine, kz_place_at(machine, share->place));
+    kz_write_u64(writer, share->free);
     return true;
 }
 
@@ -236,23 +250,23 @@ struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t dat
     uint8_t day = machine->calendar[date - KZ_DATE_MIN];
     if (day == KZ_DAY_BY_WEEKDAY) return (struct kz_hash128){0, 0};
 
-    uint8_t bytes[CANON_SIZE_MAX];
-    struct kz_writer canon = canon_begin(bytes, KZ_OBJECT_DAY);
-    write_i32(&canon, date);
-    kz_write_u8(&canon, day == KZ_DAY_WORKING);
-    return canon_end(&canon);
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, KZ_OBJECT_DAY);
+    write_i32(&writer, date);
+    kz_write_u8(&writer, day == KZ_DAY_WORKING);
+    return encoding_hash(&writer);
 }
 
 struct kz_hash128 kz_digest_of_request(const struct kz_request *request)
 {
-    uint8_t bytes[CANON_SIZE_MAX];
-    struct kz_writer canon = canon_begin(bytes, KZ_OBJECT_REQUEST);
-    kz_write_bytes(&canon, request->id, sizeof request->id);
-    kz_write_u64(&canon, (uint64_t)request->time);
-    kz_write_u32(&canon, request->index);
-    kz_write_bytes(&canon, request->fingerprint, sizeof request->fingerprint);
-    kz_write_u8(&canon, request->result);
-    return canon_end(&canon);
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, KZ_OBJECT_REQUEST);
+    kz_write_bytes(&writer, request->id, sizeof request->id);
+    kz_write_u64(&writer, (uint64_t)request->time);
+    kz_write_u32(&writer, request->index);
+    kz_write_bytes(&writer, request->fingerprint, sizeof request->fingerprint);
+    kz_write_u8(&writer, request->result);
+    return encoding_hash(&writer);
 }
 
 struct kz_hash128 kz_digest_of(const struct kz_machine *machine, enum kz_object object,
@@ -264,10 +278,11 @@ struct kz_hash128 kz_digest_of(const struct kz_machine *machine, enum kz_object 
         [KZ_OBJECT_QUEUE] = write_queue,         [KZ_OBJECT_PLACE] = write_place,
         [KZ_OBJECT_BULLETIN] = write_bulletin,   [KZ_OBJECT_SHARE] = write_share,
     };
-    uint8_t bytes[CANON_SIZE_MAX];
-    struct kz_writer canon = canon_begin(bytes, object);
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, object);
     KZ_ASSERT(object >= KZ_OBJECT_TERRITORY && object <= KZ_OBJECT_SHARE);
-    return writers[object](&canon, machine, slot) ? canon_end(&canon) : (struct kz_hash128){0, 0};
+    return writers[object](&writer, machine, slot) ? encoding_hash(&writer)
+                                                   : (struct kz_hash128){0, 0};
 }
 
 void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash)
@@ -325,16 +340,16 @@ void kz_digest_begin_rules(struct kz_machine *machine, uint32_t rules)
 
 void kz_machine_digest(const struct kz_machine *machine, uint8_t out_digest[static KZ_ID_SIZE])
 {
-    uint8_t bytes[CANON_SIZE_MAX];
-    struct kz_writer canon = canon_begin(bytes, KZ_OBJECT_MACHINE);
-    kz_write_u64(&canon, machine->applied);
-    kz_write_u64(&canon, (uint64_t)machine->time);
-    if (machine->rules > 1) kz_write_u32(&canon, machine->rules);
+    uint8_t bytes[ENCODING_SIZE_MAX];
+    struct kz_writer writer = encoding_begin(bytes, KZ_OBJECT_MACHINE);
+    kz_write_u64(&writer, machine->applied);
+    kz_write_u64(&writer, (uint64_t)machine->time);
+    if (machine->rules > 1) kz_write_u32(&writer, machine->rules);
     if (machine->rules >= 4) {
-        kz_write_bytes(&canon, machine->cluster, sizeof machine->cluster);
-        kz_write_u8(&canon, machine->is_founded_anew);
+        kz_write_bytes(&writer, machine->cluster, sizeof machine->cluster);
+        kz_write_u8(&writer, machine->is_founded_anew);
     }
-    struct kz_hash128 hash = canon_end(&canon);
+    struct kz_hash128 hash = encoding_hash(&writer);
 
     uint64_t low = machine->sum_low + hash.low;
     uint64_t high = machine->sum_high + hash.high + (low < hash.low);

@@ -1,41 +1,51 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the files of this folder offer each other, from the lowest floor up: a file calls only those
- * before it. Private to statemachine/rules (and its tests). Slots name records; one that is given
- * is that of a living record unless said otherwise. */
+/* The functions that the files in statemachine/rules share. This header is private to that folder
+ * and its tests.
+ *
+ * The sections are ordered by layer, lowest first, and a file calls only into earlier sections.
+ * Records are identified by their slots. Unless stated otherwise, a slot argument must refer to an
+ * existing record.
+ */
 #ifndef KZ_RULES_INTERNAL_H
 #define KZ_RULES_INTERNAL_H
 
 #include "statemachine/rules/state.h"
 
-/* ---- machine_memory.c ---- */
+/* ---- machine_memory.c: growable arrays ---- */
 
-/* Returns: the items of WORK, with room for COUNT of ITEM_SIZE bytes. */
-void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
+/* Ensures that VECTOR has capacity for COUNT items of ITEM_SIZE bytes. Returns its items, which may
+ * have moved. */
+void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size,
                    uint32_t count);
 
-/* Returns: room for one more item of ITEM_SIZE bytes at the end of WORK. */
-void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size);
+/* Appends an item of ITEM_SIZE bytes to VECTOR and returns a pointer to it, for the caller to
+ * fill. */
+void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size);
 
-/* ---- application_numbers.c: application numbers to slots ---- */
+/* ---- application_numbers.c: the mapping from application numbers to slots ---- */
 
-/* Makes INDEX, the next entry's, known as a number that may be an application's. */
+/* Extends the mapping to cover INDEX, the index of the entry that is about to be applied. */
 void kz_number_extend(struct kz_machine *machine, uint32_t index);
 
-/* Notes that INDEX, the newest one known, is the application at the newest slot. */
+/* Records that the entry at INDEX created the application in the newest slot. INDEX must be the
+ * newest index in the mapping. */
 void kz_number_set(struct kz_machine *machine, uint32_t index);
 
-/* Returns: the slot of application NUMBER, or KZ_NO_SLOT. O(1). */
+/* Returns the slot of application NUMBER, or KZ_NO_SLOT if there is no such application. Takes O(1)
+ * time. */
 uint32_t kz_number_find(const struct kz_machine *machine, uint64_t number);
 
-/* Asks the memory for what kz_number_find(NUMBER) will look at. */
+/* Prefetches the memory that kz_number_find() will read for NUMBER. */
 void kz_number_prefetch(const struct kz_machine *machine, uint64_t number);
 
-/* Returns: how many applications have a number ≤ NUMBER. O(1). */
+/* Returns how many applications have a number less than or equal to NUMBER. Takes O(1) time. */
 uint32_t kz_number_rank(const struct kz_machine *machine, uint64_t number);
 
-/* ---- lookup.c: finding records by their public numbers ---- */
+/* ---- lookup.c: finding records by their keys ---- */
 
-/* Each find returns a slot, or KZ_NO_SLOT for an unknown number; a place also for no QUEUE. */
+/* Each of these functions returns the slot of the record with the given key, or KZ_NO_SLOT if there
+ * is none. The parameters KINDERGARTEN, QUEUE and APPLICATION are slots. QUEUE may be KZ_NO_SLOT,
+ * and then no place is found. */
 uint32_t kz_territory_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_kindergarten_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number);
@@ -43,23 +53,25 @@ uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id);
 uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, uint32_t queue);
 uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application);
 
-/* Returns: what was said in advance for the application; an empty plan for nothing. */
+/* Returns the application's wishes and twin, or an empty struct if it has neither. */
 const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application);
 
-/* Returns: the hash of a number in the indexes by one number. */
+/* Returns the hash of NUMBER for the indexes whose key is a single number. */
 uint64_t kz_directory_hash(const struct kz_machine *machine, uint32_t number);
 
-/* Each of these finds the record, or makes an empty one (which no rule can tell from none). */
+/* These functions return the slot of a queue or a place record, and create the record if it does
+ * not exist. A new record is empty, so creating it affects neither the rules nor the digest. */
 uint32_t kz_queue_of(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
                      uint8_t kind);
 uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
                      uint8_t kind);
 
-/* Returns: the queue at PLACE, from 0, of territory NUMBER, in order of (year, correctional first);
- * KZ_NO_SLOT behind the last one. */
-uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t place);
+/* Returns the slot of the queue at RANK, counted from 0, among the queues of territory NUMBER, or
+ * KZ_NO_SLOT if RANK is past the last one. Queues are ordered by birth year, with correctional
+ * before ordinary. */
+uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t rank);
 
-/* ---- digest.c: the state's digest, kept incrementally ---- */
+/* ---- digest.c: the incremental state digest ---- */
 
 enum kz_object {
     KZ_OBJECT_TERRITORY = 1,
@@ -75,158 +87,185 @@ enum kz_object {
     KZ_OBJECT_MACHINE,
 };
 
-/* Takes the object's hash, as it is now, out of the sum; at the end of the entry its new one is
- * added. Call before each change; only the first call in an entry costs. MARKS are the record's. */
+/* kz_digest_touch() must be called before each change to an object. It subtracts the object's
+ * current hash from the digest's sum, and does nothing if it has already been called for the object
+ * during this entry. MARKS points to the record's `marks` member. At the end of the entry,
+ * kz_digest_settle() adds the new hashes of all touched objects. */
 void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t slot,
                      uint8_t *marks);
 void kz_digest_settle(struct kz_machine *machine);
 
-/* Adds to and takes out of the sum a day of the calendar and a remembered request, which have no
- * marks. */
+/* Calendar days and remembered requests have no `marks` member, so their hashes are added to the
+ * digest's sum and subtracted from it directly, with these functions. */
 void kz_digest_add(struct kz_machine *machine, struct kz_hash128 hash);
 void kz_digest_subtract(struct kz_machine *machine, struct kz_hash128 hash);
 struct kz_hash128 kz_digest_of_day(const struct kz_machine *machine, int32_t date);
 struct kz_hash128 kz_digest_of_request(const struct kz_request *request);
 
-/* Makes RULES the version that holds. Version 1 hashes applications in another way than the later
- * ones, so leaving it is O(applications). */
+/* Activates version RULES of the rules. Version 1 hashes applications differently from later
+ * versions, so an upgrade from version 1 rehashes all applications, in linear time. */
 void kz_digest_begin_rules(struct kz_machine *machine, uint32_t rules);
 
-/* Returns: the hash of the object as it is now; 0 for one that the rules can not tell from none. */
+/* Returns the object's current hash, or 0 if the object is equivalent to an absent one. */
 struct kz_hash128 kz_digest_of(const struct kz_machine *machine, enum kz_object object,
                                uint32_t slot);
 
-/* ---- calendar.c: R2, R3 ---- */
+/* ---- calendar.c: local time and working days (R2, R3) ---- */
 
 int32_t kz_local_date(int64_t time, int32_t utc_offset_minutes);
 
-/* Returns: the time at which the local clock shows DATE and MINUTES. */
+/* Returns the time, in milliseconds since 1970 UTC, that is MINUTES after local midnight on
+ * DATE. */
 int64_t kz_local_instant(int32_t date, int32_t minutes, int32_t utc_offset_minutes);
 
 bool kz_calendar_is_working(const struct kz_machine *machine, int32_t date);
 
-/* Returns: the COUNT-th (from 1) working day from DATE on, DATE included if it is one. */
+/* Returns the COUNT-th working day on or after DATE. COUNT must be at least 1. */
 int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, int32_t count);
 
-/* ---- deduplication.c: R29 ---- */
+/* ---- deduplication.c: duplicate requests (R29) ---- */
 
-/* Forgets some of the requests that are too old for an entry of time NOW. */
+/* Removes a bounded number of the remembered requests that have expired at time NOW. */
 void kz_request_forget(struct kz_machine *machine, int64_t now);
 
-/* Whether R29 looks at ENTRY: it has a request id, and is not the clock's or the cluster's. */
+/* Returns true if ENTRY is subject to deduplication (R29): it has a request id, and is neither a
+ * clock entry nor a cluster entry. */
 bool kz_request_counts(const struct kz_entry *entry);
 
-/* As kz_machine_repeats(). OUT_SEARCH is where ENTRY will be remembered, if it counts and repeats
- * none. */
+/* Works like kz_machine_repeats(). If ENTRY is subject to deduplication and is not a duplicate,
+ * OUT_SEARCH can be passed to kz_request_remember(). */
 bool kz_request_repeats(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
                         struct kz_index_search *out_search, struct kz_outcome *out_outcome);
 
-/* Remembers ENTRY, for which SEARCH was made. */
+/* Remembers the request id of ENTRY, with the entry's INDEX and RESULT. SEARCH must come from
+ * kz_request_repeats() for the same entry. */
 void kz_request_remember(struct kz_machine *machine, const struct kz_index_search *search,
                          uint32_t index, const struct kz_entry *entry, enum kz_result result);
 
-/* ---- queues.c: R5 to R8 ---- */
+/* ---- queues.c: the order of a queue, and positions (R5 to R8) ---- */
 
 struct kz_rank_key kz_queue_key(const struct kz_application *application, uint32_t slot);
 
-/* Returns: the set in which the application waits. */
+/* Returns the set in which the application waits: KZ_OWED if it is owed a call, and otherwise its
+ * category. */
 unsigned kz_queue_set(const struct kz_application *application);
 
 bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_queue *queue);
 
-/* R25. Returns: whether somebody who waits chooses one of the open places, by wishes. */
+/* Returns true if places in QUEUE go by wishes and a waiting application wishes one of its open
+ * places, so that a grant is due (R25b). */
 bool kz_queue_is_seeking(const struct kz_machine *machine, const struct kz_queue *queue);
 
-/* Puts the queue among the machine's calling ones, or takes it out, as it is now. */
+/* Updates the queue's membership in the machine's set `calling`, according to whether a grant is
+ * currently due in the queue. */
 void kz_queue_fit_calling(struct kz_machine *machine, uint32_t slot);
 
-/* R25a: the entry changed something on which the queue's calls depend. */
+/* Marks the queue so that its bulletins and their calls due are rechecked at the end of the entry
+ * (R25a). Call this after changing anything on which the queue's calls depend. */
 void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot);
 
-/* R8. Returns: the position, from 1, of the application at SLOT; 0 when it is not waiting. */
+/* Returns the position (R8) of the application at SLOT, counted from 1, or 0 if it is not
+ * waiting. */
 uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot);
 
-/* ---- places.c ---- */
+/* ---- places.c: the counts of free places ---- */
 
-/* R24: the place of a referral goes back. */
+/* Returns the place of a referral to its kindergarten as a reported place, unless the kindergarten
+ * is closed (R24). */
 void kz_place_give_back(struct kz_machine *machine, uint32_t slot);
 
-/* Returns: whether anybody who waits wishes it. */
+/* Returns true if at least one waiting application wishes PLACE. */
 bool kz_place_is_wanted(const struct kz_place *place);
 
-/* Puts the place among its queue's sought ones, or takes it out, as it is now. */
+/* Updates the place's membership in its queue's set `sought`, according to whether it currently has
+ * open places that a waiting application wishes. */
 void kz_place_seek(struct kz_machine *machine, uint32_t slot);
 
-/* Change a count by CHANGE. */
+/* These functions add CHANGE, which may be negative, to the number of reported or open places. */
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change);
 void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change);
 
-/* Returns: how many free places it has in bulletins at STAGE. O(living bulletins). */
+/* Returns the number of free places that PLACE has in bulletins at STAGE. The cost is linear in the
+ * number of bulletins that have not ended. */
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
                        enum kz_stage stage);
 
-/* ---- preferences.c: wishes and twins, R31, R32, R35 ---- */
+/* ---- preferences.c: wishes and twins (R31, R32, R35) ---- */
 
 #define KZ_TWINS_MAX 2
 
-/* Puts the application, which waits, into the sets of its queue and its wishes; or takes it out. */
+/* Inserts a waiting application into the sets of its queue and of the places that it wishes if
+ * ENTERS is true, and otherwise removes it from them. */
 void kz_plan_stand(struct kz_machine *machine, uint32_t application, bool enters);
 
-/* The application stands in no set while these change its plan: to PLAN, which may be empty; R18, a
- * PLACE less; R15a, the same kindergartens in another queue. */
-void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan plan);
+/* These functions change an application's preferences. If its wishes change, the application must
+ * not be in the waiting sets during the call.
+ * - kz_plan_set() replaces the preferences. The new ones may be empty.
+ * - kz_plan_decline() removes PLACE from the wishes (R18).
+ * - kz_plan_move() updates the wishes after the application has moved to another queue, so that
+ *   they refer to the same kindergartens there (R15a). */
+void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan preferences);
 void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
 void kz_plan_move(struct kz_machine *machine, uint32_t application);
 
-/* R35. Returns: how many twins it has: the one that it names before the other. */
+/* Stores the slots of the application's twins (R35) in OUT_TWINS, and returns their number. The
+ * twin that the application itself names comes first. */
 unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
                        uint32_t out_twins[static KZ_TWINS_MAX]);
 
-/* R32. FREE tells how many places each of its wishes has, at least one in all.
- * Returns: the number of the chosen wish, from 0. */
+/* Returns the index, counted from 0, of the wish that the application chooses (R32). FREE holds the
+ * number of free places for each wish. At least one wish must have a free place. */
 unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
                         const uint64_t free[static KZ_WISHES_MAX]);
 
-/* ---- calling_order.c: R7, R25 ---- */
+/* ---- calling_order.c: selecting the next applications to call (R7, R25) ---- */
 
-/* A place that somebody who waits may choose. */
+/* The free places of one kindergarten that waiting applications may choose. */
 struct kz_offer {
     uint64_t free;
     uint32_t place;
-    uint32_t share;                   /* KZ_NO_SLOT: it is open */
-    uint32_t called[KZ_WAITING_SETS]; /* so many of those who want it */
+    /* The slot of the bulletin's share, or KZ_NO_SLOT for open places. */
+    uint32_t share;
+    /* For each waiting set, how many applications that wish this place have been called in the
+     * simulation. */
+    uint32_t called[KZ_WAITING_SETS];
 };
 
-/* Calls in one queue, one after the other. Only one such play at a time: the machine has room for
- * the offers of one. */
+/* An iterator that simulates the successive calls in one queue. Only one iterator can be in use at
+ * a time, because all of them share the machine's scratch space. */
 struct kz_turns {
     const struct kz_machine *machine;
     const struct kz_queue *queue;
-    uint32_t bulletin;      /* KZ_NO_SLOT: open places */
-    uint32_t next_bulletin; /* its rank in the queue */
-    uint32_t left;          /* calls due in BULLETIN */
+    /* The slot of the current bulletin, or KZ_NO_SLOT while open places are being granted. */
+    uint32_t bulletin;
+    uint32_t next_bulletin; /* The rank of the next bulletin among the queue's bulletins. */
+    uint32_t left;          /* The number of calls that are still due for the current bulletin. */
     uint32_t cycle;
     bool by_wishes;
-    uint32_t called[KZ_WAITING_SETS]; /* in this play, of each set; by wishes only those without */
+    /* For each waiting set, how many applications have been called in the simulation. If BY_WISHES
+     * is true, only applications without wishes are counted. */
+    uint32_t called[KZ_WAITING_SETS];
 };
 
-/* Begins with the next call. Returns: whether one is due. */
+/* Initializes TURNS at the next call of QUEUE. Returns true if a call is due. */
 bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
                     const struct kz_queue *queue);
 
-/* Returns: the bulletin of the next call, as a `grant` names it; 0 for open places. */
+/* Returns the bulletin of the next call as a `grant` entry names it: the bulletin's index, or 0 for
+ * an open place. */
 uint64_t kz_turns_bulletin(const struct kz_turns *turns);
 
-/* Returns: false when no more calls can be foreseen. */
+/* Stores the next call in OUT_TURN and advances. Returns false if no further call can be
+ * predicted. */
 bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn);
 
-/* R25, R25a. Returns: whether anybody could be called for BULLETIN. */
+/* Returns true if at least one waiting application could be called for BULLETIN (R25a, R25c). */
 bool kz_turns_are_possible(const struct kz_machine *machine, const struct kz_queue *queue,
                            const struct kz_bulletin *bulletin);
 
-/* ---- applications.c: states, R14 to R16a, R18a ---- */
+/* ---- applications.c: the states of applications (R14 to R16a, R18a) ---- */
 
-/* Sets of states. */
+/* Sets of application states, as bit masks. */
 #define KZ_IN(state) (1U << (state))
 #define KZ_IN_ANY    (KZ_IN(KZ_APPLICATION_STATE_END) - 1)
 #define KZ_IN_ENDED  (KZ_IN(KZ_ENROLLED) | KZ_IN(KZ_WITHDRAWN))
@@ -237,12 +276,13 @@ static inline bool kz_is_in(const struct kz_application *application, unsigned s
     return (states >> application->state & 1) != 0;
 }
 
-/* Takes the application out of the set of its state, so that it may be changed; and puts it into
- * the one that its state names then. */
+/* kz_application_lift() removes the application from the sets of its state and returns it, so that
+ * the caller can modify it. kz_application_put() then inserts it into the sets of its new state. */
 struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t slot);
 void kz_application_put(struct kz_machine *machine, uint32_t slot);
 
-/* A state, and what belongs to it in struct kz_application. */
+/* A new state for an application, with the members of struct kz_application that depend on the
+ * state. */
 struct kz_transition {
     uint8_t state;
     uint8_t flags;
@@ -251,83 +291,108 @@ struct kz_transition {
     int32_t last_day;
 };
 
-/* Every change of state. A grant that it held ends; a place that it held is the caller's to move.
- */
+/* Changes the application's state. All state changes go through this function. If the application
+ * held a grant, the grant ends. If it held a place, the caller is responsible for returning that
+ * place. */
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to);
 
-/* The moves to `waiting` or `resting`; to `waiting` and owed; to `enrolled` or `withdrawn`. */
+/* These functions perform common state changes. kz_application_enter() makes the application
+ * `waiting` or `resting`. kz_application_owe() makes it `waiting` and owed a call.
+ * kz_application_end() makes it `enrolled` or `withdrawn`. */
 void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state);
 void kz_application_owe(struct kz_machine *machine, uint32_t slot);
 void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state);
 
-/* R27: one more grant unused. The count alone; and the count and where it leads. */
+/* These functions handle an unused grant (R27). The first increments the application's count of
+ * unused grants. The second makes the application `resting` if the count has reached the
+ * territory's limit, and `waiting` otherwise. */
 void kz_application_count_unused(struct kz_machine *machine, uint32_t slot);
 void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
 
-/* ---- bulletins.c: the life of a bulletin, R25a ---- */
+/* ---- bulletins.c: the life cycle of bulletins (R22, R23, R25a) ---- */
 
-/* R22. The reported places of PLACE come into a bulletin of its queue. */
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t place, const struct kz_case *it);
+/* Moves the reported places of PLACE into the bulletin that the current `publish` entry creates for
+ * its queue (R22). */
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t place, const struct kz_case *context);
 
-/* Takes COUNT of a share's free places, of which there are so many. */
+/* Removes COUNT free places from SHARE, which must have at least that many. */
 void kz_bulletin_take(struct kz_machine *machine, uint32_t share, uint64_t count);
 
 void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32_t calls_due);
 
-/* R26: a day that was a working day is free now. Moves the last days of TERRITORY's bulletins. */
+/* Handles the change of DATE from a working day to a non-working day (R26). For each of TERRITORY's
+ * bulletins in priority, a last day on or after DATE moves to the next working day. */
 void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                                 int32_t date);
 
-/* R20: lowers calls due, then ends grants, until the free places suffice. */
+/* Adjusts a bulletin after some of its places were retracted (R20). It reduces the calls due, and
+ * then ends the most recent grants, until the remaining free places are sufficient. */
 void kz_bulletin_lower(struct kz_machine *machine, uint32_t slot);
 
-/* R23 c: ends a bulletin's grants unused and its calls due, and opens what is left. */
+/* Ends a bulletin in priority (R23 c). Its grants end unused, its calls due are cancelled, and its
+ * free places become open. */
 void kz_bulletin_end(struct kz_machine *machine, uint32_t slot);
 
-/* R25a, for all queues that an entry changed; then the tables forget the bulletins that ended. */
+/* These functions run at the end of an entry. The first rechecks the bulletins and calls due of all
+ * queues that the entry changed (R25a). The second frees the records of the bulletins that
+ * ended. */
 void kz_bulletin_settle(struct kz_machine *machine);
 void kz_bulletin_bury(struct kz_machine *machine);
 
-/* ---- claims.c ---- */
+/* ---- claims.c: referrals ---- */
 
-/* R17. The application takes a free place of PLACE: of its SHARE in a bulletin, by its grant; or,
- * if that is KZ_NO_SLOT, an open one. */
-void kz_claim_take(struct kz_machine *machine, const struct kz_case *it, uint32_t place,
+/* Gives the entry's application a referral to PLACE (R17). The application takes a free place from
+ * SHARE by its grant, or takes an open place if SHARE is KZ_NO_SLOT. */
+void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, uint32_t place,
                    uint32_t share);
 
-/* ---- permission.c: R30 and what an entry names ---- */
+/* ---- permission.c: authorization (R30), and the lookup of the objects that an entry refers to
+ * ---- */
 
+/* The rule for one entry type. machine.c has the table of all rules. */
 struct kz_rule {
-    /* Looks for more reasons to refuse, in the order of docs/reference/rules.md's "Results";
-     * changes nothing. NULL: there are none. */
-    enum kz_result (*judge)(const struct kz_machine *machine, struct kz_case *it);
-    /* Makes the change of an entry that was not refused. It can not fail. */
-    void (*carry_out)(struct kz_machine *machine, const struct kz_case *it);
-    uint16_t territory;    /* where struct kz_entry has the number of one that must be there; … */
-    uint16_t kindergarten; /* … 0: the type names none */
-    uint8_t states;        /* in which the application that it names may be, else `wrong_state`;
-                              any, if judge() looks at it; 0: the type names none */
-    uint8_t roles;         /* who may write it: bits of `enum kz_role` */
-    bool everywhere;       /* only for an administrator of all territories */
-    uint8_t since;         /* the version of the rules that brought it; `invalid` before */
+    /* Performs the checks that are specific to the entry type, in the order of "Results" in
+     * docs/reference/rules.md, without changing the state. NULL if the type has no such checks. */
+    enum kz_result (*judge)(const struct kz_machine *machine, struct kz_case *context);
+    /* Applies an entry that has passed all checks. It cannot fail. */
+    void (*carry_out)(struct kz_machine *machine, const struct kz_case *context);
+    /* The offset in struct kz_entry of the number of a territory that must exist, or 0 if the type
+     * does not refer to one. */
+    uint16_t territory;
+    /* The offset in struct kz_entry of the number of a kindergarten that must exist, or 0 if the
+     * type does not refer to one. */
+    uint16_t kindergarten;
+    /* The states in which the entry's application may be; any other gives `wrong_state`. It is
+     * KZ_IN_ANY if the type's own checks test the state, and 0 if the type does not refer to an
+     * application. */
+    uint8_t states;
+    /* The roles that may write the entry, as a mask with one bit per enum kz_role. */
+    uint8_t roles;
+    /* True if only an administrator of all territories may write the entry. */
+    bool everywhere;
+    /* The version of the rules that introduced the type. In earlier versions, the entry is
+     * `invalid`. */
+    uint8_t since;
 };
 
-/* Looks for `not_allowed` by role, `unknown_…` and `not_allowed` by scope, in this order, and finds
- * what ENTRY names. */
+/* Authorizes ENTRY, and stores the objects that it refers to in OUT_CONTEXT. It checks for
+ * `not_allowed` by role, then for the `unknown_…` results, and then for `not_allowed` by scope.
+ * Returns the first refusal, or KZ_RESULT_OK. */
 enum kz_result kz_permission_judge(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_case *out_case);
+                                   const struct kz_entry *entry, struct kz_case *out_context);
 
-/* ---- actors.c ---- */
+/* ---- actors.c: actors and their keys ---- */
 
-/* Returns: where the actor stands in the order by key. */
+/* Returns the actor's sort key in the machine's set `key_order`. */
 struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot);
 
-/* ---- The rules, two functions for each entry type. What the case names is there, and who asks may
- * ask it. ---- */
+/* ---- The rules for each entry type ---- */
 
-#define KZ_RULE_OF(type)                                                                     \
-    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_case *it); \
-    void kz_execute_##type(struct kz_machine *machine, const struct kz_case *it);
+/* Declares the validate function and the execute function of an entry type. Both can assume that
+ * the actor is authorized and that the objects that the entry refers to exist. */
+#define KZ_RULE_OF(type)                                                                          \
+    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_case *context); \
+    void kz_execute_##type(struct kz_machine *machine, const struct kz_case *context);
 KZ_RULE_OF(territory)
 KZ_RULE_OF(policy)
 KZ_RULE_OF(calendar)
@@ -344,7 +409,7 @@ KZ_RULE_OF(ready)
 KZ_RULE_OF(vacancy)
 KZ_RULE_OF(retract)
 KZ_RULE_OF(enrol)
-KZ_RULE_OF(clock) /* judges the next two */
+KZ_RULE_OF(clock) /* kz_validate_clock() validates both `publish` and `morning`. */
 KZ_RULE_OF(publish)
 KZ_RULE_OF(morning)
 KZ_RULE_OF(grant)

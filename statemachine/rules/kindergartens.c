@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R13, R19, R20: kindergartens, and the places that they report and take back. */
+/* The entries that define kindergartens, and that report or retract their free places (R13, R19,
+ * R20). */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-/* R20. Returns: how many places are free. */
+/* Returns the number of free places that can be retracted (R20): the reported ones, the open ones,
+ * and those in bulletins. */
 static uint64_t count_free(const struct kz_machine *machine, const struct kz_place *place)
 {
     return place->reported + place->open + kz_place_free(machine, place, KZ_PUBLISHED) +
            kz_place_free(machine, place, KZ_PRIORITY);
 }
 
-/* Takes back up to COUNT places of the place's shares at STAGE, newest first.
- * Returns: how many are still to be taken back. */
+/* Retracts up to COUNT places from the shares of PLACE in bulletins at STAGE, starting with the
+ * newest bulletin. Returns the number of places that remain to be retracted. */
 static uint64_t take_back_published(struct kz_machine *machine, const struct kz_place *place,
                                     enum kz_stage stage, uint64_t count)
 {
@@ -29,7 +31,7 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
     return count;
 }
 
-/* R20. Takes back COUNT places, of which so many are free. */
+/* Retracts COUNT places in the order that R20 specifies. At least that many must be free. */
 static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
@@ -46,7 +48,8 @@ static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
     KZ_ASSERT(count == 0);
 }
 
-/* Takes back all free places of the kindergarten, as R20 does, of every birth year and kind. */
+/* Retracts all free places of the kindergarten, for every birth year and kind, in the same way as
+ * R20. */
 static void take_back_all(struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
@@ -61,22 +64,23 @@ static void take_back_all(struct kz_machine *machine, uint32_t slot)
     }
 }
 
-/* R13. */
-enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_case *it)
+/* A `kindergarten` entry creates, renames, closes or reopens a kindergarten (R13). */
+enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_kindergarten_fields *fields = &it->entry->kindergarten;
+    const struct kz_kindergarten_fields *fields = &context->entry->kindergarten;
 
-    it->kindergarten = kz_kindergarten_find(machine, fields->kindergarten);
-    bool is_new = it->kindergarten == KZ_NO_SLOT;
-    if (!is_new && kz_kindergarten_at(machine, it->kindergarten)->territory != it->territory)
+    context->kindergarten = kz_kindergarten_find(machine, fields->kindergarten);
+    bool is_new = context->kindergarten == KZ_NO_SLOT;
+    if (!is_new &&
+        kz_kindergarten_at(machine, context->kindergarten)->territory != context->territory)
         return KZ_RESULT_WRONG_TERRITORY;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_kindergarten_fields *fields = &it->entry->kindergarten;
-    uint32_t slot = it->kindergarten;
+    const struct kz_kindergarten_fields *fields = &context->entry->kindergarten;
+    uint32_t slot = context->kindergarten;
 
     if (slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->kindergartens);
@@ -86,7 +90,7 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *i
     struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
     kz_digest_touch(machine, KZ_OBJECT_KINDERGARTEN, slot, &kindergarten->marks);
     kindergarten->number = fields->kindergarten;
-    kindergarten->territory = it->territory;
+    kindergarten->territory = context->territory;
     kindergarten->fields = *fields;
     kindergarten->fields.name = (struct kz_text){NULL, 0};
     kindergarten->name.size = (uint8_t)fields->name.size;
@@ -94,35 +98,35 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *i
     if (!fields->open) take_back_all(machine, slot);
 }
 
-/* R19. */
-enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_case *it)
+/* A `vacancy` entry reports free places (R19). */
+enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_case *context)
 {
-    if (!kz_kindergarten_at(machine, it->kindergarten)->fields.open) return KZ_RESULT_CLOSED;
+    if (!kz_kindergarten_at(machine, context->kindergarten)->fields.open) return KZ_RESULT_CLOSED;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_vacancy(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_vacancy(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_places_fields *fields = &it->entry->places;
-    uint32_t slot = kz_place_of(machine, it->kindergarten, fields->birth_year, fields->kind);
+    const struct kz_places_fields *fields = &context->entry->places;
+    uint32_t slot = kz_place_of(machine, context->kindergarten, fields->birth_year, fields->kind);
     kz_place_add_reported(machine, slot, fields->places);
 }
 
-/* R20. */
-enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_case *it)
+/* A `retract` entry takes free places back (R20). */
+enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_places_fields *fields = &it->entry->places;
-    uint32_t territory = kz_kindergarten_at(machine, it->kindergarten)->fields.territory;
+    const struct kz_places_fields *fields = &context->entry->places;
+    uint32_t territory = kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
     struct kz_queue_id id = {territory, fields->birth_year, fields->kind};
 
-    it->place = kz_place_find(machine, it->kindergarten, kz_queue_find(machine, id));
-    if (it->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
-    if (count_free(machine, kz_place_at(machine, it->place)) < (uint64_t)fields->places)
+    context->place = kz_place_find(machine, context->kindergarten, kz_queue_find(machine, id));
+    if (context->place == KZ_NO_SLOT) return KZ_RESULT_NO_PLACE;
+    if (count_free(machine, kz_place_at(machine, context->place)) < (uint64_t)fields->places)
         return KZ_RESULT_NO_PLACE;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_retract(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_retract(struct kz_machine *machine, const struct kz_case *context)
 {
-    take_back(machine, it->place, (uint64_t)it->entry->places.places);
+    take_back(machine, context->place, (uint64_t)context->entry->places.places);
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finding and making territories, kindergartens, actors, queues and places by their public numbers:
- * a hash index each, and a ranked set where they are walked in order. */
+/* The lookup of territories, kindergartens, actors, queues and places by their keys, and the
+ * creation of queue and place records. Each type has a hash index. Types that are iterated in order
+ * also have a ranked set. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-#define QUEUE_ID_SIZE (offsetof(struct kz_queue_id, kind) + 1) /* without its padding */
+/* The size of struct kz_queue_id without its trailing padding. */
+#define QUEUE_ID_SIZE (offsetof(struct kz_queue_id, kind) + 1)
 
 _Static_assert(offsetof(struct kz_territory, number) == 0 &&
                    offsetof(struct kz_kindergarten, number) == 0 &&
@@ -14,9 +16,10 @@ _Static_assert(offsetof(struct kz_territory, number) == 0 &&
                    offsetof(struct kz_queue, id) == 0 &&
                    offsetof(struct kz_place, kindergarten) == 0 &&
                    offsetof(struct kz_place, queue) == 4,
-               "a record begins with its key");
+               "a record must begin with its key");
 
-/* Returns: the slot of the record that begins with the SIZE bytes at KEY, or KZ_NO_SLOT. */
+/* Returns the slot of the record that begins with the SIZE bytes at KEY, or KZ_NO_SLOT if there is
+ * none. */
 static inline uint32_t find(const struct kz_machine *machine, const struct kz_table *table,
                             const struct kz_index *index, const void *key, size_t size)
 {
@@ -56,9 +59,9 @@ uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application)
 
 const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application)
 {
-    static const struct kz_plan nothing;
+    static const struct kz_plan empty;
     uint32_t slot = kz_plan_find(machine, application);
-    return slot == KZ_NO_SLOT ? &nothing : kz_plan_at(machine, slot);
+    return slot == KZ_NO_SLOT ? &empty : kz_plan_at(machine, slot);
 }
 
 uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id)
@@ -112,12 +115,12 @@ uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t
     return slot;
 }
 
-uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t place)
+uint32_t kz_queue_in_order(const struct kz_machine *machine, uint32_t number, uint32_t rank)
 {
     const struct kz_ranked *order = &machine->queue_order;
     uint32_t first = kz_ranked_rank(machine->ranks, order, (struct kz_rank_key){number, 0, 0});
     struct kz_rank_key key;
 
-    if (kz_ranked_read(machine->ranks, order, first + place, &key, 1) == 0) return KZ_NO_SLOT;
+    if (kz_ranked_read(machine->ranks, order, first + rank, &key, 1) == 0) return KZ_NO_SLOT;
     return kz_queue_at(machine, key.slot)->id.territory == number ? key.slot : KZ_NO_SLOT;
 }

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One entry in, one result out: the order in which an entry is looked at, and what follows it.
+/* The table of rules, and the steps that apply one entry to the state machine:
  *
- * 1. Requests that are too old are forgotten. The cluster's own entries are passed over.
- * 2. A `repeated` or `conflict` (R29) ends here.
- * 3. Who may write it, and whether what it names is there (permission.c).
- * 4. The rule of its type: first its refusals, then its change.
- * 5. R25a is settled, then the digest. Bulletins that ended leave their tables.
- * 6. The request id is remembered with the result. */
+ * 1. Expired request ids are removed. Cluster entries skip the remaining steps.
+ * 2. A duplicate request gets the result `repeated` or `conflict` (R29), and skips the remaining
+ *    steps.
+ * 3. The actor is authorized, and the objects that the entry refers to are looked up
+ *    (permission.c).
+ * 4. The rule for the entry's type validates the entry and, if it is accepted, executes it.
+ * 5. The bulletins of the changed queues are rechecked (R25a), the digest is updated, and the
+ *    bulletins that ended are freed.
+ * 6. The request id is remembered with the result.
+ */
 #include "statemachine/record/schema.h"
 #include "statemachine/rules/internal.h"
 
@@ -17,73 +21,75 @@
 #define FAMILY        (STAFF | 1U << KZ_PORTAL)
 #define KINDERGARTEN  (ADMINISTRATOR | 1U << KZ_ROLE_KINDERGARTEN)
 
-#define CHANGE(type) .carry_out = kz_execute_##type
-#define RULE(type)   .judge = kz_validate_##type, CHANGE(type)
-#define AT(member)   offsetof(struct kz_entry, member)
+#define EXECUTE(type) .carry_out = kz_execute_##type
+#define RULE(type)    .judge = kz_validate_##type, EXECUTE(type)
+#define AT(member)    offsetof(struct kz_entry, member)
 
 static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
-    [KZ_TERRITORY] = {CHANGE(territory), .roles = ADMINISTRATOR, .everywhere = true},
+    [KZ_TERRITORY] = {EXECUTE(territory), .roles = ADMINISTRATOR, .everywhere = true},
     [KZ_POLICY] = {RULE(policy), .territory = AT(policy.territory), .roles = ADMINISTRATOR},
-    [KZ_CALENDAR] = {CHANGE(calendar), .roles = ADMINISTRATOR, .everywhere = true},
+    [KZ_CALENDAR] = {EXECUTE(calendar), .roles = ADMINISTRATOR, .everywhere = true},
     [KZ_KINDERGARTEN] = {RULE(kindergarten), .territory = AT(kindergarten.territory),
                          .roles = ADMINISTRATOR},
     [KZ_ACTOR] = {RULE(actor), .territory = AT(actor_entry.territory),
                   .kindergarten = AT(actor_entry.kindergarten), .roles = ADMINISTRATOR,
                   .everywhere = true},
     [KZ_APPLICATION] = {RULE(application), .territory = AT(application.territory), .roles = FAMILY},
-    [KZ_RECLASSIFY] = {CHANGE(reclassify), .states = KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED),
+    [KZ_RECLASSIFY] = {EXECUTE(reclassify), .states = KZ_IN_LIVE & ~KZ_IN(KZ_REFERRED),
                        .roles = STAFF},
     [KZ_CORRECT] = {RULE(correct), .states = KZ_IN_ANY, .roles = STAFF},
-    [KZ_WITHDRAW] = {CHANGE(withdraw), .states = KZ_IN_LIVE, .roles = FAMILY},
+    [KZ_WITHDRAW] = {EXECUTE(withdraw), .states = KZ_IN_LIVE, .roles = FAMILY},
     [KZ_REINSTATE] = {RULE(reinstate), .states = KZ_IN_ENDED, .roles = STAFF},
     [KZ_CLAIM] = {RULE(claim), .kindergarten = AT(claim.kindergarten), .roles = FAMILY,
                   .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED) | KZ_IN(KZ_RESTING)},
-    [KZ_DECLINE] = {CHANGE(decline), .states = KZ_IN(KZ_REFERRED), .roles = FAMILY},
-    [KZ_READY] = {CHANGE(ready), .states = KZ_IN(KZ_RESTING), .roles = FAMILY},
+    [KZ_DECLINE] = {EXECUTE(decline), .states = KZ_IN(KZ_REFERRED), .roles = FAMILY},
+    [KZ_READY] = {EXECUTE(ready), .states = KZ_IN(KZ_RESTING), .roles = FAMILY},
     [KZ_VACANCY] = {RULE(vacancy), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_RETRACT] = {RULE(retract), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
-    [KZ_ENROL] = {CHANGE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
-    [KZ_PUBLISH] = {.judge = kz_validate_clock, CHANGE(publish), .territory = AT(clock.territory)},
-    [KZ_MORNING] = {.judge = kz_validate_clock, CHANGE(morning), .territory = AT(clock.territory)},
+    [KZ_ENROL] = {EXECUTE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
+    [KZ_PUBLISH] = {.judge = kz_validate_clock, EXECUTE(publish), .territory = AT(clock.territory)},
+    [KZ_MORNING] = {.judge = kz_validate_clock, EXECUTE(morning), .territory = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
-    [KZ_SECRET] = {CHANGE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
-    [KZ_REST] = {CHANGE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
+    [KZ_SECRET] = {EXECUTE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
+    [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
                  .since = 2},
     [KZ_WISH] = {RULE(wish), .states = KZ_IN_ANY, .roles = FAMILY, .since = 4},
     [KZ_TWIN] = {RULE(twin), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
     [KZ_EXTEND] = {RULE(extend), .states = KZ_IN_ANY, .roles = STAFF, .since = 4},
-    [KZ_REVOKE] = {CHANGE(revoke), .states = KZ_IN(KZ_REFERRED), .roles = STAFF, .since = 4},
+    [KZ_REVOKE] = {EXECUTE(revoke), .states = KZ_IN(KZ_REFERRED), .roles = STAFF, .since = 4},
     [KZ_REDATE] = {RULE(redate), .states = KZ_IN_ANY, .roles = ADMINISTRATOR, .since = 4},
 };
 
-/* A policy may set what version 4 brought. Before, it can only say that it does not. */
+/* Returns true if ENTRY is a `policy` that turns on `by_wishes` or `halted` before version 4 of the
+ * rules is active. Turning them off is allowed in any version. */
 static bool is_policy_too_new(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     if (machine->rules >= 4 || entry->type != KZ_POLICY) return false;
     return entry->policy.by_wishes == KZ_SETTING_ON || entry->policy.halted == KZ_SETTING_ON;
 }
 
-/* Steps 3 and 4 up to the change. Returns: `ok`, with what was found for ENTRY in OUT_CASE. */
-static enum kz_result judge(const struct kz_machine *machine, const struct kz_entry *entry,
-                            struct kz_case *out_case)
+/* Authorizes and validates ENTRY without changing the state, and returns its result. If the result
+ * is `ok`, OUT_CONTEXT holds the objects that ENTRY refers to. */
+static enum kz_result validate(const struct kz_machine *machine, const struct kz_entry *entry,
+                               struct kz_case *out_context)
 {
     const struct kz_rule *rule = &rules[entry->type];
     if (machine->rules < rule->since || is_policy_too_new(machine, entry)) return KZ_RESULT_INVALID;
     KZ_ASSERT(rule->carry_out != NULL);
 
-    enum kz_result refused = kz_permission_judge(machine, rule, entry, out_case);
-    if (refused != KZ_RESULT_OK) return refused;
+    enum kz_result refusal = kz_permission_judge(machine, rule, entry, out_context);
+    if (refusal != KZ_RESULT_OK) return refusal;
     if (!kz_entry_in_range(entry)) return KZ_RESULT_INVALID;
     if (rule->states != 0 &&
-        !kz_is_in(kz_application_at(machine, out_case->application), rule->states))
+        !kz_is_in(kz_application_at(machine, out_context->application), rule->states))
         return KZ_RESULT_WRONG_STATE;
-    return rule->judge == NULL ? KZ_RESULT_OK : rule->judge(machine, out_case);
+    return rule->judge == NULL ? KZ_RESULT_OK : rule->judge(machine, out_context);
 }
 
-/* Steps 4 and 5. */
-static void carry_out(struct kz_machine *machine, const struct kz_case *it)
+/* Executes an accepted entry, and then updates the bulletins and the digest (step 5 above). */
+static void execute(struct kz_machine *machine, const struct kz_case *context)
 {
-    rules[it->entry->type].carry_out(machine, it);
+    rules[context->entry->type].carry_out(machine, context);
     kz_bulletin_settle(machine);
     kz_digest_settle(machine);
     kz_bulletin_bury(machine);
@@ -92,12 +98,13 @@ static void carry_out(struct kz_machine *machine, const struct kz_case *it)
 enum kz_result kz_machine_judge(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     KZ_ASSERT(entry->time >= machine->time);
-    struct kz_case it;
-    return judge(machine, entry, &it);
+    struct kz_case context;
+    return validate(machine, entry, &context);
 }
 
-/* Returns: whether ENTRY, a `membership`, names another cluster than the one before it (R41). */
-static bool note_members(struct kz_machine *machine, const struct kz_entry *entry)
+/* Stores the cluster id of ENTRY, which is a `membership`. Returns true if it names a different
+ * cluster than the previous `membership` did (R41). */
+static bool update_cluster_id(struct kz_machine *machine, const struct kz_entry *entry)
 {
     const uint8_t *cluster = entry->membership.cluster;
     bool is_other = machine->has_members && kz_has_request(cluster) &&
@@ -126,15 +133,15 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
     if (kz_request_repeats(machine, entry, entry->time, &search, &outcome)) {
         if (outcome.result == KZ_RESULT_CONFLICT) outcome.first_index = index;
     } else if (!kz_type_is_cluster(entry->type)) {
-        struct kz_case it;
-        outcome.result = judge(machine, entry, &it);
+        struct kz_case context;
+        outcome.result = validate(machine, entry, &context);
         outcome.first_result = outcome.result;
-        it.index = (uint32_t)index;
-        if (outcome.result == KZ_RESULT_OK) carry_out(machine, &it);
+        context.index = (uint32_t)index;
+        if (outcome.result == KZ_RESULT_OK) execute(machine, &context);
         if (kz_request_counts(entry))
             kz_request_remember(machine, &search, (uint32_t)index, entry, outcome.result);
     }
-    machine->is_founded_anew = entry->type == KZ_MEMBERSHIP && note_members(machine, entry);
+    machine->is_founded_anew = entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
     *out_outcome = outcome;
     return KZ_OK;
 }

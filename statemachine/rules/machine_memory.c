@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A machine's memory: made empty or from an image (statemachine/image), saved as one, and released.
- * An image holds the registers, which are the machine's own fields from `layout` on, then each
- * table, index and pool. Between two entries nothing is marked, so the lists of work are not saved.
+/* The memory management of the state machine: creating it, destroying it, saving it to a state
+ * image (statemachine/image) and loading it from one.
+ *
+ * An image holds the machine's "registers", which are the members of struct kz_machine from
+ * `layout` on, followed by the tables, the indexes and the pool of ranked sets. The work lists are
+ * not saved, because no work is pending between two entries.
  */
 #include "statemachine/image/image.h"
 #include "statemachine/rules/internal.h"
@@ -10,14 +13,14 @@
 
 #define TAG_REGISTERS 0x3152474dU /* "MGR1" */
 #define FIRST_RULES   1
-#define LAYOUT        16 /* of the records in state.h: another one is not opened */
+#define LAYOUT        16 /* The version of the record layout in state.h. */
 
 #define REGISTERS      offsetof(struct kz_machine, layout)
 #define REGISTERS_SIZE (sizeof(struct kz_machine) - REGISTERS)
 
-#define FEW_SHIFT  6  /* 64 records a segment */
-#define MANY_SHIFT 10 /* 1,024 */
-#define MOST_SHIFT 12 /* 4,096 */
+#define FEW_SHIFT  6  /* 64 records per segment. */
+#define MANY_SHIFT 10 /* 1,024 records per segment. */
+#define MOST_SHIFT 12 /* 4,096 records per segment. */
 
 #define TABLE(member, type, shift)                                           \
     {                                                                        \
@@ -46,7 +49,8 @@ static const size_t indexes[] = {
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
 
-/* Returns: a number of the records' layout, which changes with their sizes. */
+/* Returns an identifier of the record layout, which is derived from LAYOUT and the sizes of the
+ * records. An image with a different identifier is not loaded. */
 static uint32_t layout(void)
 {
     uint32_t number = LAYOUT;
@@ -101,24 +105,24 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     return machine;
 }
 
-void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size,
+void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size,
                    uint32_t count)
 {
-    if (work->size < count * item_size) {
+    if (vector->size < count * item_size) {
         size_t size = 2 * (count * item_size);
         void *items = allocator->allocate(allocator->context, size);
-        if (work->count > 0) memcpy(items, work->items, work->count * item_size);
-        allocator->release(allocator->context, work->items, work->size);
-        work->items = items;
-        work->size = size;
+        if (vector->count > 0) memcpy(items, vector->items, vector->count * item_size);
+        allocator->release(allocator->context, vector->items, vector->size);
+        vector->items = items;
+        vector->size = size;
     }
-    return work->items;
+    return vector->items;
 }
 
-void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *work, size_t item_size)
+void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size)
 {
-    uint8_t *items = kz_work_room(allocator, work, item_size, work->count + 1);
-    return items + (size_t)work->count++ * item_size;
+    uint8_t *items = kz_work_room(allocator, vector, item_size, vector->count + 1);
+    return items + (size_t)vector->count++ * item_size;
 }
 
 void kz_machine_destroy(struct kz_machine *machine)
@@ -160,7 +164,7 @@ static enum kz_status read_machine(struct kz_machine *machine, struct kz_image_r
     memcpy((uint8_t *)machine + REGISTERS, registers, REGISTERS_SIZE);
     if (machine->layout != layout() || machine->rules > kz_rules_known()) return KZ_NEWER;
 
-    /* The reader keeps its first failure, so the last call tells it. */
+    /* The reader's status is sticky, so the last call returns the first failure. */
     for (size_t i = 0; i < COUNT(tables); i++)
         (void)kz_table_open(table_at(machine, i), reader);
     for (size_t i = 0; i < COUNT(indexes); i++)

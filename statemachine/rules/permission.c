@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R30: who may write what, and what an entry names. The refusals come in the order of
- * docs/reference/rules.md's "Results": by role; unknown; by scope. */
+/* The authorization of entries (R30), and the lookup of the objects that an entry refers to. The
+ * checks follow the order of "Results" in docs/reference/rules.md: first the actor's role, then
+ * unknown objects, and then the actor's scope. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-/* Returns: the number that ENTRY has at OFFSET. */
+/* Returns the u32 member of ENTRY at OFFSET. */
 static uint32_t number_at(const struct kz_entry *entry, uint16_t offset)
 {
     uint32_t number;
@@ -13,8 +14,9 @@ static uint32_t number_at(const struct kz_entry *entry, uint16_t offset)
     return number;
 }
 
-/* A privilege counts once a clerk has seen the paper, so a portal applies for `general` alone. In
- * version 1 it chose. */
+/* Returns true if an actor with the role `portal` may submit APPLICATION. It may never set
+ * applied_at. From version 2 of the rules on, it may use only the category `general`, because a
+ * privilege counts only after a clerk has seen the document. */
 static bool portal_may_apply(const struct kz_machine *machine,
                              const struct kz_application_fields *application)
 {
@@ -22,20 +24,22 @@ static bool portal_may_apply(const struct kz_machine *machine,
     return machine->rules < 2 || application->category == KZ_GENERAL;
 }
 
-/* R41: whoever founds a cluster anew makes its first administrator, as nobody is left who could. */
-static bool is_founder(const struct kz_machine *machine, const struct kz_entry *entry)
+/* Returns true if ENTRY creates the first administrator of a newly bootstrapped cluster (R41).
+ * Actor 0 may write this entry, because the keys of all earlier administrators may be lost. */
+static bool is_bootstrap_administrator(const struct kz_machine *machine,
+                                       const struct kz_entry *entry)
 {
     const struct kz_actor_fields *fields = &entry->actor_entry;
     return machine->rules >= 4 && machine->is_founded_anew && entry->actor == 0 &&
            entry->type == KZ_ACTOR && fields->role == KZ_ADMINISTRATOR && fields->territory == 0;
 }
 
-/* Whether the actor's role may write entries of this type. */
+/* Returns true if the actor's role allows it to write ENTRY. ACTOR is NULL for an unknown actor. */
 static bool role_allows(const struct kz_machine *machine, const struct kz_rule *rule,
                         const struct kz_entry *entry, const struct kz_actor_fields *actor)
 {
     if (kz_type_is_clock(entry->type)) return entry->actor == 0;
-    if (actor == NULL) return is_founder(machine, entry);
+    if (actor == NULL) return is_bootstrap_administrator(machine, entry);
     if ((rule->roles >> actor->role & 1) == 0) return false;
     if (entry->type == KZ_ACTOR && machine->rules >= 2) return true;
     if (rule->everywhere) return actor->territory == 0;
@@ -44,118 +48,126 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
     return true;
 }
 
-/* What a `twin` and a `wish` name behind the application. */
-static enum kz_result find_planned(const struct kz_machine *machine, const struct kz_entry *entry,
-                                   struct kz_case *it)
+/* Looks up the twin that a `twin` entry names, or the kindergartens that a `wish` entry names. */
+static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
+                                           const struct kz_entry *entry, struct kz_case *context)
 {
     if (entry->type == KZ_TWIN && entry->twin.twin != 0) {
-        it->twin = kz_number_find(machine, entry->twin.twin);
-        if (it->twin == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
+        context->twin = kz_number_find(machine, entry->twin.twin);
+        if (context->twin == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
     }
     for (unsigned i = 0; entry->type == KZ_WISH && i < KZ_WISHES_MAX; i++) {
         uint32_t number = entry->wish.kindergartens[i];
         if (number == 0) continue;
         uint32_t slot = kz_kindergarten_find(machine, number);
         if (slot == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_KINDERGARTEN;
-        it->wishes[it->wish_count++] = slot;
+        context->wishes[context->wish_count++] = slot;
     }
     return KZ_RESULT_OK;
 }
 
-/* An application comes before a kindergarten in the one entry that names both (claim), a territory
- * before a kindergarten (actor). */
+/* Looks up the objects that ENTRY refers to, in the order of its fields. A `claim` names its
+ * application before its kindergarten, and an `actor` names its territory before its
+ * kindergarten. */
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
-                                 const struct kz_entry *entry, struct kz_case *it)
+                                 const struct kz_entry *entry, struct kz_case *context)
 {
     if (rule->territory != 0) {
         uint32_t number = number_at(entry, rule->territory);
         bool may_be_all = entry->type == KZ_ACTOR && number == 0;
-        if (!may_be_all) it->territory = kz_territory_find(machine, number);
-        if (!may_be_all && it->territory == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_TERRITORY;
+        if (!may_be_all) context->territory = kz_territory_find(machine, number);
+        if (!may_be_all && context->territory == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_TERRITORY;
     }
     if (rule->states != 0) {
-        it->application = kz_number_find(machine, kz_record_application(entry));
-        if (it->application == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
+        context->application = kz_number_find(machine, kz_record_application(entry));
+        if (context->application == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_APPLICATION;
     }
     if (rule->kindergarten != 0) {
         uint32_t number = number_at(entry, rule->kindergarten);
-        if (number != 0) it->kindergarten = kz_kindergarten_find(machine, number);
-        if (number != 0 && it->kindergarten == KZ_NO_SLOT) return KZ_RESULT_UNKNOWN_KINDERGARTEN;
+        if (number != 0) context->kindergarten = kz_kindergarten_find(machine, number);
+        if (number != 0 && context->kindergarten == KZ_NO_SLOT)
+            return KZ_RESULT_UNKNOWN_KINDERGARTEN;
     }
-    return find_planned(machine, entry, it);
+    return find_twin_and_wishes(machine, entry, context);
 }
 
-/* The one territory that scope looks at: the application's, else the entry's, else the
- * kindergarten's. Returns: its number; 0 for none. */
-static uint32_t scope_of(const struct kz_machine *machine, const struct kz_case *it)
+/* Returns the number of the territory that the scope check considers, or 0 if there is none. This
+ * is the application's territory if the entry names an application, otherwise the entry's
+ * territory, and otherwise the kindergarten's. */
+static uint32_t scope_of(const struct kz_machine *machine, const struct kz_case *context)
 {
-    if (it->application != KZ_NO_SLOT)
-        return kz_queue_at(machine, kz_application_at(machine, it->application)->queue)
+    if (context->application != KZ_NO_SLOT)
+        return kz_queue_at(machine, kz_application_at(machine, context->application)->queue)
             ->id.territory;
-    if (it->territory != KZ_NO_SLOT) return kz_territory_at(machine, it->territory)->number;
-    if (it->kindergarten == KZ_NO_SLOT) return 0;
-    return kz_kindergarten_at(machine, it->kindergarten)->fields.territory;
+    if (context->territory != KZ_NO_SLOT)
+        return kz_territory_at(machine, context->territory)->number;
+    if (context->kindergarten == KZ_NO_SLOT) return 0;
+    return kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
 }
 
-/* Whether a kindergarten asks about itself. An `enrol` of a child that is not referred passes here:
- * it is refused later, as `wrong_state`. */
-static bool is_its_own(const struct kz_machine *machine, const struct kz_actor_fields *actor,
-                       const struct kz_case *it)
+/* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` of a child
+ * that is not referred passes this check, and is refused later as `wrong_state`. */
+static bool is_own_kindergarten(const struct kz_machine *machine,
+                                const struct kz_actor_fields *actor, const struct kz_case *context)
 {
-    if (it->entry->type != KZ_ENROL) return it->entry->places.kindergarten == actor->kindergarten;
+    if (context->entry->type != KZ_ENROL)
+        return context->entry->places.kindergarten == actor->kindergarten;
 
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     if (application->state != KZ_REFERRED) return true;
     return kz_place_kindergarten(machine, application->held)->number == actor->kindergarten;
 }
 
-/* Whether an administrator of one territory may give and take this role. */
+/* Returns true if the administrator of a single territory may assign or remove ROLE. */
 static bool is_local_role(uint8_t role)
 {
     return role == KZ_CLERK || role == KZ_ROLE_KINDERGARTEN || role == KZ_ROLE_NONE;
 }
 
-/* An administrator of one territory writes the `actor` entries for the devices of its own town. */
+/* Returns true if ACTOR, the administrator of a single territory, may write this `actor` entry.
+ * Such an administrator manages only the devices of its own territory (R30b). */
 static bool may_appoint(const struct kz_machine *machine, const struct kz_actor_fields *actor,
-                        const struct kz_case *it)
+                        const struct kz_case *context)
 {
-    const struct kz_actor_fields *fields = &it->entry->actor_entry;
+    const struct kz_actor_fields *fields = &context->entry->actor_entry;
     if (fields->territory != actor->territory || !is_local_role(fields->role)) return false;
-    if (it->kindergarten != KZ_NO_SLOT) {
-        uint32_t territory = kz_kindergarten_at(machine, it->kindergarten)->territory;
-        if (territory != it->territory) return false;
+    if (context->kindergarten != KZ_NO_SLOT) {
+        uint32_t territory = kz_kindergarten_at(machine, context->kindergarten)->territory;
+        if (territory != context->territory) return false;
     }
 
     uint32_t slot = kz_actor_find(machine, fields->number);
     if (slot == KZ_NO_SLOT) return true;
-    const struct kz_actor_fields *present = &kz_actor_at(machine, slot)->fields;
-    return present->territory == actor->territory && is_local_role(present->role);
+    const struct kz_actor_fields *existing = &kz_actor_at(machine, slot)->fields;
+    return existing->territory == actor->territory && is_local_role(existing->role);
 }
 
 static bool scope_allows(const struct kz_machine *machine, const struct kz_actor_fields *actor,
-                         const struct kz_case *it)
+                         const struct kz_case *context)
 {
-    if (actor->role == KZ_ROLE_KINDERGARTEN) return is_its_own(machine, actor, it);
+    if (actor->role == KZ_ROLE_KINDERGARTEN) return is_own_kindergarten(machine, actor, context);
     if (actor->territory == 0) return true;
-    if (it->entry->type == KZ_ACTOR) return may_appoint(machine, actor, it);
-    return actor->territory == scope_of(machine, it);
+    if (context->entry->type == KZ_ACTOR) return may_appoint(machine, actor, context);
+    return actor->territory == scope_of(machine, context);
 }
 
-/* R14: whether an older register may still be imported. */
-static bool register_allows(const struct kz_machine *machine, const struct kz_case *it)
+/* Returns false if the entry imports an application from an older register after the territory's
+ * register has been closed (R14). */
+static bool register_allows(const struct kz_machine *machine, const struct kz_case *context)
 {
-    if (it->entry->type != KZ_APPLICATION || !it->entry->application.has_applied_at) return true;
-    return !kz_territory_at(machine, it->territory)->policy.register_closed;
+    if (context->entry->type != KZ_APPLICATION || !context->entry->application.has_applied_at)
+        return true;
+    return !kz_territory_at(machine, context->territory)->policy.register_closed;
 }
 
 enum kz_result kz_permission_judge(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_case *out_case)
+                                   const struct kz_entry *entry, struct kz_case *out_context)
 {
-    struct kz_case it = {.entry = entry,
-                         .territory = KZ_NO_SLOT,
-                         .kindergarten = KZ_NO_SLOT,
-                         .application = KZ_NO_SLOT,
-                         .twin = KZ_NO_SLOT};
+    struct kz_case context = {.entry = entry,
+                              .territory = KZ_NO_SLOT,
+                              .kindergarten = KZ_NO_SLOT,
+                              .application = KZ_NO_SLOT,
+                              .twin = KZ_NO_SLOT};
     bool anyone = machine->actors.count == 0;
     const struct kz_actor_fields *actor = NULL;
 
@@ -164,12 +176,12 @@ enum kz_result kz_permission_judge(const struct kz_machine *machine, const struc
         if (slot != KZ_NO_SLOT) actor = &kz_actor_at(machine, slot)->fields;
         if (!role_allows(machine, rule, entry, actor)) return KZ_RESULT_NOT_ALLOWED;
     }
-    enum kz_result unknown = find_named(machine, rule, entry, &it);
+    enum kz_result unknown = find_named(machine, rule, entry, &context);
     if (unknown != KZ_RESULT_OK) return unknown;
 
-    if (actor != NULL && !scope_allows(machine, actor, &it)) return KZ_RESULT_NOT_ALLOWED;
-    if (!register_allows(machine, &it)) return KZ_RESULT_NOT_ALLOWED;
+    if (actor != NULL && !scope_allows(machine, actor, &context)) return KZ_RESULT_NOT_ALLOWED;
+    if (!register_allows(machine, &context)) return KZ_RESULT_NOT_ALLOWED;
 
-    *out_case = it;
+    *out_context = context;
     return KZ_RESULT_OK;
 }

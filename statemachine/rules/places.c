@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The places of a kindergarten for one queue: reported, in bulletins, open; and who wants them. */
+/* The place records. Each one counts the reported, published and open places of one kindergarten
+ * for one queue, and tracks whether waiting applications wish them. */
 #include "statemachine/rules/internal.h"
 
 uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *place,
@@ -55,7 +56,7 @@ void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t ch
     place->reported += (uint64_t)change;
 }
 
-/* R24. */
+/* A place that is returned to a closed kindergarten disappears (R24). */
 void kz_place_give_back(struct kz_machine *machine, uint32_t slot)
 {
     if (kz_place_kindergarten(machine, slot)->fields.open) kz_place_add_reported(machine, slot, 1);

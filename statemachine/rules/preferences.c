@@ -1,74 +1,76 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a family said in advance: the kindergartens that it wants (R31, R32), and its twins (R35).
+/* The preferences of an application: the kindergartens that the family wishes (R31, R32), and its
+ * twins (R35).
  *
- * Who waits and has wishes stands twice in its queue, in `waiting` and `wishing`, and among those
- * who want each of these places. */
+ * A waiting application with wishes is in two sets of its queue, `waiting` and `wishing`. It is
+ * also in the set `wanted` of each place that it wishes.
+ */
 #include "statemachine/rules/internal.h"
 
-/* ---- Where an application stands while it waits ---- */
+/* ---- The sets that contain a waiting application ---- */
 
 void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
-    const struct kz_plan *plan = kz_plan_of(machine, slot);
+    const struct kz_plan *preferences = kz_plan_of(machine, slot);
     struct kz_queue *queue = kz_queue_at(machine, application->queue);
     struct kz_rank_key key = kz_queue_key(application, slot);
     unsigned set = kz_queue_set(application);
 
     kz_set_change(machine, &queue->waiting[set], key, enters);
-    if (plan->count > 0) kz_set_change(machine, &queue->wishing[set], key, enters);
-    for (uint32_t i = 0; i < plan->count; i++) {
-        struct kz_place *place = kz_place_at(machine, plan->places[i]);
+    if (preferences->count > 0) kz_set_change(machine, &queue->wishing[set], key, enters);
+    for (uint32_t i = 0; i < preferences->count; i++) {
+        struct kz_place *place = kz_place_at(machine, preferences->places[i]);
         struct kz_ranked *wanted = &place->wanted[set];
         kz_set_change(machine, wanted, key, enters);
         place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_nobody;
-        kz_place_seek(machine, plan->places[i]);
+        kz_place_seek(machine, preferences->places[i]);
     }
 }
 
-/* ---- What the plan says ---- */
+/* ---- Reading and changing preferences ---- */
 
-void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan plan)
+void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan preferences)
 {
     struct kz_application *owner = kz_application_at(machine, application);
     uint32_t slot = kz_plan_find(machine, application);
-    bool says_something = plan.count > 0 || plan.twin != 0;
+    bool has_preferences = preferences.count > 0 || preferences.twin != 0;
 
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application, &owner->marks);
-    if (says_something && slot == KZ_NO_SLOT) {
+    if (has_preferences && slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->plans);
         kz_index_add(&machine->plan_index, kz_directory_hash(machine, application), slot);
         owner->flags |= KZ_FLAG_PLANNED;
-    } else if (!says_something && slot != KZ_NO_SLOT) {
+    } else if (!has_preferences && slot != KZ_NO_SLOT) {
         kz_index_remove(&machine->plan_index, kz_directory_hash(machine, application), slot);
         kz_table_remove(&machine->plans, slot);
         owner->flags &= (uint8_t)~KZ_FLAG_PLANNED;
     }
-    plan.application = application;
-    if (says_something) *kz_plan_at(machine, slot) = plan;
+    preferences.application = application;
+    if (has_preferences) *kz_plan_at(machine, slot) = preferences;
 }
 
 void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place)
 {
-    struct kz_plan plan = *kz_plan_of(machine, application);
+    struct kz_plan preferences = *kz_plan_of(machine, application);
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < plan.count; i++) {
-        if (plan.places[i] != place) plan.places[kept++] = plan.places[i];
+    for (uint32_t i = 0; i < preferences.count; i++) {
+        if (preferences.places[i] != place) preferences.places[kept++] = preferences.places[i];
     }
-    plan.count = kept;
-    kz_plan_set(machine, application, plan);
+    preferences.count = kept;
+    kz_plan_set(machine, application, preferences);
 }
 
 void kz_plan_move(struct kz_machine *machine, uint32_t application)
 {
     uint32_t slot = kz_plan_find(machine, application);
     if (slot == KZ_NO_SLOT) return;
-    struct kz_plan *plan = kz_plan_at(machine, slot);
+    struct kz_plan *preferences = kz_plan_at(machine, slot);
     uint32_t queue = kz_application_at(machine, application)->queue;
     struct kz_queue_id id = kz_queue_at(machine, queue)->id;
-    for (uint32_t i = 0; i < plan->count; i++) {
-        uint32_t kindergarten = kz_place_at(machine, plan->places[i])->kindergarten;
-        plan->places[i] = kz_place_of(machine, kindergarten, id.birth_year, id.kind);
+    for (uint32_t i = 0; i < preferences->count; i++) {
+        uint32_t kindergarten = kz_place_at(machine, preferences->places[i])->kindergarten;
+        preferences->places[i] = kz_place_of(machine, kindergarten, id.birth_year, id.kind);
     }
 }
 
@@ -88,13 +90,14 @@ unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
     return count;
 }
 
-/* ---- The choice ---- */
+/* ---- Choosing a wish ---- */
 
-/* R32. */
+/* The order of preference is a wish to which a twin is referred, then a wish with two free places
+ * if a twin is waiting, and then the first wish with a free place (R32). */
 unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
                         const uint64_t free[static KZ_WISHES_MAX])
 {
-    const struct kz_plan *plan = kz_plan_of(machine, application);
+    const struct kz_plan *preferences = kz_plan_of(machine, application);
     uint32_t twins[KZ_TWINS_MAX];
     unsigned count = kz_plan_twins(machine, application, twins);
     uint64_t wanted = 1;
@@ -102,15 +105,15 @@ unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
     for (unsigned i = 0; i < count; i++) {
         const struct kz_application *twin = kz_application_at(machine, twins[i]);
         if (twin->state == KZ_WAITING) wanted = 2;
-        for (unsigned wish = 0; twin->state == KZ_REFERRED && wish < plan->count; wish++) {
-            if (free[wish] > 0 && plan->places[wish] == twin->held) return wish;
+        for (unsigned wish = 0; twin->state == KZ_REFERRED && wish < preferences->count; wish++) {
+            if (free[wish] > 0 && preferences->places[wish] == twin->held) return wish;
         }
     }
     for (; wanted > 0; wanted--) {
-        for (unsigned wish = 0; wish < plan->count; wish++) {
+        for (unsigned wish = 0; wish < preferences->count; wish++) {
             if (free[wish] >= wanted) return wish;
         }
     }
-    KZ_ASSERT(!"who chooses has a wish with a free place");
+    KZ_ASSERT(!"at least one wish must have a free place");
     return 0;
 }

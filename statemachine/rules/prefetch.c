@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* With millions of applications and requests, an entry spends nearly all its time waiting for
- * memory. So we ask for what the next entries will look at, for several of them at once:
+/* Prefetching of the memory that upcoming entries will read.
  *
- * 1. where its request id and its child would stand in their indexes; the word of the number that
- *    the entry names
- * 2. the application of that number
- * 3. where that application's child stands in its index, when the entry may end it */
+ * With millions of applications and requests, applying an entry consists mostly of cache misses.
+ * This file prefetches for a group of entries at once, in three passes:
+ *
+ * 1. The index lines for each entry's request id and child, and the bitmap word for the application
+ *    number that the entry refers to.
+ * 2. The record of that application.
+ * 3. The index line for that application's child, if the entry may end the application.
+ */
 #include "statemachine/rules/internal.h"
 
 #define GROUP_MAX 32
 
-static void want_application(const struct kz_application *application)
+static void prefetch_application(const struct kz_application *application)
 {
     kz_prefetch(application);
     kz_prefetch((const uint8_t *)application + sizeof *application - 1);
@@ -38,7 +41,7 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
     }
     for (uint32_t i = 0; i < count; i++) {
         slots[i] = numbers[i] == 0 ? KZ_NO_SLOT : kz_number_find(machine, numbers[i]);
-        if (slots[i] != KZ_NO_SLOT) want_application(kz_application_at(machine, slots[i]));
+        if (slots[i] != KZ_NO_SLOT) prefetch_application(kz_application_at(machine, slots[i]));
     }
     for (uint32_t i = 0; i < count; i++) {
         if (slots[i] == KZ_NO_SLOT || !may_end(entries[i].type)) continue;

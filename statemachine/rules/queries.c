@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Questions about what the state holds. None changes anything. */
+/* Read-only queries on the state machine. */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -16,7 +16,7 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
     if (slot == KZ_NO_SLOT) return false;
 
     const struct kz_application *application = kz_application_at(machine, slot);
-    const struct kz_plan *plan = kz_plan_of(machine, slot);
+    const struct kz_plan *preferences = kz_plan_of(machine, slot);
     struct kz_application_view view = {
         .number = number,
         .queue = kz_queue_at(machine, application->queue)->id,
@@ -29,11 +29,11 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
         .by_grant = (application->flags & KZ_FLAG_BY_GRANT) != 0,
         .extended = (application->flags & KZ_FLAG_EXTENDED) != 0,
         .last_day = application->last_day,
-        .twin = plan->twin,
+        .twin = preferences->twin,
     };
     memcpy(view.child, application->child, KZ_ID_SIZE);
-    for (uint32_t i = 0; i < plan->count; i++)
-        view.wishes[i] = kz_place_kindergarten(machine, plan->places[i])->number;
+    for (uint32_t i = 0; i < preferences->count; i++)
+        view.wishes[i] = kz_place_kindergarten(machine, preferences->places[i])->number;
     if (application->state == KZ_CALLED) {
         view.bulletin = kz_bulletin_at(machine, application->held)->index;
         view.last_day = kz_bulletin_at(machine, application->held)->last_day;
@@ -86,13 +86,13 @@ bool kz_machine_queue(const struct kz_machine *machine, struct kz_queue_id id,
     return true;
 }
 
-bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t place,
+bool kz_machine_queue_at(const struct kz_machine *machine, uint32_t ordinal,
                          struct kz_queue_view *out_view)
 {
     const struct kz_ranked *order = &machine->queue_order;
-    if (place == 0 || place > order->count) return false;
+    if (ordinal == 0 || ordinal > order->count) return false;
 
-    *out_view = view_of_queue(machine, kz_slot_at(machine, order, place - 1));
+    *out_view = view_of_queue(machine, kz_slot_at(machine, order, ordinal - 1));
     return true;
 }
 
@@ -110,36 +110,35 @@ bool kz_machine_territory(const struct kz_machine *machine, uint32_t number,
            kz_machine_territory_at(machine, slot + 1, out_territory, out_policy);
 }
 
-/* ---- By place: the slot + 1, since no slot of these tables is ever freed ---- */
+/* ---- Lookup by ordinal, which is the slot + 1 because these tables never free a slot ---- */
 
-bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t place,
+bool kz_machine_territory_at(const struct kz_machine *machine, uint32_t ordinal,
                              struct kz_territory_fields *out_territory,
                              struct kz_policy_fields *out_policy)
 {
-    if (place == 0 || place > machine->territories.used) return false;
+    if (ordinal == 0 || ordinal > machine->territories.used) return false;
 
-    const struct kz_territory *territory = kz_territory_at(machine, place - 1);
+    const struct kz_territory *territory = kz_territory_at(machine, ordinal - 1);
     *out_territory = (struct kz_territory_fields){territory->number, text_of(&territory->name),
                                                   territory->utc_offset_minutes};
     *out_policy = territory->policy;
     return true;
 }
 
-bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t place,
+bool kz_machine_kindergarten_at(const struct kz_machine *machine, uint32_t ordinal,
                                 struct kz_kindergarten_fields *out_kindergarten)
 {
-    if (place == 0 || place > machine->kindergartens.used) return false;
+    if (ordinal == 0 || ordinal > machine->kindergartens.used) return false;
 
-    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, place - 1);
+    const struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, ordinal - 1);
     *out_kindergarten = kindergarten->fields;
     out_kindergarten->name = text_of(&kindergarten->name);
     return true;
 }
 
-/* ---- Bulletins and free places. The caller keeps a cursor, which holds between two entries ----
- */
+/* ---- Iterators over bulletins and free places; a cursor is valid until the next entry ---- */
 
-/* Returns: the territory of that NUMBER; an empty one for an unknown number. */
+/* Returns the territory with this NUMBER, or an empty territory if there is none. */
 static const struct kz_territory *territory_or_empty(const struct kz_machine *machine,
                                                      uint32_t number)
 {
@@ -154,7 +153,7 @@ uint32_t kz_machine_inventory(const struct kz_machine *machine, uint32_t territo
     return found->bulletins.count + found->places.count;
 }
 
-/* The cursor is a rank in the territory's bulletins. */
+/* The cursor is a rank in the territory's set of bulletins. */
 bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territory,
                               uint64_t *cursor, struct kz_bulletin_view *out_view)
 {
@@ -176,7 +175,8 @@ bool kz_machine_next_bulletin(const struct kz_machine *machine, uint32_t territo
     return true;
 }
 
-/* A place's free ones come in parts: 0 are the open, then each share, and last the reported. */
+/* Returns one part of the free places of PLACE. Part 0 is the open places, the following parts are
+ * its shares in bulletins, and the last part is the reported places. */
 static struct kz_places_view view_of_part(const struct kz_machine *machine,
                                           const struct kz_place *place, uint32_t part)
 {
@@ -198,7 +198,8 @@ static struct kz_places_view view_of_part(const struct kz_machine *machine,
     return view;
 }
 
-/* The cursor's high half is a rank in the territory's places, its low half a part. */
+/* The cursor's upper 32 bits are a rank in the territory's set of places, and its lower 32 bits are
+ * the part (see view_of_part()). */
 bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory, uint64_t *cursor,
                             struct kz_places_view *out_view)
 {
@@ -218,7 +219,7 @@ bool kz_machine_next_places(const struct kz_machine *machine, uint32_t territory
     return false;
 }
 
-/* ---- What the last entry changed ---- */
+/* ---- The changes made by the last entry ---- */
 
 bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
                             struct kz_machine_change *out_change)
@@ -245,7 +246,7 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
     return true;
 }
 
-/* ---- Figures ---- */
+/* ---- Metrics ---- */
 
 uint64_t kz_machine_bytes(const struct kz_machine *machine)
 {
@@ -257,9 +258,9 @@ uint64_t kz_machine_waiting(const struct kz_machine *machine)
     return machine->waiting;
 }
 
-void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figures *out_figures)
+void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figures *out_metrics)
 {
-    *out_figures = (struct kz_machine_figures){
+    *out_metrics = (struct kz_machine_figures){
         .applications = machine->applications.count,
         .waiting = machine->waiting,
         .requests = machine->requests.count,

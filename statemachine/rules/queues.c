@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R5 to R8: the order of calling, its cycle, and positions by arithmetic. */
+/* The order of a queue (R5 to R8): its waiting sets, its ratio cycle, and the arithmetic that
+ * computes positions from them. */
 #include "statemachine/rules/internal.h"
 
 #define BATCH 64
@@ -45,11 +46,11 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
     *unsettled = slot;
 }
 
-/* The numbers of R8 for the two categories that take turns. */
+/* The variables of R8 for first_priority and general, the two categories that take turns. */
 struct turns {
-    uint64_t f, g;   /* the ratio */
-    uint64_t f0, g0; /* what is left of the first round */
-    uint64_t F, G;   /* waiting */
+    uint64_t f, g;   /* The ratio of first_priority calls to general calls. */
+    uint64_t f0, g0; /* The calls of each category that are left in the first round. */
+    uint64_t F, G;   /* The number of waiting applications in each category. */
 };
 
 static struct turns turns_of(const struct kz_calling *calling)
@@ -67,13 +68,15 @@ static struct turns turns_of(const struct kz_calling *calling)
     };
 }
 
-/* Places, from 0, of first_priority I and of general J among those who take turns. */
-static uint64_t place_of_first_priority(const struct turns *t, uint64_t i)
+/* These two functions return the offset, counted from 0, of an application in the merged order of
+ * the two categories that take turns. I and J are the application's rank in first_priority and in
+ * general, respectively. */
+static uint64_t offset_of_first_priority(const struct turns *t, uint64_t i)
 {
     return i + kz_smaller(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
 }
 
-static uint64_t place_of_general(const struct turns *t, uint64_t j)
+static uint64_t offset_of_general(const struct turns *t, uint64_t j)
 {
     return j + kz_smaller(t->F, j < t->g0 ? t->f0 : t->f0 + t->f * ((j - t->g0) / t->g + 1));
 }
@@ -87,9 +90,9 @@ uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uin
 
     before += calling->waiting[KZ_OUT_OF_TURN];
     struct turns turns = turns_of(calling);
-    uint64_t place = set == KZ_FIRST_PRIORITY ? place_of_first_priority(&turns, rank)
-                                              : place_of_general(&turns, rank);
-    return before + (uint32_t)place + 1;
+    uint64_t offset = set == KZ_FIRST_PRIORITY ? offset_of_first_priority(&turns, rank)
+                                               : offset_of_general(&turns, rank);
+    return before + (uint32_t)offset + 1;
 }
 
 static struct kz_calling calling_of(const struct kz_machine *machine, const struct kz_queue *queue)
@@ -128,14 +131,15 @@ uint32_t kz_queue_position(const struct kz_machine *machine, uint32_t slot)
     return kz_calling_position(&calling, set, rank);
 }
 
-/* Returns: how many first_priority have a place below PLACE. Places grow with i, so by halving. */
-static uint64_t first_priority_before(const struct turns *turns, uint64_t place)
+/* Returns the number of first_priority applications whose offset is less than OFFSET. Offsets
+ * increase with the rank, so a binary search finds it. */
+static uint64_t first_priority_before(const struct turns *turns, uint64_t offset)
 {
     uint64_t low = 0;
     uint64_t high = turns->F;
     while (low < high) {
         uint64_t middle = low + (high - low) / 2;
-        if (place_of_first_priority(turns, middle) < place)
+        if (offset_of_first_priority(turns, middle) < offset)
             low = middle + 1;
         else
             high = middle;
@@ -143,10 +147,10 @@ static uint64_t first_priority_before(const struct turns *turns, uint64_t place)
     return low;
 }
 
-/* Reads a ranked set key by key, from a rank on. */
+/* A buffered iterator over the keys of a ranked set, starting at a given rank. */
 struct reader {
     const struct kz_ranked *set;
-    uint32_t rank; /* of the next key that is to be read */
+    uint32_t rank; /* The rank of the first key that has not been loaded into KEYS yet. */
     uint32_t used;
     uint32_t filled;
     struct kz_rank_key keys[BATCH];
@@ -163,7 +167,8 @@ static uint32_t next_number(const struct kz_ranked_pool *pool, struct reader *re
     return reader->keys[reader->used++].number;
 }
 
-/* R8: the owed, then those out of turn, then the two categories that take turns. */
+/* Applications that are owed a call come first, then out_of_turn, and then the two categories that
+ * take turns (R8). */
 uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queue_id id,
                                 uint32_t first, uint64_t *out_numbers, uint32_t capacity)
 {
@@ -174,24 +179,25 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
     struct kz_calling calling = calling_of(machine, queue);
     struct turns turns = turns_of(&calling);
     uint32_t owed = calling.waiting[KZ_OWED];
-    uint32_t ahead = owed + calling.waiting[KZ_OUT_OF_TURN]; /* of those who take turns */
-    uint32_t place = first - 1;
-    uint32_t turn = place > ahead ? place - ahead : 0;
+    /* The number of applications ahead of the two categories that take turns. */
+    uint32_t ahead = owed + calling.waiting[KZ_OUT_OF_TURN];
+    uint32_t offset = first - 1;
+    uint32_t turn = offset > ahead ? offset - ahead : 0;
     uint32_t i = (uint32_t)first_priority_before(&turns, turn);
     struct reader readers[KZ_WAITING_SETS] = {
-        [KZ_OWED] = {&queue->waiting[KZ_OWED], .rank = place},
+        [KZ_OWED] = {&queue->waiting[KZ_OWED], .rank = offset},
         [KZ_OUT_OF_TURN] = {&queue->waiting[KZ_OUT_OF_TURN],
-                            .rank = place > owed ? place - owed : 0},
+                            .rank = offset > owed ? offset - owed : 0},
         [KZ_FIRST_PRIORITY] = {&queue->waiting[KZ_FIRST_PRIORITY], .rank = i},
         [KZ_GENERAL] = {&queue->waiting[KZ_GENERAL], .rank = turn - i},
     };
-    uint64_t end = kz_smaller(kz_waiting_count(queue), (uint64_t)place + capacity);
+    uint64_t end = kz_smaller(kz_waiting_count(queue), (uint64_t)offset + capacity);
     uint32_t count = 0;
-    for (; place < end; place++) {
+    for (; offset < end; offset++) {
         unsigned set = KZ_GENERAL;
-        if (place < ahead)
-            set = place < owed ? KZ_OWED : KZ_OUT_OF_TURN;
-        else if (i < turns.F && place_of_first_priority(&turns, i) == place - ahead)
+        if (offset < ahead)
+            set = offset < owed ? KZ_OWED : KZ_OUT_OF_TURN;
+        else if (i < turns.F && offset_of_first_priority(&turns, i) == offset - ahead)
             set = KZ_FIRST_PRIORITY;
         i += set == KZ_FIRST_PRIORITY;
         out_numbers[count++] = next_number(machine->ranks, &readers[set]);

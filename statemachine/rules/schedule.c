@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the clock does: the evening (R22), the morning (R23) and the calls (R25); and what it makes
- * due (R4), for the leader, who appends these entries. */
+/* The clock entries: `publish` in the evening (R22), `morning` (R23) and `grant` (R25). This file
+ * validates and executes them, and computes which of them are due, so that the leader can append
+ * them (R4). */
 #include "statemachine/rules/internal.h"
 
-/* Returns: whether a `publish` or a `morning` of DATE is due: it is that date in the territory, its
- * hour has come, and the last one was of an earlier date. */
+/* Returns true if a `publish` or a `morning` for DATE is due at TIME. This requires that the local
+ * date is DATE, that the entry's hour has been reached, and that the last accepted entry of this
+ * type was for an earlier date. */
 static bool is_due(const struct kz_territory *territory, enum kz_entry_type type, int64_t time,
                    int32_t date)
 {
@@ -15,27 +17,28 @@ static bool is_due(const struct kz_territory *territory, enum kz_entry_type type
     return now >= territory->policy.morning && territory->last_morning < date;
 }
 
-/* R22, R23. */
-enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_case *it)
+/* A `publish` or a `morning` is accepted only if it is due (R22, R23). */
+enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_territory *territory = kz_territory_at(machine, it->territory);
-    const struct kz_entry *entry = it->entry;
+    const struct kz_territory *territory = kz_territory_at(machine, context->territory);
+    const struct kz_entry *entry = context->entry;
     if (!is_due(territory, entry->type, entry->time, entry->clock.date)) return KZ_RESULT_NOT_DUE;
     return KZ_RESULT_OK;
 }
 
-/* ---- The evening ---- */
+/* ---- The evening publication ---- */
 
-/* R22. */
-void kz_execute_publish(struct kz_machine *machine, const struct kz_case *it)
+/* A `publish` entry moves the territory's reported places into bulletins, unless publication is
+ * halted (R22). */
+void kz_execute_publish(struct kz_machine *machine, const struct kz_case *context)
 {
-    struct kz_territory *territory = kz_territory_at(machine, it->territory);
+    struct kz_territory *territory = kz_territory_at(machine, context->territory);
 
-    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
-    territory->last_publish = it->entry->clock.date;
+    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
+    territory->last_publish = context->entry->clock.date;
     if (territory->policy.halted == KZ_SETTING_ON) return;
     for (uint32_t rank = 0; rank < territory->places.count; rank++)
-        kz_bulletin_publish(machine, kz_slot_at(machine, &territory->places, rank), it);
+        kz_bulletin_publish(machine, kz_slot_at(machine, &territory->places, rank), context);
 }
 
 /* ---- The morning ---- */
@@ -60,7 +63,8 @@ static void lapse(struct kz_machine *machine, const struct kz_territory *territo
         kz_application_enter(machine, slot, KZ_WAITING);
 }
 
-/* R23 a. The order in which referrals lapse together has no effect: the oldest goes first. */
+/* Lapses the referrals whose last day is before DATE (R23 a). They are processed oldest first, but
+ * the order does not affect the outcome. */
 static void lapse_referrals(struct kz_machine *machine, const struct kz_territory *territory,
                             int32_t date)
 {
@@ -71,7 +75,8 @@ static void lapse_referrals(struct kz_machine *machine, const struct kz_territor
     }
 }
 
-/* R23 b. A pause that (a) began ends after this date, so it is not among them. */
+/* Ends the pauses whose last day is before DATE (R23 b). A pause that began this same morning has a
+ * later last day, so it is not affected. */
 static void end_pauses(struct kz_machine *machine, const struct kz_territory *territory,
                        int32_t date)
 {
@@ -83,7 +88,7 @@ static void end_pauses(struct kz_machine *machine, const struct kz_territory *te
     }
 }
 
-/* R23 c. */
+/* Ends the queue's bulletins in priority whose last day is before DATE (R23 c). */
 static void end_bulletins(struct kz_machine *machine, const struct kz_queue *queue, int32_t date)
 {
     for (uint32_t rank = queue->bulletins.count; rank > 0; rank--) {
@@ -94,11 +99,12 @@ static void end_bulletins(struct kz_machine *machine, const struct kz_queue *que
     }
 }
 
-/* R23 d. */
+/* Brings the queue's bulletins that were published before the time MORNING into priority, oldest
+ * first, and sets their calls due (R23 d). */
 static void open_bulletins(struct kz_machine *machine, const struct kz_queue *queue,
                            int64_t morning, int32_t last_day)
 {
-    uint64_t callable = kz_waiting_count(queue); /* less the calls given by this morning */
+    uint64_t callable = kz_waiting_count(queue); /* Reduced by each call due this morning. */
     for (uint32_t rank = 0; rank < queue->bulletins.count; rank++) {
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
@@ -112,7 +118,7 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
     }
 }
 
-/* R26. */
+/* Returns the last day of a bulletin that comes into priority on DATE (R26). */
 static int32_t access_last_day(const struct kz_machine *machine,
                                const struct kz_policy_fields *policy, int32_t date)
 {
@@ -120,14 +126,14 @@ static int32_t access_last_day(const struct kz_machine *machine,
     return kz_calendar_working_day(machine, date, policy->access_days);
 }
 
-/* R23. */
-void kz_execute_morning(struct kz_machine *machine, const struct kz_case *it)
+/* A `morning` entry performs the four stages of R23 for its territory. */
+void kz_execute_morning(struct kz_machine *machine, const struct kz_case *context)
 {
-    int32_t date = it->entry->clock.date;
-    struct kz_territory *territory = kz_territory_at(machine, it->territory);
+    int32_t date = context->entry->clock.date;
+    struct kz_territory *territory = kz_territory_at(machine, context->territory);
     const struct kz_policy_fields *policy = &territory->policy;
 
-    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
+    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
     territory->last_morning = date;
     lapse_referrals(machine, territory, date);
     end_pauses(machine, territory, date);
@@ -142,29 +148,29 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_case *it)
     }
 }
 
-/* ---- The calls ---- */
+/* ---- Grants ---- */
 
-/* R25. */
-enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_case *it)
+/* A `grant` entry must name the bulletin and the application of the queue's next call (R25). */
+enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_turns turns;
 
     if (!kz_turns_begin(&turns, machine, kz_queue_at(machine, application->queue)))
         return KZ_RESULT_NOT_DUE;
-    if (kz_turns_bulletin(&turns) != it->entry->grant.bulletin) return KZ_RESULT_NOT_DUE;
-    if (!kz_turns_next(&turns, &it->turn) || it->turn.application != it->application)
+    if (kz_turns_bulletin(&turns) != context->entry->grant.bulletin) return KZ_RESULT_NOT_DUE;
+    if (!kz_turns_next(&turns, &context->turn) || context->turn.application != context->application)
         return KZ_RESULT_NOT_NEXT;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_grant(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_grant(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_queue *queue = kz_queue_at(machine, application->queue);
-    const struct kz_turn *turn = &it->turn;
+    const struct kz_turn *turn = &context->turn;
     uint32_t twins[KZ_TWINS_MAX];
-    unsigned count = kz_plan_twins(machine, it->application, twins);
+    unsigned count = kz_plan_twins(machine, context->application, twins);
     if ((application->flags & KZ_FLAG_OWED) != 0) count = 0;
 
     if (turn->cycle != queue->cycle)
@@ -174,27 +180,28 @@ void kz_execute_grant(struct kz_machine *machine, const struct kz_case *it)
         kz_bulletin_set_calls_due(machine, turn->bulletin,
                                   kz_bulletin_at(machine, turn->bulletin)->calls_due - 1);
     if (turn->place != KZ_NO_SLOT)
-        kz_claim_take(machine, it, turn->place, turn->share);
+        kz_claim_take(machine, context, turn->place, turn->share);
     else
         kz_application_move(
-            machine, it->application,
-            (struct kz_transition){KZ_CALLED, .held = turn->bulletin, .since = it->index});
+            machine, context->application,
+            (struct kz_transition){KZ_CALLED, .held = turn->bulletin, .since = context->index});
     for (unsigned i = 0; i < count; i++) {
         if (kz_application_at(machine, twins[i])->state == KZ_WAITING)
             kz_application_owe(machine, twins[i]);
     }
 }
 
-/* ---- What is due ---- */
+/* ---- Computing the entries that are due ---- */
 
-/* An entry stamped now is never before the last one (R1). */
+/* Returns the time for a new entry: NOW, or the last entry's time if that is later (R1). */
 static int64_t stamp(const struct kz_machine *machine, int64_t now)
 {
     return now > machine->time ? now : machine->time;
 }
 
-/* The morning's hour comes before the evening's, so where both are due, after a night without a
- * leader, the morning goes first: places that lapse in it are published with the evening's. */
+/* Stores the territory's due `morning` and `publish` entries, and returns their number. Both can be
+ * due after hours without a leader. The `morning` then comes first, because its hour is earlier,
+ * and so the places that lapse in it are published on the same evening. */
 static uint32_t due_in_territory(const struct kz_territory *territory, int64_t time,
                                  struct kz_entry *out_entries, uint32_t capacity)
 {
@@ -210,7 +217,7 @@ static uint32_t due_in_territory(const struct kz_territory *territory, int64_t t
     return count;
 }
 
-/* Hands out a queue's calls. */
+/* Stores the `grant` entries that are due in QUEUE, and returns their number. */
 static uint32_t due_in_queue(const struct kz_machine *machine, const struct kz_queue *queue,
                              int64_t time, struct kz_entry *out_entries, uint32_t capacity)
 {
@@ -254,7 +261,8 @@ bool kz_machine_is_calling(const struct kz_machine *machine)
     return machine->calling.count > 0;
 }
 
-/* Returns: the first time ≥ TIME at which the local clock shows MINUTES on a date after LAST. */
+/* Returns the earliest time, not before TIME, at which the local time of day has reached MINUTES on
+ * a date after LAST. Returns INT64_MAX if that date is out of range. */
 static int64_t next_instant(const struct kz_territory *territory, int64_t time, int32_t minutes,
                             int32_t last)
 {

@@ -1,24 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the rules remember: flat records in tables, named by slot, and the sets that keep them in
- * order. Private to statemachine/rules (and its tests).
+/* The data structures of the state machine. This header is private to statemachine/rules and its
+ * tests.
  *
- *   territory ─┬─ places, by (kindergarten, year, kind) ── shares, oldest bulletin first
- *              ├─ bulletins, by (index, year, kind)          │
- *              └─ referrals and pauses, by (last day, number)│
- *   queue ─────┬─ waiting, and wishing among them: sets of the owed and the three categories,
- *              │  by (applied_at, number)                    │
- *              ├─ sought: open places that somebody wishes   │
- *              └─ bulletins, oldest first ─┬─ shares ────────┘
- *                                          └─ grants, by (index of the grant, number)
- *   place ─────── wanted: who waits and wishes it, in the same sets
+ * The state consists of flat records, which are stored in tables and identified by their slots, and
+ * of ranked sets that keep the records in order:
+ *
+ *   territory ─┬─ places      by (kindergarten, year, kind)
+ *              ├─ bulletins   by (index, year, kind)
+ *              ├─ referrals   referred applications, by (last day, number)
+ *              └─ pauses      paused applications, by (last day, number)
+ *   queue ─────┬─ waiting     waiting applications, by (applied_at, number), in four sets:
+ *              │              those that are owed a call, and the three categories
+ *              ├─ wishing     the waiting applications that have wishes, in the same four sets
+ *              ├─ sought      the places that are open and that a waiting application wishes
+ *              └─ bulletins   oldest first
+ *   bulletin ──┬─ shares      its free places in each kindergarten
+ *              └─ grants      called applications, by (index of the grant, number)
+ *   place ─────┬─ shares      its free places in each bulletin, oldest bulletin first
+ *              └─ wanted      the waiting applications that wish it, in the same four sets
  *
  * Invariants:
- * 1. Applications are never removed, so their slots follow the order of their numbers
- * (application_numbers.c).
- * 2. Whoever changes a record calls kz_digest_touch() first (digest.c).
- * 3. An application stands in exactly the set that its state names; only `waiting` is ever owed.
+ * 1. Applications are never removed, so their slots are in the same order as their numbers
+ *    (application_numbers.c).
+ * 2. Code that changes a record calls kz_digest_touch() first (digest.c).
+ * 3. An application is in exactly the sets that belong to its state. Only a `waiting` application
+ *    can be owed a call.
  * 4. In every bulletin in priority, grants + calls due ≤ free places.
- * 5. An application with KZ_FLAG_PLANNED, and no other, has a plan. */
+ * 5. An application has a struct kz_plan if and only if KZ_FLAG_PLANNED is set.
+ */
 #ifndef KZ_RULES_STATE_H
 #define KZ_RULES_STATE_H
 
@@ -35,11 +44,11 @@
 #define KZ_MS_PER_MINUTE INT64_C(60000)
 #define KZ_MS_PER_DAY    INT64_C(86400000)
 #define KZ_DATE_NEVER    INT32_MIN
-#define KZ_UNUSED_MAX    255 /* no limit is larger, so the count stops there */
+#define KZ_UNUSED_MAX    255 /* Unused grants are counted up to the largest unused_limit. */
 
-/* Bits of a record's `marks`: what is still to be done at the end of the entry. */
-#define KZ_MARK_TOUCHED   1 /* its new hash is to be added to the digest */
-#define KZ_MARK_UNSETTLED 2 /* R25a is to be looked at */
+/* The bits of a record's `marks`, which flag work to be done at the end of the current entry. */
+#define KZ_MARK_TOUCHED   1 /* The record's new hash must be added to the digest. */
+#define KZ_MARK_UNSETTLED 2 /* The queue's bulletins must be rechecked (R25a). */
 
 struct kz_name {
     uint8_t size;
@@ -49,7 +58,9 @@ struct kz_name {
 struct kz_territory {
     uint32_t number;
     int32_t utc_offset_minutes;
-    int32_t last_publish; /* the date of the last accepted one, or KZ_DATE_NEVER */
+    /* The dates of the last accepted `publish` and `morning`, or KZ_DATE_NEVER if there has been
+     * none. */
+    int32_t last_publish;
     int32_t last_morning;
     struct kz_policy_fields policy;
     struct kz_ranked places;
@@ -62,60 +73,66 @@ struct kz_territory {
 
 struct kz_kindergarten {
     uint32_t number;
-    uint32_t territory; /* slot */
+    uint32_t territory; /* The slot of the kindergarten's territory. */
     struct kz_name name;
-    struct kz_kindergarten_fields fields; /* of its last entry, without the name */
+    /* The fields of the last accepted `kindergarten` entry, without the name. */
+    struct kz_kindergarten_fields fields;
     uint8_t marks;
 };
 
 struct kz_actor {
-    struct kz_actor_fields fields; /* of its last entry */
+    /* The fields of the last accepted `actor` entry for this number. */
+    struct kz_actor_fields fields;
     uint8_t marks;
 };
 
 struct kz_queue {
     struct kz_queue_id id;
-    uint32_t territory; /* slot */
-    uint32_t cycle;     /* R7's c */
-    uint32_t calls_due; /* over all its bulletins */
+    uint32_t territory; /* The slot of the queue's territory. */
+    uint32_t cycle;     /* The position in the cycle of the calling ratio (c in R7). */
+    uint32_t calls_due; /* The total number of calls due in the queue's bulletins. */
     struct kz_ranked bulletins;
-    struct kz_ranked sought;                   /* its open places that somebody wishes */
-    uint64_t open;                             /* open places */
-    struct kz_ranked waiting[KZ_WAITING_SETS]; /* who waits … */
-    struct kz_ranked wishing[KZ_WAITING_SETS]; /* … and has wishes */
-    bool is_calling;                           /* it stands in the machine's `calling` */
+    /* The queue's places that are open and that a waiting application wishes. */
+    struct kz_ranked sought;
+    uint64_t open;                             /* The total number of open places. */
+    struct kz_ranked waiting[KZ_WAITING_SETS]; /* The waiting applications. */
+    struct kz_ranked wishing[KZ_WAITING_SETS]; /* The waiting applications that have wishes. */
+    /* True if the queue is in the machine's set `calling`. */
+    bool is_calling;
     uint8_t marks;
 };
 
-/* (kindergarten, birth year, kind) */
+/* A place record, which holds the free places of one kindergarten for one birth year and kind. */
 struct kz_place {
-    uint32_t kindergarten; /* slot */
-    uint32_t queue;        /* slot: the territory's queue of that birth year and kind */
+    uint32_t kindergarten; /* The slot of the kindergarten. */
+    uint32_t queue;        /* The slot of the territory's queue for this birth year and kind. */
     struct kz_ranked shares;
     uint64_t reported;
     uint64_t open;
-    struct kz_ranked wanted[KZ_WAITING_SETS];  /* who waits and wishes it */
-    struct kz_rank_key first[KZ_WAITING_SETS]; /* of each set; slot KZ_NO_SLOT: it is empty */
-    bool is_sought;                            /* it is open, and wanted */
+    struct kz_ranked wanted[KZ_WAITING_SETS]; /* The waiting applications that wish this place. */
+    /* The first key of each set in WANTED, or kz_nobody if the set is empty. */
+    struct kz_rank_key first[KZ_WAITING_SETS];
+    /* True if there are open places here and a waiting application wishes them. */
+    bool is_sought;
     uint8_t marks;
 };
 
 enum kz_stage { KZ_PUBLISHED, KZ_PRIORITY, KZ_ENDED };
 
 struct kz_bulletin {
-    uint32_t index; /* of its publish entry */
+    uint32_t index; /* The index of the `publish` entry that created the bulletin. */
     uint32_t queue;
     int64_t published_at;
-    int32_t last_day; /* in priority */
+    int32_t last_day; /* The last date in priority, set when the bulletin comes into priority. */
     uint32_t calls_due;
-    uint64_t free; /* the sum of its shares */
+    uint64_t free; /* The total number of free places in the bulletin's shares. */
     struct kz_ranked shares;
     struct kz_ranked grants;
     uint8_t stage;
     uint8_t marks;
 };
 
-/* Free places of one kindergarten in one bulletin. */
+/* A share: the free places of one kindergarten in one bulletin. */
 struct kz_share {
     uint32_t bulletin;
     uint32_t place;
@@ -123,41 +140,47 @@ struct kz_share {
     uint8_t marks;
 };
 
-/* Records of which there are millions: no byte is left empty to align an 8-byte field. */
+/* An attribute for records that exist by the million. It removes the padding that would align their
+ * 8-byte members. */
 #define KZ_DENSE __attribute__((packed, aligned(4)))
 
 #define KZ_FLAG_OWED     1
-#define KZ_FLAG_BY_GRANT 2 /* of a referral */
-#define KZ_FLAG_EXTENDED 4 /* of a referral: R36 */
-#define KZ_FLAG_PLANNED  8 /* it has a plan */
+#define KZ_FLAG_BY_GRANT 2 /* The application's referral was obtained by a grant. */
+#define KZ_FLAG_EXTENDED 4 /* The application's referral has been extended (R36). */
+#define KZ_FLAG_PLANNED  8 /* The application has wishes or names a twin. */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];
-    uint8_t secret[KZ_ID_SIZE]; /* the first bytes of its secret_hash */
+    uint8_t secret[KZ_ID_SIZE]; /* The first 16 bytes of the hash of the family code. */
     int64_t applied_at;
     uint32_t number;
-    uint32_t queue;    /* slot */
-    uint32_t held;     /* called: the bulletin's slot; referred: the place's */
-    uint32_t since;    /* called: the index of the grant; referred: of the claim */
-    int32_t last_day;  /* referred, paused */
-    uint8_t state : 4; /* enum kz_application_state */
+    uint32_t queue; /* The slot of the application's queue. */
+    /* The slot of the bulletin if the application is called, or of the place if it is referred. */
+    uint32_t held;
+    /* The index of the grant or claim that made the application called or referred. */
+    uint32_t since;
+    int32_t last_day;  /* The last date of the referral or the pause. */
+    uint8_t state : 4; /* An enum kz_application_state. */
     uint8_t category : 4;
     uint8_t flags;
-    uint8_t unused; /* grants unused, up to KZ_UNUSED_MAX */
+    uint8_t unused; /* The number of unused grants, capped at KZ_UNUSED_MAX. */
     uint8_t marks;
 };
 
-_Static_assert(sizeof(struct kz_application) == 64, "one line of the cache for each of 10 million");
+_Static_assert(sizeof(struct kz_application) == 64, "an application must fill one cache line");
 
-/* What a family said in advance (R31, R35). */
+/* The preferences of an application: its wishes (R31) and its twin (R35). */
 struct kz_plan {
-    uint32_t application;           /* slot */
-    uint32_t twin;                  /* the number of the application that it names; 0: none */
-    uint32_t count;                 /* of wishes */
-    uint32_t places[KZ_WISHES_MAX]; /* slots: the wishes, the best first, as places of its queue */
+    uint32_t application; /* The slot of the application. */
+    /* The application number of the named twin, or 0 if there is none. */
+    uint32_t twin;
+    uint32_t count; /* The number of wishes. */
+    /* The wishes, best first, as slots of place records in the application's queue. */
+    uint32_t places[KZ_WISHES_MAX];
 };
 
-/* A remembered entry with a request id (R29). 88 bits of fingerprint tell type and fields apart. */
+/* A struct kz_request remembers an entry that had a request id (R29). Its 88-bit fingerprint of the
+ * entry's type and fields distinguishes a retry from a different command with the same id. */
 #define KZ_FINGERPRINT_SIZE 11
 
 struct KZ_DENSE kz_request {
@@ -169,20 +192,24 @@ struct KZ_DENSE kz_request {
     uint8_t result;
 };
 
-_Static_assert(sizeof(struct kz_request) == 44, "every entry of 400 days may have one");
+_Static_assert(sizeof(struct kz_request) == 44, "requests are kept for 400 days and must be small");
 
-/* 64 ledger indexes: which of them are applications, and how many came before. */
+/* The bitmap word for 64 consecutive ledger indexes. BITS marks the indexes that are applications,
+ * and BEFORE is the number of applications at earlier indexes. */
 struct KZ_DENSE kz_number_word {
     uint64_t bits;
     uint32_t before;
 };
 
-/* An object that the entry changes. Its new hash is to be added at the end. */
+/* An object that the current entry changes. Its new hash is added to the digest at the end of the
+ * entry. */
 struct kz_touched {
     uint8_t *marks;
     uint32_t slot;
     uint32_t object;
-    uint32_t queue; /* of an application, as the next five: before the entry; KZ_NO_SLOT: new */
+    /* For an application, this member and the next five hold its values from before the entry.
+     * QUEUE is KZ_NO_SLOT if the entry created the application. */
+    uint32_t queue;
     int64_t applied_at;
     uint8_t state;
     uint8_t category;
@@ -190,21 +217,23 @@ struct kz_touched {
     uint8_t unused;
 };
 
+/* A growable array. */
 struct kz_work {
     void *items;
     uint32_t count;
-    size_t size; /* of the memory */
+    size_t size; /* The allocated size of ITEMS in bytes. */
 };
 
-/* Room in which calling_order.c thinks; no part of the state. */
+/* Scratch space for calling_order.c. It is not part of the replicated state. */
 struct kz_room {
-    struct kz_work offers;                  /* struct kz_offer */
-    struct kz_work firsts[KZ_WAITING_SETS]; /* struct kz_rank_key, one for each offer */
+    struct kz_work offers; /* An array of struct kz_offer. */
+    /* For each waiting set, an array with one struct kz_rank_key per offer. */
+    struct kz_work firsts[KZ_WAITING_SETS];
 };
 
 struct kz_machine {
     const struct kz_allocator *parent;
-    struct kz_allocator allocator; /* PARENT's, counted */
+    struct kz_allocator allocator; /* A wrapper around PARENT that counts the bytes in ALLOCATED. */
     uint64_t allocated;
     uint64_t seed;
 
@@ -220,40 +249,50 @@ struct kz_machine {
     struct kz_table requests;
     struct kz_table numbers;
 
-    struct kz_index territory_index; /* by number */
+    struct kz_index territory_index; /* This index and the next two are keyed by number. */
     struct kz_index kindergarten_index;
     struct kz_index actor_index;
-    struct kz_index queue_index; /* by struct kz_queue_id */
-    struct kz_index place_index; /* by kindergarten and queue */
+    struct kz_index queue_index; /* Keyed by struct kz_queue_id. */
+    struct kz_index place_index; /* Keyed by the slots of the kindergarten and the queue. */
     struct kz_index child_index;
-    struct kz_index plan_index; /* by the application's slot */
+    struct kz_index plan_index; /* Keyed by the application's slot. */
     struct kz_index request_index;
 
-    struct kz_ranked_pool *ranks; /* of all sets */
+    struct kz_ranked_pool *ranks; /* The node pool that all ranked sets share. */
 
-    struct kz_work touched;   /* struct kz_touched: those of the last entry stay until the next */
-    struct kz_work unsettled; /* u32: queues */
-    struct kz_work ended;     /* u32: bulletins */
+    /* The objects that the last entry changed (struct kz_touched). The list is kept until the next
+     * entry is applied. */
+    struct kz_work touched;
+    struct kz_work
+        unsettled; /* The u32 slots of the queues whose bulletins must be rechecked (R25a). */
+    struct kz_work ended; /* The u32 slots of the bulletins that ended during this entry. */
     struct kz_room *room;
 
-    /* From here on an image holds the bytes as they are. */
-    uint32_t layout; /* of the records above: image.c opens no other */
-    uint32_t rules;  /* the version that holds */
+    /* The members from here on are saved byte for byte in a state image. */
+    /* The identifier of the record layout. An image with a different one is not loaded
+     * (machine_memory.c). */
+    uint32_t layout;
+    uint32_t rules; /* The active version of the rules. */
     uint32_t oldest_request;
     uint32_t newest_request;
     uint64_t applied;
     int64_t time;
-    uint64_t waiting; /* applications, in all queues */
-    uint64_t sum_low; /* the digest's sum */
+    uint64_t waiting; /* The number of waiting applications in all queues. */
+    uint64_t sum_low; /* SUM_LOW and SUM_HIGH are the 128-bit sum of the digest. */
     uint64_t sum_high;
     struct kz_ranked territory_order;
-    struct kz_ranked key_order;   /* actors, by (first 8 bytes of key_hash, number) */
-    struct kz_ranked queue_order; /* by (territory, year, correctional first) */
-    struct kz_ranked calling; /* the queues in which somebody is to be called, in the same order */
-    uint8_t cluster[KZ_ID_SIZE]; /* of the last `membership` */
-    bool has_members;            /* there was one */
-    bool is_founded_anew;        /* R41: the last entry was one, and of another cluster */
-    uint8_t calendar[KZ_DATE_MAX - KZ_DATE_MIN + 1]; /* R12: enum kz_day */
+    /* All actors, ordered by the first 8 bytes of key_hash and then by number. */
+    struct kz_ranked key_order;
+    /* All queues, ordered by territory and birth year, with correctional before ordinary. */
+    struct kz_ranked queue_order;
+    /* The queues in which a grant is due, in the same order as QUEUE_ORDER. */
+    struct kz_ranked calling;
+    uint8_t cluster[KZ_ID_SIZE]; /* The cluster id in the last `membership` entry. */
+    bool has_members;            /* True if a `membership` entry has been applied. */
+    /* True if the last entry was a `membership` that named a different cluster than the previous
+     * one (R41). */
+    bool is_founded_anew;
+    uint8_t calendar[KZ_DATE_MAX - KZ_DATE_MIN + 1]; /* An enum kz_day for each date (R12). */
 };
 
 enum kz_day { KZ_DAY_BY_WEEKDAY = 0, KZ_DAY_WORKING, KZ_DAY_OFF };
@@ -276,20 +315,20 @@ KZ_AT(plan, plans)
 KZ_AT(request, requests)
 #undef KZ_AT
 
-/* Returns: the hash of a child or a request id in their indexes. */
+/* Returns the hash of a child's pseudonym or of a request id, for use in their indexes. */
 static inline uint64_t kz_id_hash(const struct kz_machine *machine, const uint8_t *id)
 {
     return kz_hash64(id, KZ_ID_SIZE, machine->seed);
 }
 
-/* Returns: the slot at RANK of SET. */
+/* Returns the slot in the key at RANK of SET. */
 static inline uint32_t kz_slot_at(const struct kz_machine *machine, const struct kz_ranked *set,
                                   uint32_t rank)
 {
     return kz_ranked_at(machine->ranks, set, rank).slot;
 }
 
-/* Puts KEY into SET, or takes it out. */
+/* Inserts KEY into SET if ENTERS is true, and otherwise removes it. */
 static inline void kz_set_change(struct kz_machine *machine, struct kz_ranked *set,
                                  struct kz_rank_key key, bool enters)
 {
@@ -313,33 +352,44 @@ static inline struct kz_kindergarten *kz_place_kindergarten(const struct kz_mach
     return kz_kindergarten_at(machine, kz_place_at(machine, slot)->kindergarten);
 }
 
-/* R25: who is called next, and for what. */
+/* One call (R25): the application that is called, and the bulletin or the place that it
+ * receives. */
 struct kz_turn {
     uint32_t application;
-    uint32_t bulletin; /* KZ_NO_SLOT: an open place */
-    uint32_t cycle;    /* the queue's cycle position after it */
-    uint32_t place;    /* that it chooses; KZ_NO_SLOT: none, it is called */
-    uint32_t share;    /* the place's in the bulletin */
+    /* The slot of the bulletin, or KZ_NO_SLOT if the call is for an open place. */
+    uint32_t bulletin;
+    uint32_t cycle; /* The queue's cycle position after the call. */
+    /* The slot of the place that the application chooses by its wishes, or KZ_NO_SLOT if it only
+     * becomes `called`. */
+    uint32_t place;
+    /* The slot of the chosen place's share in the bulletin, or KZ_NO_SLOT if there is none. */
+    uint32_t share;
 };
 
-/* An entry that is being judged, and what was found for it, so that nothing is looked up twice.
- * Slots of what it names come first (KZ_NO_SLOT: nothing). */
+/* An entry that is being validated and executed, with the objects that were found for it, so that
+ * nothing is looked up twice. TERRITORY, KINDERGARTEN and APPLICATION are the slots of the objects
+ * that the entry refers to, or KZ_NO_SLOT if it refers to none. */
 struct kz_case {
     const struct kz_entry *entry;
     uint32_t index;
     uint32_t territory;
     uint32_t kindergarten;
     uint32_t application;
-    uint32_t twin;                  /* twin */
-    uint32_t wishes[KZ_WISHES_MAX]; /* wish: kindergartens, those that are not 0 */
+    uint32_t twin;                  /* For a `twin` entry, the slot of the twin. */
+    uint32_t wishes[KZ_WISHES_MAX]; /* For a `wish` entry, the slots of the wished kindergartens. */
     uint32_t wish_count;
-    uint32_t place;      /* claim, retract */
-    uint32_t share;      /* claim: that the grant gives access to; KZ_NO_SLOT: an open place */
-    struct kz_turn turn; /* grant */
-    struct kz_index_search children; /* application, reinstate: ended where it will stand */
+    uint32_t place; /* For a `claim` or a `retract`, the slot of the place record. */
+    /* For a `claim`, the slot of the share that the grant gives access to, or KZ_NO_SLOT if an open
+     * place is taken. */
+    uint32_t share;
+    struct kz_turn turn; /* For a `grant`, the call to make. */
+    /* For an `application` or a `reinstate`, the finished search of the child index, which marks
+     * where to insert the child. */
+    struct kz_index_search children;
 };
 
-/* A year and kind as one number, in the order of the exports: correctional before ordinary. */
+/* Combines a queue's birth year and kind into one sort key. Correctional sorts before ordinary, as
+ * in the exports. */
 static inline uint32_t kz_year_and_kind(struct kz_queue_id id)
 {
     return 2U * id.birth_year + (id.kind == KZ_ORDINARY);
@@ -358,7 +408,7 @@ static inline uint64_t kz_smaller(uint64_t a, uint64_t b)
     return a < b ? a : b;
 }
 
-/* Stands for the first key of an empty set. */
+/* A sentinel key that sorts after all others. It represents the first key of an empty set. */
 static const struct kz_rank_key kz_nobody = {INT64_MAX, UINT32_MAX, KZ_NO_SLOT};
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* R10 to R12: territories, their policies, and the calendar of all. */
+/* The entries that define territories, their policies and the shared calendar (R10 to R12). */
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
 
-static const struct kz_policy_fields policy_at_first = {
+static const struct kz_policy_fields default_policy = {
     .evening = 18 * 60,
     .morning = 7 * 60,
     .first_priority = 1,
@@ -19,10 +19,10 @@ static const struct kz_policy_fields policy_at_first = {
     .halted = KZ_SETTING_OFF,
 };
 
-/* R10. */
-void kz_execute_territory(struct kz_machine *machine, const struct kz_case *it)
+/* A `territory` entry creates a territory, or changes its name and UTC offset (R10). */
+void kz_execute_territory(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_territory_fields *fields = &it->entry->territory;
+    const struct kz_territory_fields *fields = &context->entry->territory;
     uint32_t slot = kz_territory_find(machine, fields->territory);
     bool is_new = slot == KZ_NO_SLOT;
     if (is_new) slot = kz_table_add(&machine->territories);
@@ -31,7 +31,7 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_case *it)
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, slot, &territory->marks);
     if (is_new) {
         territory->number = fields->territory;
-        territory->policy = policy_at_first;
+        territory->policy = default_policy;
         territory->policy.territory = territory->number;
         territory->last_publish = KZ_DATE_NEVER;
         territory->last_morning = KZ_DATE_NEVER;
@@ -45,9 +45,9 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_case *it)
     memcpy(territory->name.bytes, fields->name.bytes, fields->name.size);
 }
 
-/* R7: a cycle position is below the sum of the ratio. R25: whom a queue calls, and for what,
- * depends on `by_wishes`. */
-static void fit_queues(struct kz_machine *machine, const struct kz_territory *territory)
+/* Updates the territory's queues after its policy has changed. The cycle position must stay below
+ * the sum of the ratio (R7), and the grants that are due depend on `by_wishes` (R25b, R25c). */
+static void update_queues(struct kz_machine *machine, const struct kz_territory *territory)
 {
     uint32_t length = (uint32_t)(territory->policy.first_priority + territory->policy.general);
     uint32_t slot;
@@ -61,31 +61,32 @@ static void fit_queues(struct kz_machine *machine, const struct kz_territory *te
     }
 }
 
-/* R11. */
-enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_case *it)
+/* A `policy` entry changes the settings of a territory (R11). */
+enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_policy_fields *fields = &it->entry->policy;
-    const struct kz_policy_fields *policy = &kz_territory_at(machine, it->territory)->policy;
+    const struct kz_policy_fields *fields = &context->entry->policy;
+    const struct kz_policy_fields *policy = &kz_territory_at(machine, context->territory)->policy;
 
     if (fields->evening <= fields->morning) return KZ_RESULT_INVALID;
     if (policy->register_closed && !fields->register_closed) return KZ_RESULT_INVALID;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_policy(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_policy(struct kz_machine *machine, const struct kz_case *context)
 {
-    struct kz_territory *territory = kz_territory_at(machine, it->territory);
-    struct kz_policy_fields policy = it->entry->policy;
+    struct kz_territory *territory = kz_territory_at(machine, context->territory);
+    struct kz_policy_fields policy = context->entry->policy;
     if (policy.by_wishes == KZ_SETTING_LEFT) policy.by_wishes = territory->policy.by_wishes;
     if (policy.halted == KZ_SETTING_LEFT) policy.halted = territory->policy.halted;
 
-    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, it->territory, &territory->marks);
+    kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
     territory->policy = policy;
-    fit_queues(machine, territory);
+    update_queues(machine, territory);
 }
 
-/* R26: nobody loses DATE, which was a working day. A referral moves behind those of later days, so
- * the last one goes first. */
+/* Extends the territory's referrals and bulletins by one working day, because DATE is no longer a
+ * working day (R26). An extended referral moves towards the end of its set, so the loop goes
+ * backwards in order to visit each referral once. */
 static void move_last_days(struct kz_machine *machine, const struct kz_territory *territory,
                            int32_t date)
 {
@@ -101,10 +102,10 @@ static void move_last_days(struct kz_machine *machine, const struct kz_territory
         kz_bulletin_move_last_days(machine, territory, date);
 }
 
-/* R12. */
-void kz_execute_calendar(struct kz_machine *machine, const struct kz_case *it)
+/* A `calendar` entry declares whether a date is a working day (R12). */
+void kz_execute_calendar(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_calendar_fields *fields = &it->entry->calendar;
+    const struct kz_calendar_fields *fields = &context->entry->calendar;
     bool is_lost = kz_calendar_is_working(machine, fields->date) && !fields->working;
 
     kz_digest_subtract(machine, kz_digest_of_day(machine, fields->date));
@@ -113,7 +114,7 @@ void kz_execute_calendar(struct kz_machine *machine, const struct kz_case *it)
     if (!is_lost || machine->rules < 4) return;
     for (uint32_t slot = 0; slot < machine->territories.used; slot++) {
         const struct kz_territory *territory = kz_territory_at(machine, slot);
-        if (kz_local_date(it->entry->time, territory->utc_offset_minutes) <= fields->date)
+        if (kz_local_date(context->entry->time, territory->utc_offset_minutes) <= fields->date)
             move_last_days(machine, territory, fields->date);
     }
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What is said in advance: a family's wishes (R31), and its twins, which a clerk writes (R35). */
+/* The entries that set an application's preferences: `wish` (R31) and `twin` (R35). */
 #include "statemachine/rules/internal.h"
 
-/* R31. Returns: whether a number stands behind a 0, or twice. */
-static bool is_no_list(const uint32_t kindergartens[static KZ_WISHES_MAX])
+/* Returns true if a kindergarten follows a 0 or is listed twice, which R31 forbids. */
+static bool has_gap_or_duplicate(const uint32_t kindergartens[static KZ_WISHES_MAX])
 {
     for (unsigned i = 1; i < KZ_WISHES_MAX; i++) {
         if (kindergartens[i] == 0) continue;
@@ -14,53 +14,55 @@ static bool is_no_list(const uint32_t kindergartens[static KZ_WISHES_MAX])
     return false;
 }
 
-/* R31. */
-enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_case *it)
+/* A `wish` entry replaces the list of kindergartens that the family wants (R31). */
+enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
-    if (is_no_list(it->entry->wish.kindergartens)) return KZ_RESULT_INVALID;
+    if (has_gap_or_duplicate(context->entry->wish.kindergartens)) return KZ_RESULT_INVALID;
     if (!kz_is_in(application, KZ_IN(KZ_WAITING) | KZ_IN(KZ_RESTING))) return KZ_RESULT_WRONG_STATE;
-    for (unsigned i = 0; i < it->wish_count; i++) {
-        if (kz_kindergarten_at(machine, it->wishes[i])->territory != territory)
+    for (unsigned i = 0; i < context->wish_count; i++) {
+        if (kz_kindergarten_at(machine, context->wishes[i])->territory != territory)
             return KZ_RESULT_WRONG_TERRITORY;
     }
     return KZ_RESULT_OK;
 }
 
-void kz_execute_wish(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_wish(struct kz_machine *machine, const struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
-    struct kz_plan plan = *kz_plan_of(machine, it->application);
-    plan.count = it->wish_count;
-    for (uint32_t i = 0; i < plan.count; i++)
-        plan.places[i] = kz_place_of(machine, it->wishes[i], id.birth_year, id.kind);
+    struct kz_plan preferences = *kz_plan_of(machine, context->application);
+    preferences.count = context->wish_count;
+    for (uint32_t i = 0; i < preferences.count; i++)
+        preferences.places[i] = kz_place_of(machine, context->wishes[i], id.birth_year, id.kind);
 
-    kz_application_lift(machine, it->application);
-    kz_plan_set(machine, it->application, plan);
-    kz_application_put(machine, it->application);
-    if (application->state == KZ_RESTING && it->wish_count > 0) kz_execute_ready(machine, it);
+    kz_application_lift(machine, context->application);
+    kz_plan_set(machine, context->application, preferences);
+    kz_application_put(machine, context->application);
+    if (application->state == KZ_RESTING && context->wish_count > 0)
+        kz_execute_ready(machine, context);
 }
 
-/* R35. */
-enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_case *it)
+/* A `twin` entry links an application to a sibling's, so that both children are placed together
+ * (R35). */
+enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_case *context)
 {
-    const struct kz_application *application = kz_application_at(machine, it->application);
+    const struct kz_application *application = kz_application_at(machine, context->application);
     bool is_live = kz_is_in(application, KZ_IN_LIVE);
 
-    if (it->twin != KZ_NO_SLOT) {
-        const struct kz_application *twin = kz_application_at(machine, it->twin);
+    if (context->twin != KZ_NO_SLOT) {
+        const struct kz_application *twin = kz_application_at(machine, context->twin);
         if (twin == application || twin->queue != application->queue) return KZ_RESULT_INVALID;
         is_live = is_live && kz_is_in(twin, KZ_IN_LIVE);
     }
     return is_live ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_twin(struct kz_machine *machine, const struct kz_case *it)
+void kz_execute_twin(struct kz_machine *machine, const struct kz_case *context)
 {
-    struct kz_plan plan = *kz_plan_of(machine, it->application);
-    plan.twin = (uint32_t)it->entry->twin.twin;
-    kz_plan_set(machine, it->application, plan);
+    struct kz_plan preferences = *kz_plan_of(machine, context->application);
+    preferences.twin = (uint32_t)context->entry->twin.twin;
+    kz_plan_set(machine, context->application, preferences);
 }

@@ -44,7 +44,7 @@ MUTANTS = [
     ("stale-read: a leader answers reads without asking whether it still is one",
      "return core->role != KZ_LEADER || read->round <= core->reads.confirmed;", "return true;"),
     ("request-forgotten: request ids are remembered for an hour",
-     "return now - request->time <= REMEMBERED_MS;", "return now - request->time <= KZ_MS_PER_DAY / 24;"),
+     "return now - request->time <= RETENTION_MS;", "return now - request->time <= KZ_MS_PER_DAY / 24;"),
     ("empty-disk-votes: an emptied disk is taken in under its old id",
      "if (pinned != NULL && memcmp(pinned->incarnation, hello->incarnation, KZ_ID_SIZE) != 0)",
      "if (pinned != NULL && memcmp(pinned->incarnation, hello->incarnation, KZ_ID_SIZE) != 0 && !hello->state.empty)",
