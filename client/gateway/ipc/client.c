@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The IPC client. It pipelines requests on one connection, and fails all pending requests if that
+ * connection breaks or times out. */
 #include "client/gateway/ipc/client.h"
 
 #include "client/gateway/ipc/server.h"
@@ -8,28 +10,30 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MS   3000
-#define WAITING_MAX 4096
+#define TIMEOUT_MS  3000
+#define PENDING_MAX 4096
 
-/* Answers come in the order of the questions. */
-struct question {
+/* A request that waits for its response. Responses arrive in the order of the requests. */
+struct request {
     kz_asker_callback callback;
     void *data;
-    struct question *next;
+    struct request *next;
 };
 
-/* Bytes on their way: they may outlive their question. */
-struct sending {
+/* The buffer of a write in progress. It is allocated separately because it may outlive its
+ * request. */
+struct write_buffer {
     uv_write_t write;
     size_t size;
     char line[];
 };
 
-/* A connection of its own, so that a new one may begin while the old one still closes. */
+/* One connection to the server. It is allocated separately from the client, so that a new
+ * connection can be opened while the old one is still closing. */
 struct link {
     uv_pipe_t pipe;
     uv_connect_t connect;
-    struct kz_ipc_client *owner; /* NULL: given up */
+    struct kz_ipc_client *owner; /* The client, or NULL once it has dropped this connection. */
     size_t size;
     char line[KZ_IPC_REPLY_SIZE];
     char input[4096];
@@ -37,11 +41,11 @@ struct link {
 
 struct kz_ipc_client {
     uv_loop_t *loop;
-    uv_timer_t timer; /* runs while something waits */
+    uv_timer_t timer; /* The response timeout. It runs while any request is pending. */
     char path[1024];
     struct link *link;
-    struct question *first;
-    struct question **last;
+    struct request *first;
+    struct request **last;
     uint32_t waiting;
 };
 
@@ -50,31 +54,31 @@ static void on_link_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-/* Answers the oldest question. */
-static void answer_first(struct kz_ipc_client *asker, const char *answer)
+/* Completes the oldest pending request with RESPONSE. */
+static void complete_oldest(struct kz_ipc_client *client, const char *response)
 {
-    struct question *question = asker->first;
+    struct request *request = client->first;
 
-    asker->first = question->next;
-    if (asker->first == NULL) asker->last = &asker->first;
-    if (--asker->waiting == 0) (void)uv_timer_stop(&asker->timer);
-    question->callback(question->data, answer);
-    free(question);
+    client->first = request->next;
+    if (client->first == NULL) client->last = &client->first;
+    if (--client->waiting == 0) (void)uv_timer_stop(&client->timer);
+    request->callback(request->data, response);
+    free(request);
 }
 
-/* Gives up the connection and all that waits for it. */
-static void drop(struct kz_ipc_client *asker)
+/* Closes the connection and completes all pending requests with NULL. */
+static void drop(struct kz_ipc_client *client)
 {
-    struct link *link = asker->link;
-    uint32_t waiting = asker->waiting;
+    struct link *link = client->link;
+    uint32_t waiting = client->waiting;
 
     if (link != NULL) {
         link->owner = NULL;
-        asker->link = NULL;
+        client->link = NULL;
         uv_close((uv_handle_t *)&link->pipe, on_link_closed);
     }
     while (waiting-- > 0)
-        answer_first(asker, NULL);
+        complete_oldest(client, NULL);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -82,10 +86,10 @@ static void on_timer(uv_timer_t *timer)
     drop(timer->data);
 }
 
-static void take_line(struct link *link)
+static void handle_line(struct link *link)
 {
     link->line[link->size] = '\0';
-    if (link->owner->first != NULL) answer_first(link->owner, link->line);
+    if (link->owner->first != NULL) complete_oldest(link->owner, link->line);
     explicit_bzero(link->line, link->size);
     link->size = 0;
 }
@@ -104,7 +108,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     if (got < 0 && link->owner != NULL) drop(link->owner);
     for (ssize_t i = 0; i < got && link->owner != NULL; i++) {
         if (buffer->base[i] == '\n') {
-            take_line(link);
+            handle_line(link);
         } else if (link->size < sizeof link->line - 1) {
             link->line[link->size++] = buffer->base[i];
         }
@@ -121,27 +125,27 @@ static void on_connected(uv_connect_t *connect, int status)
     }
 }
 
-static void connect_to_it(struct kz_ipc_client *asker)
+static void connect_to_server(struct kz_ipc_client *client)
 {
     struct link *link = kz_allocator_system.allocate(NULL, sizeof *link);
 
-    (void)uv_pipe_init(asker->loop, &link->pipe, 0);
+    (void)uv_pipe_init(client->loop, &link->pipe, 0);
     link->pipe.data = link->connect.data = link;
-    link->owner = asker;
-    asker->link = link;
-    uv_pipe_connect(&link->connect, &link->pipe, asker->path, on_connected);
+    link->owner = client;
+    client->link = link;
+    uv_pipe_connect(&link->connect, &link->pipe, client->path, on_connected);
 }
 
 struct kz_ipc_client *kz_ipc_client_open(uv_loop_t *loop, const char *path)
 {
-    struct kz_ipc_client *asker = kz_allocator_system.allocate(NULL, sizeof *asker);
+    struct kz_ipc_client *client = kz_allocator_system.allocate(NULL, sizeof *client);
 
-    asker->loop = loop;
-    asker->last = &asker->first;
-    strncpy(asker->path, path, sizeof asker->path - 1);
-    (void)uv_timer_init(loop, &asker->timer);
-    asker->timer.data = asker;
-    return asker;
+    client->loop = loop;
+    client->last = &client->first;
+    strncpy(client->path, path, sizeof client->path - 1);
+    (void)uv_timer_init(loop, &client->timer);
+    client->timer.data = client;
+    return client;
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -149,50 +153,52 @@ static void on_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-void kz_ipc_client_close(struct kz_ipc_client *asker)
+void kz_ipc_client_close(struct kz_ipc_client *client)
 {
-    drop(asker);
-    uv_close((uv_handle_t *)&asker->timer, on_closed);
+    drop(client);
+    uv_close((uv_handle_t *)&client->timer, on_closed);
 }
 
 static void on_written(uv_write_t *write, int status)
 {
-    struct sending *sending = write->data;
-    (void)status; /* a connection that failed is noticed by its reader */
-    explicit_bzero(sending->line, sending->size);
-    free(sending);
+    struct write_buffer *write_buffer = write->data;
+    (void)status; /* A failed connection is detected by on_read(). */
+    explicit_bzero(write_buffer->line, write_buffer->size);
+    free(write_buffer);
 }
 
-static void send_line(struct kz_ipc_client *asker, const char *line)
+static void send_line(struct kz_ipc_client *client, const char *line)
 {
     size_t size = strlen(line);
-    struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending + size + 1);
-    uv_buf_t buffer = uv_buf_init(sending->line, (unsigned)size + 1);
+    struct write_buffer *write_buffer =
+        kz_allocator_system.allocate(NULL, sizeof *write_buffer + size + 1);
+    uv_buf_t buffer = uv_buf_init(write_buffer->line, (unsigned)size + 1);
 
-    memcpy(sending->line, line, size);
-    sending->line[size] = '\n';
-    sending->size = size + 1;
-    sending->write.data = sending;
-    if (uv_write(&sending->write, (uv_stream_t *)&asker->link->pipe, &buffer, 1, on_written) == 0)
+    memcpy(write_buffer->line, line, size);
+    write_buffer->line[size] = '\n';
+    write_buffer->size = size + 1;
+    write_buffer->write.data = write_buffer;
+    if (uv_write(&write_buffer->write, (uv_stream_t *)&client->link->pipe, &buffer, 1,
+                 on_written) == 0)
         return;
-    free(sending);
-    drop(asker);
+    free(write_buffer);
+    drop(client);
 }
 
-void kz_ipc_client_send(struct kz_ipc_client *asker, const char *line, kz_asker_callback callback,
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker_callback callback,
                         void *data)
 {
-    if (asker->waiting == WAITING_MAX) {
+    if (client->waiting == PENDING_MAX) {
         callback(data, NULL);
         return;
     }
-    struct question *question = kz_allocator_system.allocate(NULL, sizeof *question);
-    question->callback = callback;
-    question->data = data;
-    *asker->last = question;
-    asker->last = &question->next;
-    asker->waiting++;
-    (void)uv_timer_start(&asker->timer, on_timer, ANSWER_MS, 0);
-    if (asker->link == NULL) connect_to_it(asker);
-    send_line(asker, line);
+    struct request *request = kz_allocator_system.allocate(NULL, sizeof *request);
+    request->callback = callback;
+    request->data = data;
+    *client->last = request;
+    client->last = &request->next;
+    client->waiting++;
+    (void)uv_timer_start(&client->timer, on_timer, TIMEOUT_MS, 0);
+    if (client->link == NULL) connect_to_server(client);
+    send_line(client, line);
 }

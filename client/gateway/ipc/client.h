@@ -1,28 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks another process of this machine, at its Unix socket. A question is a line, and so is its
- * answer. Answers come in the order of the questions. */
+/* A client for another process on this machine, connected over a Unix socket. Each request and each
+ * response is one line of text. Responses arrive in the order of the requests. */
 #ifndef KZ_IPC_CLIENT_H
 #define KZ_IPC_CLIENT_H
 
 #include <uv.h>
 
-#define KZ_IPC_LINE_MAX 8192 /* bytes of a question */
+#define KZ_IPC_LINE_MAX 8192 /* The maximum size of a request, in bytes. */
 
-/* ANSWER is a line without its end, valid during the call; NULL if none came in time, or if the
- * process is not there. */
-typedef void (*kz_asker_callback)(void *data, const char *answer);
+/* Receives the RESPONSE to a request: a line without its newline, valid only during the call.
+ * RESPONSE is NULL if the request timed out or the other process is unavailable. */
+typedef void (*kz_asker_callback)(void *data, const char *response);
 
 struct kz_ipc_client;
 
-/* PATH is the other process's socket; it is connected to when it is needed. */
+/* Creates a client for the socket at PATH. The client connects when it first has a request to send,
+ * and again after a connection has failed. */
 struct kz_ipc_client *kz_ipc_client_open(uv_loop_t *loop, const char *path);
 
-/* What still waits is answered with NULL. The loop frees it. */
-void kz_ipc_client_close(struct kz_ipc_client *asker);
+/* Closes the client and completes all pending requests with NULL. The event loop frees it later. */
+void kz_ipc_client_close(struct kz_ipc_client *client);
 
-/* Calls CALLBACK once, now or later. LINE has no line break, and at most
- * KZ_IPC_LINE_MAX bytes. It is not kept after the answer. */
-void kz_ipc_client_send(struct kz_ipc_client *asker, const char *line, kz_asker_callback callback,
+/* Sends LINE as a request and calls CALLBACK exactly once, either immediately or later. LINE must
+ * have no line break and at most KZ_IPC_LINE_MAX bytes. The client keeps no copy of LINE after the
+ * response. */
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker_callback callback,
                         void *data);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The IPC server. It splits the input of each connection into lines and handles them
+ * synchronously. */
 #include "client/gateway/ipc/server.h"
 
 #include "statemachine/base/allocator.h"
@@ -10,98 +12,100 @@
 
 #define BACKLOG 16
 
-struct visitor;
+struct connection;
 
 struct kz_ipc_server {
     uv_pipe_t listener;
     size_t line_max;
     kz_answerer_callback answer;
     void *context;
-    struct visitor *visitors;
+    struct connection *visitors;
     char path[1024];
 };
 
-struct visitor {
+struct connection {
     uv_pipe_t pipe;
     struct kz_ipc_server *answerer;
-    struct visitor *next;
-    struct visitor **place; /* what points to it */
+    struct connection *next;
+    struct connection **place; /* The pointer in the list that points to this connection. */
     size_t size;
-    char *line; /* room for the longest one and a zero */
+    /* The request read so far. The buffer holds `line_max` bytes and a terminating zero. */
+    char *line;
     char input[4096];
 };
 
-struct answer {
+struct response {
     uv_write_t write;
     char text[];
 };
 
-static void on_visitor_closed(uv_handle_t *handle)
+static void on_connection_closed(uv_handle_t *handle)
 {
-    struct visitor *visitor = handle->data;
-    free(visitor->line);
-    free(visitor);
+    struct connection *connection = handle->data;
+    free(connection->line);
+    free(connection);
 }
 
-static void leave(struct visitor *visitor)
+static void disconnect(struct connection *connection)
 {
-    if (uv_is_closing((uv_handle_t *)&visitor->pipe)) return;
-    *visitor->place = visitor->next;
-    if (visitor->next != NULL) visitor->next->place = visitor->place;
-    uv_close((uv_handle_t *)&visitor->pipe, on_visitor_closed);
+    if (uv_is_closing((uv_handle_t *)&connection->pipe)) return;
+    *connection->place = connection->next;
+    if (connection->next != NULL) connection->next->place = connection->place;
+    uv_close((uv_handle_t *)&connection->pipe, on_connection_closed);
 }
 
 static void on_written(uv_write_t *write, int status)
 {
-    struct visitor *visitor = write->handle->data;
+    struct connection *connection = write->handle->data;
 
     free(write->data);
-    if (status < 0) leave(visitor);
+    if (status < 0) disconnect(connection);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
 {
-    struct visitor *visitor = handle->data;
+    struct connection *connection = handle->data;
     (void)suggested;
-    *out_buffer = uv_buf_init(visitor->input, sizeof visitor->input);
+    *out_buffer = uv_buf_init(connection->input, sizeof connection->input);
 }
 
-static void take_line(struct visitor *visitor)
+static void handle_line(struct connection *connection)
 {
-    const struct kz_ipc_server *answerer = visitor->answerer;
-    static char text[KZ_IPC_REPLY_SIZE]; /* one thread, one answer at a time */
+    const struct kz_ipc_server *server = connection->answerer;
+    /* A static buffer is safe because a single thread handles one request at a time. */
+    static char text[KZ_IPC_REPLY_SIZE];
 
-    visitor->line[visitor->size] = '\0';
+    connection->line[connection->size] = '\0';
     text[0] = '\0';
-    answerer->answer(answerer->context, visitor->line, text);
-    explicit_bzero(visitor->line, visitor->size);
-    visitor->size = 0;
+    server->answer(server->context, connection->line, text);
+    explicit_bzero(connection->line, connection->size);
+    connection->size = 0;
 
     size_t size = strlen(text);
-    struct answer *answer = kz_allocator_system.allocate(NULL, sizeof *answer + size + 1);
-    memcpy(answer->text, text, size);
-    answer->text[size] = '\n';
+    struct response *response = kz_allocator_system.allocate(NULL, sizeof *response + size + 1);
+    memcpy(response->text, text, size);
+    response->text[size] = '\n';
     explicit_bzero(text, size);
-    answer->write.data = answer;
-    uv_buf_t buffer = uv_buf_init(answer->text, (unsigned)size + 1);
-    if (uv_write(&answer->write, (uv_stream_t *)&visitor->pipe, &buffer, 1, on_written) != 0) {
-        free(answer);
-        leave(visitor);
+    response->write.data = response;
+    uv_buf_t buffer = uv_buf_init(response->text, (unsigned)size + 1);
+    if (uv_write(&response->write, (uv_stream_t *)&connection->pipe, &buffer, 1, on_written) != 0) {
+        free(response);
+        disconnect(connection);
     }
 }
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
-    struct visitor *visitor = stream->data;
+    struct connection *connection = stream->data;
 
-    if (got < 0) leave(visitor);
+    if (got < 0) disconnect(connection);
     for (ssize_t i = 0; i < got && !uv_is_closing((uv_handle_t *)stream); i++) {
         if (buffer->base[i] == '\n') {
-            take_line(visitor);
-        } else if (visitor->size < visitor->answerer->line_max) {
-            visitor->line[visitor->size++] = buffer->base[i];
+            handle_line(connection);
+        } else if (connection->size < connection->answerer->line_max) {
+            connection->line[connection->size++] = buffer->base[i];
         } else {
-            leave(visitor); /* this is no gateway */
+            disconnect(connection); /* The line is too long, so the client is not a gateway. */
         }
     }
     if (got > 0) explicit_bzero(buffer->base, (size_t)got);
@@ -109,21 +113,21 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 
 static void on_connection(uv_stream_t *listener, int status)
 {
-    struct kz_ipc_server *answerer = listener->data;
+    struct kz_ipc_server *server = listener->data;
     if (status < 0) return;
 
-    struct visitor *visitor = kz_allocator_system.allocate(NULL, sizeof *visitor);
-    visitor->answerer = answerer;
-    visitor->line = kz_allocator_system.allocate(NULL, answerer->line_max + 1);
-    visitor->next = answerer->visitors;
-    visitor->place = &answerer->visitors;
-    if (visitor->next != NULL) visitor->next->place = &visitor->next;
-    answerer->visitors = visitor;
-    (void)uv_pipe_init(listener->loop, &visitor->pipe, 0);
-    visitor->pipe.data = visitor;
-    if (uv_accept(listener, (uv_stream_t *)&visitor->pipe) != 0 ||
-        uv_read_start((uv_stream_t *)&visitor->pipe, on_allocate, on_read) != 0)
-        leave(visitor);
+    struct connection *connection = kz_allocator_system.allocate(NULL, sizeof *connection);
+    connection->answerer = server;
+    connection->line = kz_allocator_system.allocate(NULL, server->line_max + 1);
+    connection->next = server->visitors;
+    connection->place = &server->visitors;
+    if (connection->next != NULL) connection->next->place = &connection->next;
+    server->visitors = connection;
+    (void)uv_pipe_init(listener->loop, &connection->pipe, 0);
+    connection->pipe.data = connection;
+    if (uv_accept(listener, (uv_stream_t *)&connection->pipe) != 0 ||
+        uv_read_start((uv_stream_t *)&connection->pipe, on_allocate, on_read) != 0)
+        disconnect(connection);
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -132,34 +136,34 @@ static void on_closed(uv_handle_t *handle)
 }
 
 enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_answerer_callback answer, void *context,
-                                  struct kz_ipc_server **out_answerer, struct kz_error *error)
+                                  kz_answerer_callback handler, void *context,
+                                  struct kz_ipc_server **out_server, struct kz_error *error)
 {
-    struct kz_ipc_server *answerer = kz_allocator_system.allocate(NULL, sizeof *answerer);
+    struct kz_ipc_server *server = kz_allocator_system.allocate(NULL, sizeof *server);
 
-    answerer->line_max = line_max;
-    answerer->answer = answer;
-    answerer->context = context;
-    strncpy(answerer->path, path, sizeof answerer->path - 1);
-    (void)uv_pipe_init(loop, &answerer->listener, 0);
-    answerer->listener.data = answerer;
+    server->line_max = line_max;
+    server->answer = handler;
+    server->context = context;
+    strncpy(server->path, path, sizeof server->path - 1);
+    (void)uv_pipe_init(loop, &server->listener, 0);
+    server->listener.data = server;
     (void)unlink(path);
     mode_t mask = umask(0117);
-    int failed = uv_pipe_bind(&answerer->listener, path);
+    int failed = uv_pipe_bind(&server->listener, path);
     (void)umask(mask);
-    if (failed == 0) failed = uv_listen((uv_stream_t *)&answerer->listener, BACKLOG, on_connection);
+    if (failed == 0) failed = uv_listen((uv_stream_t *)&server->listener, BACKLOG, on_connection);
     if (failed == 0) {
-        *out_answerer = answerer;
+        *out_server = server;
         return KZ_OK;
     }
-    uv_close((uv_handle_t *)&answerer->listener, on_closed);
-    return kz_error_set(error, KZ_IO, "can not listen at %s: %s", path, uv_strerror(failed));
+    uv_close((uv_handle_t *)&server->listener, on_closed);
+    return kz_error_set(error, KZ_IO, "cannot listen on %s: %s", path, uv_strerror(failed));
 }
 
-void kz_ipc_server_close(struct kz_ipc_server *answerer)
+void kz_ipc_server_close(struct kz_ipc_server *server)
 {
-    while (answerer->visitors != NULL)
-        leave(answerer->visitors);
-    (void)unlink(answerer->path);
-    uv_close((uv_handle_t *)&answerer->listener, on_closed);
+    while (server->visitors != NULL)
+        disconnect(server->visitors);
+    (void)unlink(server->path);
+    uv_close((uv_handle_t *)&server->listener, on_closed);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers other processes of this machine, at a Unix socket: a line for each line. Nothing that it
- * is asked stays in its memory. */
+/* A server for other processes on this machine, which listens on a Unix socket. It responds to each
+ * request line with one line, and wipes each request from memory after handling it. */
 #ifndef KZ_IPC_SERVER_H
 #define KZ_IPC_SERVER_H
 
@@ -9,20 +9,24 @@
 #include <stddef.h>
 #include <uv.h>
 
-#define KZ_IPC_REPLY_SIZE 16384 /* of a line, with a newline and a zero */
+/* The size of a buffer for one response, including the newline and the terminating zero. */
+#define KZ_IPC_REPLY_SIZE 16384
 
-/* Writes the answer to LINE, and a zero, to OUT. Neither has a line break. */
+/* Handles the request LINE and writes a zero-terminated response to OUT. Neither the request nor
+ * the response contains a line break. */
 typedef void (*kz_answerer_callback)(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE]);
 
 struct kz_ipc_server;
 
-/* Makes the socket PATH, for the owner and its group. Who sends a line of more than LINE_MAX bytes
- * is hung up on. Errors: KZ_IO. */
+/* Creates the socket PATH, accessible to its owner and group, and listens on it. HANDLER is called
+ * with CONTEXT for each request. A client that sends a line of more than LINE_MAX bytes is
+ * disconnected.
+ * Errors: KZ_IO (cannot bind or listen). */
 enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_answerer_callback answer, void *context,
-                                  struct kz_ipc_server **out_answerer, struct kz_error *error);
+                                  kz_answerer_callback handler, void *context,
+                                  struct kz_ipc_server **out_server, struct kz_error *error);
 
-/* Removes the socket, and hangs up. The loop frees it. */
-void kz_ipc_server_close(struct kz_ipc_server *answerer);
+/* Removes the socket and disconnects all clients. The event loop frees the server later. */
+void kz_ipc_server_close(struct kz_ipc_server *server);
 
 #endif

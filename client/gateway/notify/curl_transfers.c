@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Connects libcurl's multi-socket interface to libuv's poll handles and timers. */
 #include "client/gateway/notify/curl_transfers.h"
 
 #include "statemachine/base/allocator.h"
@@ -6,8 +7,8 @@
 
 #include <stdlib.h>
 
-#define PATIENCE_S 60
-#define CONNECT_S  15
+#define TIMEOUT_S         60
+#define CONNECT_TIMEOUT_S 15
 
 struct kz_transfers {
     CURLM *multi;
@@ -19,15 +20,15 @@ struct transfer {
     void *data;
 };
 
-/* A socket of libcurl's, which the loop watches. */
+/* A libcurl socket that the event loop polls. */
 struct watched {
     uv_poll_t poll;
     struct kz_transfers *transfers;
     curl_socket_t socket;
 };
 
-/* Tells what has ended. */
-static void tell(struct kz_transfers *transfers)
+/* Calls the callbacks of all transfers that have finished. */
+static void report_finished(struct kz_transfers *transfers)
 {
     int left = 0;
 
@@ -56,7 +57,7 @@ static void on_ready(uv_poll_t *poll, int status, int events)
     if ((events & UV_READABLE) != 0) flags |= CURL_CSELECT_IN;
     if ((events & UV_WRITABLE) != 0) flags |= CURL_CSELECT_OUT;
     (void)curl_multi_socket_action(transfers->multi, watched->socket, flags, &running);
-    tell(transfers);
+    report_finished(transfers);
 }
 
 static void on_poll_closed(uv_handle_t *handle)
@@ -64,11 +65,11 @@ static void on_poll_closed(uv_handle_t *handle)
     free(handle->data);
 }
 
-/* libcurl says what it wants to know of a socket. */
-static int on_socket(CURL *easy, curl_socket_t socket, int what, void *context, void *own)
+/* Called by libcurl to say which events to poll for on SOCKET, or to stop polling it. */
+static int on_socket(CURL *easy, curl_socket_t socket, int what, void *context, void *socket_data)
 {
     struct kz_transfers *transfers = context;
-    struct watched *watched = own;
+    struct watched *watched = socket_data;
     (void)easy;
 
     if (what == CURL_POLL_REMOVE) {
@@ -82,7 +83,8 @@ static int on_socket(CURL *easy, curl_socket_t socket, int what, void *context, 
         watched->socket = socket;
         watched->poll.data = watched;
         int failed = uv_poll_init_socket(transfers->timer.loop, &watched->poll, socket);
-        KZ_ASSERT(failed == 0); /* it is a socket, and nobody else watches it */
+        /* The descriptor is a valid socket, and no other handle polls it. */
+        KZ_ASSERT(failed == 0);
         (void)curl_multi_assign(transfers->multi, socket, watched);
     }
     int events = (what & CURL_POLL_IN) != 0 ? UV_READABLE : 0;
@@ -97,7 +99,7 @@ static void on_time(uv_timer_t *timer)
     int running = 0;
 
     (void)curl_multi_socket_action(transfers->multi, CURL_SOCKET_TIMEOUT, 0, &running);
-    tell(transfers);
+    report_finished(transfers);
 }
 
 static int on_timer(CURLM *multi, long wait_ms, void *context)
@@ -119,7 +121,8 @@ struct kz_transfers *kz_transfers_create(uv_loop_t *loop)
 
     CURLcode code = curl_global_init(CURL_GLOBAL_DEFAULT);
     transfers->multi = curl_multi_init();
-    KZ_ASSERT(code == CURLE_OK && transfers->multi != NULL); /* they fail without memory alone */
+    /* Both calls fail only if memory runs out. */
+    KZ_ASSERT(code == CURLE_OK && transfers->multi != NULL);
     (void)uv_timer_init(loop, &transfers->timer);
     transfers->timer.data = transfers;
     (void)curl_multi_setopt(transfers->multi, CURLMOPT_SOCKETFUNCTION, on_socket);
@@ -147,8 +150,9 @@ void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transferr
     *transfer = (struct transfer){done, data};
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, transfer);
     (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT, (long)PATIENCE_S);
-    (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_S);
+    (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT, (long)TIMEOUT_S);
+    (void)curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
     CURLMcode code = curl_multi_add_handle(transfers->multi, easy);
-    KZ_ASSERT(code == CURLM_OK); /* it fails without memory, and for a handle that is in use */
+    /* The call fails only if memory runs out or the handle is already in use. */
+    KZ_ASSERT(code == CURLM_OK);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libcurl on a loop of libuv: transfers to mail servers and push services. Connections stay open
- * for the next transfer to the same server. */
+/* Runs libcurl transfers to mail servers and push services on a libuv event loop. Connections stay
+ * open and are reused for later transfers to the same server. */
 #ifndef KZ_NOTIFY_CURL_TRANSFERS_H
 #define KZ_NOTIFY_CURL_TRANSFERS_H
 
@@ -11,14 +11,15 @@ struct kz_transfers;
 
 struct kz_transfers *kz_transfers_create(uv_loop_t *loop);
 
-/* To be called when no transfer is under way. The loop frees it. */
+/* Closes TRANSFERS, which must have no transfer in progress. The event loop frees it later. */
 void kz_transfers_close(struct kz_transfers *transfers);
 
-/* CODE and STATUS, the server's last reply (0: none), say what came of it. EASY is the transfer,
- * and its owner again. */
+/* Reports the end of the transfer EASY, whose ownership returns to the caller. CODE is libcurl's
+ * result. STATUS is the server's last response code, or 0 if it sent none. */
 typedef void (*kz_transferred)(void *data, CURL *easy, CURLcode code, long status);
 
-/* Begins the transfer EASY, and calls DONE once, later. It ends within a minute. */
+/* Starts the transfer EASY and calls DONE exactly once, after this function has returned. The
+ * transfer times out after a minute. */
 void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transferred done,
                         void *data);
 

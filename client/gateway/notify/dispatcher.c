@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The dispatcher of notifications. It keeps one queue of jobs for each channel, and a list of jobs
+ * that wait for a retry with exponential backoff. */
 #include "client/gateway/notify/dispatcher.h"
 
 #include "client/common/process/logger.h"
@@ -7,141 +9,157 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define TICK_MS      1000
-#define TIDY_MS      3600000
-#define DAY_MS       INT64_C(86400000)
-#define UNANSWERED   (7 * DAY_MS) /* so long an address may stay unconfirmed */
-#define FIRST_MS     1000         /* until something is tried again; then twice as long, … */
-#define LONGEST_MS   3600000      /* … up to this */
-#define ATTEMPTS_MAX 35           /* about a day */
-#define AT_ONCE      1000         /* addresses looked at in one turn of the loop */
+#define TICK_MS    1000
+#define COMPACT_MS 3600000
+#define DAY_MS     INT64_C(86400000)
+/* The time after which an unconfirmed subscription is erased. */
+#define UNCONFIRMED_MS (7 * DAY_MS)
+/* The delay before the first retry. It doubles with each further attempt. */
+#define RETRY_FIRST_MS 1000
+#define RETRY_MAX_MS   3600000 /* The maximum delay between retries. */
+/* The maximum number of attempts for one message. Together they take about a day. */
+#define ATTEMPTS_MAX 35
+/* The maximum number of subscriptions that are checked in one iteration of the event loop. */
+#define CHECKS_MAX 1000
 
-/* An address that is to be looked at, or told something. */
-struct order {
+/* A job to check one subscription and to send it the notification that is due, if any. */
+struct job {
     struct kz_dispatcher *teller;
-    struct order *next;
-    uint64_t address; /* its number: it may be erased meanwhile */
+    struct job *next;
+    /* The subscription's number. It is not a pointer because the subscription may be erased while
+     * the job waits. */
+    uint64_t address;
     uint8_t way;
     unsigned attempts;
-    uint64_t due_ms;                /* of the loop's time: when it is tried again */
-    enum kz_notification news;      /* that are under way */
-    struct kz_notified_state known; /* after them */
+    uint64_t due_ms;           /* The time of the next retry, on the event loop's clock. */
+    enum kz_notification news; /* The notification that is in flight. */
+    /* The subscription's last notified state once that notification has been sent. */
+    struct kz_notified_state known;
 };
 
-struct orders {
-    struct order *first;
-    struct order **last;
+struct job_queue {
+    struct job *first;
+    struct job **last;
 };
 
 struct kz_dispatcher {
     struct kz_dispatcher_options options;
     struct kz_catalogue *catalogues[3];
-    uv_timer_t wake; /* runs when there may be something to send */
+    uv_timer_t wake; /* Fires when there may be something to send. */
     uv_timer_t tick;
-    struct orders ready[KZ_WAY_END];
-    struct order *later; /* in no order */
+    struct job_queue ready[KZ_WAY_END];
+    struct job *later; /* The jobs that wait for a retry, in no particular order. */
     unsigned under_way[KZ_WAY_END];
     uint64_t tidied_ms;
-    bool is_full; /* what came of a message could not be noted */
+    /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
+    bool is_full;
     bool is_stopping;
     unsigned open_timers;
-    uint64_t told; /* since the last line in the journal, as the next two */
+    /* The number of messages sent since the last summary was logged. The next two members count
+     * retries and failures over the same period. */
+    uint64_t told;
     uint64_t again;
     uint64_t failed;
 };
 
-/* ---- The queue ---- */
+/* ---- The job queues ---- */
 
 static void on_wake(uv_timer_t *timer);
 
-static void wake(struct kz_dispatcher *teller)
+static void wake(struct kz_dispatcher *dispatcher)
 {
-    if (!teller->is_stopping && !uv_is_active((uv_handle_t *)&teller->wake))
-        (void)uv_timer_start(&teller->wake, on_wake, 0, 0);
+    if (!dispatcher->is_stopping && !uv_is_active((uv_handle_t *)&dispatcher->wake))
+        (void)uv_timer_start(&dispatcher->wake, on_wake, 0, 0);
 }
 
-static void push(struct kz_dispatcher *teller, struct order *order)
+static void push(struct kz_dispatcher *dispatcher, struct job *job)
 {
-    struct orders *orders = &teller->ready[order->way];
+    struct job_queue *job_queue = &dispatcher->ready[job->way];
 
-    order->next = NULL;
-    *orders->last = order;
-    orders->last = &order->next;
-    wake(teller);
+    job->next = NULL;
+    *job_queue->last = job;
+    job_queue->last = &job->next;
+    wake(dispatcher);
 }
 
-static struct order *pop(struct orders *orders)
+static struct job *pop(struct job_queue *job_queue)
 {
-    struct order *order = orders->first;
+    struct job *job = job_queue->first;
 
-    if (order == NULL) return NULL;
-    orders->first = order->next;
-    if (orders->first == NULL) orders->last = &orders->first;
-    return order;
+    if (job == NULL) return NULL;
+    job_queue->first = job->next;
+    if (job_queue->first == NULL) job_queue->last = &job_queue->first;
+    return job;
 }
 
-void kz_dispatcher_look(struct kz_dispatcher *teller, struct kz_subscription *address)
+void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
-    if (address->is_queued) return;
-    struct order *order = kz_allocator_system.allocate(NULL, sizeof *order);
-    *order = (struct order){.teller = teller, .address = address->number, .way = address->way};
-    address->is_queued = true;
-    push(teller, order);
+    if (subscription->is_queued) return;
+    struct job *job = kz_allocator_system.allocate(NULL, sizeof *job);
+    *job = (struct job){
+        .teller = dispatcher, .address = subscription->number, .way = subscription->way};
+    subscription->is_queued = true;
+    push(dispatcher, job);
 }
 
-void kz_dispatcher_notice(struct kz_dispatcher *teller, uint64_t application, int64_t time)
+void kz_dispatcher_notice(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time)
 {
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
-    unsigned count = kz_subscription_store_list(teller->options.book, application, addresses);
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    unsigned count =
+        kz_subscription_store_list(dispatcher->options.book, application, subscriptions);
 
     for (unsigned i = 0; i < count; i++) {
-        if (time > addresses[i]->changed_at) addresses[i]->changed_at = time;
-        kz_dispatcher_look(teller, addresses[i]);
+        if (time > subscriptions[i]->changed_at) subscriptions[i]->changed_at = time;
+        kz_dispatcher_look(dispatcher, subscriptions[i]);
     }
 }
 
-void kz_dispatcher_look_at_all(struct kz_dispatcher *teller)
+void kz_dispatcher_look_at_all(struct kz_dispatcher *dispatcher)
 {
     uint32_t cursor = 0;
 
-    for (struct kz_subscription *address;
-         (address = kz_subscription_store_next(teller->options.book, &cursor)) != NULL;)
-        kz_dispatcher_look(teller, address);
+    for (struct kz_subscription *subscription;
+         (subscription = kz_subscription_store_next(dispatcher->options.book, &cursor)) != NULL;)
+        kz_dispatcher_look(dispatcher, subscription);
 }
 
-/* ---- What is due ---- */
+/* ---- Finding the notifications that are due ---- */
 
-/* What is known about the application of an address. */
-struct standing {
+/* The current state of a subscription's application, with its territory's local time. */
+struct context {
     struct kz_application_view application;
     struct kz_local local;
     int64_t now;
 };
 
-/* Returns: false when ADDRESS has no reason to be there any more. */
-static bool read_standing(const struct kz_subscription *address, const struct kz_machine *machine,
-                          int64_t now, struct standing *out)
+/* Reads the state of the application of SUBSCRIPTION. Returns false if the subscription is
+ * obsolete: the application has ended, its family code has changed, or the subscription was not
+ * confirmed in time. */
+static bool read_context(const struct kz_subscription *subscription,
+                         const struct kz_machine *machine, int64_t now, struct context *out)
 {
     uint8_t code[KZ_ID_SIZE];
     const struct kz_view view = {.machine = machine, .now = now};
 
     out->now = now;
-    return kz_machine_application(machine, address->application, &out->application) &&
+    return kz_machine_application(machine, subscription->application, &out->application) &&
            out->application.state != KZ_ENROLLED && out->application.state != KZ_WITHDRAWN &&
-           kz_machine_secret(machine, address->application, code) &&
-           memcmp(code, address->code, sizeof code) == 0 &&
-           (address->is_confirmed || address->told_at == 0 ||
-            now - address->told_at < UNANSWERED) &&
+           kz_machine_secret(machine, subscription->application, code) &&
+           memcmp(code, subscription->code, sizeof code) == 0 &&
+           (subscription->is_confirmed || subscription->told_at == 0 ||
+            now - subscription->told_at < UNCONFIRMED_MS) &&
            kz_local_read(&view, out->application.queue.territory, &out->local);
 }
 
-static void note(struct kz_dispatcher *teller, const struct kz_subscription *address)
+static void record_state(struct kz_dispatcher *dispatcher,
+                         const struct kz_subscription *subscription)
 {
     struct kz_error error;
 
-    if (kz_subscription_store_note(teller->options.book, address, &error) == KZ_OK) return;
-    if (!teller->is_full) kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-    teller->is_full = true;
+    if (kz_subscription_store_note(dispatcher->options.book, subscription, &error) == KZ_OK) return;
+    if (!dispatcher->is_full)
+        kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
+    dispatcher->is_full = true;
 }
 
 static bool is_equal(const struct kz_notified_state *a, const struct kz_notified_state *b)
@@ -149,271 +167,282 @@ static bool is_equal(const struct kz_notified_state *a, const struct kz_notified
     return a->turn == b->turn && a->last_day == b->last_day && a->year == b->year;
 }
 
-/* Finds what ADDRESS is to be told, and what it knows then. What is too old is passed over. */
-static enum kz_notification find_due(struct kz_dispatcher *teller, struct kz_subscription *address,
-                                     const struct standing *standing,
-                                     struct kz_notified_state *out_known)
+/* Returns the notification that is due for SUBSCRIPTION, and writes the notified state that follows
+ * it to OUT_NOTIFIED. Notifications that can expire are skipped if the application last changed
+ * more than a day ago. */
+static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
+                                     struct kz_subscription *subscription,
+                                     const struct context *context,
+                                     struct kz_notified_state *out_notified)
 {
-    struct kz_notified_state known = address->known;
-    enum kz_notification news = KZ_NOTIFICATION_NONE;
+    struct kz_notified_state notified = subscription->known;
+    enum kz_notification notification = KZ_NOTIFICATION_NONE;
 
-    if (!address->is_confirmed) {
-        bool is_asked =
-            address->outcome == KZ_OUTCOME_TOLD || address->outcome == KZ_OUTCOME_FAILED;
-        return is_asked ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
+    if (!subscription->is_confirmed) {
+        bool was_requested =
+            subscription->outcome == KZ_OUTCOME_TOLD || subscription->outcome == KZ_OUTCOME_FAILED;
+        return was_requested ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
     }
     for (;;) {
-        news = kz_notification_find(&standing->application, &standing->local, &known, out_known);
-        if (!kz_notification_age(news) || standing->now - address->changed_at < DAY_MS) break;
-        known = *out_known;
-        if (address->outcome == KZ_OUTCOME_TRYING) address->outcome = KZ_OUTCOME_FAILED;
+        notification =
+            kz_notification_find(&context->application, &context->local, &notified, out_notified);
+        if (!kz_notification_age(notification) || context->now - subscription->changed_at < DAY_MS)
+            break;
+        notified = *out_notified;
+        if (subscription->outcome == KZ_OUTCOME_TRYING) subscription->outcome = KZ_OUTCOME_FAILED;
     }
-    if (news == KZ_NOTIFICATION_NONE && !is_equal(out_known, &address->known)) {
-        address->known = *out_known;
-        note(teller, address);
+    if (notification == KZ_NOTIFICATION_NONE && !is_equal(out_notified, &subscription->known)) {
+        subscription->known = *out_notified;
+        record_state(dispatcher, subscription);
     }
-    return news;
+    return notification;
 }
 
-void kz_dispatcher_settle(struct kz_dispatcher *teller, struct kz_subscription *address)
+void kz_dispatcher_settle(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
-    struct standing standing;
-    struct kz_notified_state known;
+    struct context context;
+    struct kz_notified_state notified;
     int64_t now = 0;
-    const struct kz_machine *machine = teller->options.look(teller->options.context, &now);
+    const struct kz_machine *machine = dispatcher->options.look(dispatcher->options.context, &now);
 
-    if (machine == NULL || !read_standing(address, machine, now, &standing)) return;
-    while (kz_notification_find(&standing.application, &standing.local, &address->known, &known) !=
-           KZ_NOTIFICATION_NONE)
-        address->known = known;
+    if (machine == NULL || !read_context(subscription, machine, now, &context)) return;
+    while (kz_notification_find(&context.application, &context.local, &subscription->known,
+                                &notified) != KZ_NOTIFICATION_NONE)
+        subscription->known = notified;
 }
 
-/* ---- What came of it ---- */
+/* ---- Sending, and recording the outcome ---- */
 
-static void finish(struct order *order, struct kz_subscription *address)
+static void finish(struct job *job, struct kz_subscription *subscription)
 {
-    address->is_queued = false;
-    kz_dispatcher_look(order->teller, address); /* something may have happened meanwhile */
-    free(order);
+    subscription->is_queued = false;
+    /* The application may have changed while the message was in flight. */
+    kz_dispatcher_look(job->teller, subscription);
+    free(job);
 }
 
-static void erase(struct kz_dispatcher *teller, struct kz_subscription *address)
+static void erase(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
     struct kz_error error;
 
-    if (kz_subscription_store_erase(teller->options.book, address, &error) == KZ_OK) return;
+    if (kz_subscription_store_erase(dispatcher->options.book, subscription, &error) == KZ_OK)
+        return;
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-    teller->is_full = true;
+    dispatcher->is_full = true;
 }
 
-static void try_again(struct order *order)
+static void schedule_retry(struct job *job)
 {
-    struct kz_dispatcher *teller = order->teller;
-    uint64_t wait_ms = FIRST_MS;
+    struct kz_dispatcher *dispatcher = job->teller;
+    uint64_t wait_ms = RETRY_FIRST_MS;
 
-    for (unsigned i = 1; i < order->attempts && wait_ms < LONGEST_MS; i++)
+    for (unsigned i = 1; i < job->attempts && wait_ms < RETRY_MAX_MS; i++)
         wait_ms *= 2;
-    order->due_ms = uv_now(teller->options.loop) + (wait_ms < LONGEST_MS ? wait_ms : LONGEST_MS);
-    order->next = teller->later;
-    teller->later = order;
-    teller->again++;
+    job->due_ms =
+        uv_now(dispatcher->options.loop) + (wait_ms < RETRY_MAX_MS ? wait_ms : RETRY_MAX_MS);
+    job->next = dispatcher->later;
+    dispatcher->later = job;
+    dispatcher->again++;
 }
 
-static void on_sent(void *data, enum kz_answered answered)
+static void on_sent(void *data, enum kz_answered result)
 {
-    struct order *order = data;
-    struct kz_dispatcher *teller = order->teller;
-    struct kz_subscription *address =
-        kz_subscription_store_find(teller->options.book, order->address);
+    struct job *job = data;
+    struct kz_dispatcher *dispatcher = job->teller;
+    struct kz_subscription *subscription =
+        kz_subscription_store_find(dispatcher->options.book, job->address);
     int64_t now = 0;
 
-    teller->under_way[order->way]--;
-    if (address == NULL) {
-        free(order);
+    dispatcher->under_way[job->way]--;
+    if (subscription == NULL) {
+        free(job);
         return;
     }
-    wake(teller);
-    address->news = (uint8_t)order->news;
-    if (answered == KZ_ANSWERED_LATER && ++order->attempts < ATTEMPTS_MAX) {
-        address->outcome = KZ_OUTCOME_TRYING;
-        try_again(order);
+    wake(dispatcher);
+    subscription->news = (uint8_t)job->news;
+    if (result == KZ_ANSWERED_LATER && ++job->attempts < ATTEMPTS_MAX) {
+        subscription->outcome = KZ_OUTCOME_TRYING;
+        schedule_retry(job);
         return;
     }
-    if (answered == KZ_ANSWERED_NEVER && order->way == KZ_WAY_PUSH) {
-        free(order);
-        erase(teller, address); /* the browser took its permission back */
+    if (result == KZ_ANSWERED_NEVER && job->way == KZ_WAY_PUSH) {
+        free(job);
+        erase(dispatcher, subscription); /* The browser has revoked its permission. */
         return;
     }
-    (void)teller->options.look(teller->options.context, &now);
-    address->outcome = answered == KZ_ANSWERED_YES ? KZ_OUTCOME_TOLD : KZ_OUTCOME_FAILED;
-    address->told_at = now;
-    if (order->news != KZ_NOTIFICATION_CONFIRM) address->known = order->known;
-    note(teller, address);
-    if (answered == KZ_ANSWERED_YES) {
-        teller->told++;
+    (void)dispatcher->options.look(dispatcher->options.context, &now);
+    subscription->outcome = result == KZ_ANSWERED_YES ? KZ_OUTCOME_TOLD : KZ_OUTCOME_FAILED;
+    subscription->told_at = now;
+    if (job->news != KZ_NOTIFICATION_CONFIRM) subscription->known = job->known;
+    record_state(dispatcher, subscription);
+    if (result == KZ_ANSWERED_YES) {
+        dispatcher->told++;
     } else {
-        teller->failed++;
+        dispatcher->failed++;
     }
-    finish(order, address);
+    finish(job, subscription);
 }
 
-/* Looks at the address of ORDER, and sends what is due. */
-static void carry_out(struct order *order, const struct kz_machine *machine, int64_t now)
+/* Checks the subscription of JOB and sends the notification that is due, if any. */
+static void run_job(struct job *job, const struct kz_machine *machine, int64_t now)
 {
-    struct kz_dispatcher *teller = order->teller;
-    const struct kz_sender *sender = &teller->options.senders[order->way];
-    struct kz_subscription *address =
-        kz_subscription_store_find(teller->options.book, order->address);
-    struct standing standing;
-    static struct kz_notification_text letter;
+    struct kz_dispatcher *dispatcher = job->teller;
+    const struct kz_sender *sender = &dispatcher->options.senders[job->way];
+    struct kz_subscription *subscription =
+        kz_subscription_store_find(dispatcher->options.book, job->address);
+    struct context context;
+    static struct kz_notification_text message;
 
-    if (address == NULL) {
-        free(order);
+    if (subscription == NULL) {
+        free(job);
         return;
     }
-    if (!read_standing(address, machine, now, &standing)) {
-        free(order);
-        erase(teller, address);
+    if (!read_context(subscription, machine, now, &context)) {
+        free(job);
+        erase(dispatcher, subscription);
         return;
     }
-    order->news = find_due(teller, address, &standing, &order->known);
-    if (order->news == KZ_NOTIFICATION_NONE) {
-        address->is_queued = false;
-        free(order);
+    job->news = find_due(dispatcher, subscription, &context, &job->known);
+    if (job->news == KZ_NOTIFICATION_NONE) {
+        subscription->is_queued = false;
+        free(job);
         return;
     }
-    teller->under_way[order->way]++;
+    dispatcher->under_way[job->way]++;
     if (sender->send == NULL) {
-        on_sent(order, KZ_ANSWERED_LATER); /* the operator may switch it on again */
+        /* The channel is disabled. Retry, because the operator may enable it again. */
+        on_sent(job, KZ_ANSWERED_LATER);
         return;
     }
-    kz_notification_text_write(address, order->news, &standing.application,
-                               teller->catalogues[address->language], teller->options.portal,
-                               &letter);
-    sender->send(sender->context, &letter, on_sent, order);
+    kz_notification_text_write(subscription, job->news, &context.application,
+                               dispatcher->catalogues[subscription->language],
+                               dispatcher->options.portal, &message);
+    sender->send(sender->context, &message, on_sent, job);
 }
 
 static void on_wake(uv_timer_t *timer)
 {
-    struct kz_dispatcher *teller = timer->data;
+    struct kz_dispatcher *dispatcher = timer->data;
     int64_t now = 0;
-    const struct kz_machine *machine = teller->options.look(teller->options.context, &now);
-    unsigned looked = 0;
+    const struct kz_machine *machine = dispatcher->options.look(dispatcher->options.context, &now);
+    unsigned checked = 0;
 
-    if (machine == NULL || teller->is_full || teller->is_stopping) return; /* a tick tries again */
-    for (unsigned way = 0; way < KZ_WAY_END; way++) {
-        unsigned most =
-            teller->options.senders[way].send == NULL ? AT_ONCE : teller->options.senders[way].most;
-        while (teller->under_way[way] < most && teller->ready[way].first != NULL) {
-            if (looked++ == AT_ONCE) {
-                wake(teller);
+    /* If nothing can be sent now, the next tick tries again. */
+    if (machine == NULL || dispatcher->is_full || dispatcher->is_stopping) return;
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++) {
+        unsigned limit = dispatcher->options.senders[channel].send == NULL
+                             ? CHECKS_MAX
+                             : dispatcher->options.senders[channel].most;
+        while (dispatcher->under_way[channel] < limit && dispatcher->ready[channel].first != NULL) {
+            if (checked++ == CHECKS_MAX) {
+                wake(dispatcher);
                 return;
             }
-            carry_out(pop(&teller->ready[way]), machine, now);
+            run_job(pop(&dispatcher->ready[channel]), machine, now);
         }
     }
 }
 
-/* ---- Every second ---- */
+/* ---- Periodic work, once a second ---- */
 
-static void take_later(struct kz_dispatcher *teller)
+static void requeue_due_retries(struct kz_dispatcher *dispatcher)
 {
-    uint64_t now_ms = uv_now(teller->options.loop);
+    uint64_t now_ms = uv_now(dispatcher->options.loop);
 
-    for (struct order **place = &teller->later; *place != NULL;) {
-        struct order *order = *place;
-        if (order->due_ms > now_ms) {
-            place = &order->next;
+    for (struct job **link = &dispatcher->later; *link != NULL;) {
+        struct job *job = *link;
+        if (job->due_ms > now_ms) {
+            link = &job->next;
         } else {
-            *place = order->next;
-            push(teller, order);
+            *link = job->next;
+            push(dispatcher, job);
         }
     }
 }
 
-static unsigned count_under_way(const struct kz_dispatcher *teller)
+static unsigned count_in_flight(const struct kz_dispatcher *dispatcher)
 {
     unsigned count = 0;
 
-    for (unsigned way = 0; way < KZ_WAY_END; way++)
-        count += teller->under_way[way];
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+        count += dispatcher->under_way[channel];
     return count;
 }
 
-static void tell_journal(struct kz_dispatcher *teller)
+static void log_summary(struct kz_dispatcher *dispatcher)
 {
-    bool is_quiet = teller->told + teller->again + teller->failed == 0;
+    bool is_quiet = dispatcher->told + dispatcher->again + dispatcher->failed == 0;
 
-    if (is_quiet || count_under_way(teller) > 0) return;
+    if (is_quiet || count_in_flight(dispatcher) > 0) return;
     kz_logger_write(KZ_LEVEL_INFO, "messages told=%" PRIu64 " again=%" PRIu64 " failed=%" PRIu64,
-                    teller->told, teller->again, teller->failed);
-    teller->told = teller->again = teller->failed = 0;
+                    dispatcher->told, dispatcher->again, dispatcher->failed);
+    dispatcher->told = dispatcher->again = dispatcher->failed = 0;
 }
 
 static void on_tick(uv_timer_t *timer)
 {
-    struct kz_dispatcher *teller = timer->data;
+    struct kz_dispatcher *dispatcher = timer->data;
     uint64_t now_ms = uv_now(timer->loop);
     struct kz_error error;
 
-    if (teller->is_full || now_ms - teller->tidied_ms > TIDY_MS) {
-        teller->tidied_ms = now_ms;
-        bool is_tidy = kz_subscription_store_tidy(teller->options.book, &error) == KZ_OK;
-        if (!is_tidy && !teller->is_full)
+    if (dispatcher->is_full || now_ms - dispatcher->tidied_ms > COMPACT_MS) {
+        dispatcher->tidied_ms = now_ms;
+        bool is_compacted = kz_subscription_store_tidy(dispatcher->options.book, &error) == KZ_OK;
+        if (!is_compacted && !dispatcher->is_full)
             kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-        teller->is_full = !is_tidy;
+        dispatcher->is_full = !is_compacted;
     }
-    take_later(teller);
-    tell_journal(teller);
-    wake(teller);
+    requeue_due_retries(dispatcher);
+    log_summary(dispatcher);
+    wake(dispatcher);
 }
 
-/* ---- The whole ---- */
+/* ---- Creating and closing ---- */
 
 struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *options)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
-    struct kz_dispatcher *teller = kz_allocator_system.allocate(NULL, sizeof *teller);
+    struct kz_dispatcher *dispatcher = kz_allocator_system.allocate(NULL, sizeof *dispatcher);
 
-    teller->options = *options;
-    teller->tidied_ms = uv_now(options->loop);
+    dispatcher->options = *options;
+    dispatcher->tidied_ms = uv_now(options->loop);
     for (unsigned i = 0; i < 3; i++)
-        teller->catalogues[i] = kz_catalogue_open(languages[i]);
-    for (unsigned way = 0; way < KZ_WAY_END; way++)
-        teller->ready[way].last = &teller->ready[way].first;
-    (void)uv_timer_init(options->loop, &teller->wake);
-    (void)uv_timer_init(options->loop, &teller->tick);
-    teller->wake.data = teller->tick.data = teller;
-    (void)uv_timer_start(&teller->tick, on_tick, TICK_MS, TICK_MS);
-    return teller;
+        dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+        dispatcher->ready[channel].last = &dispatcher->ready[channel].first;
+    (void)uv_timer_init(options->loop, &dispatcher->wake);
+    (void)uv_timer_init(options->loop, &dispatcher->tick);
+    dispatcher->wake.data = dispatcher->tick.data = dispatcher;
+    (void)uv_timer_start(&dispatcher->tick, on_tick, TICK_MS, TICK_MS);
+    return dispatcher;
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct kz_dispatcher *teller = handle->data;
+    struct kz_dispatcher *dispatcher = handle->data;
 
-    if (--teller->open_timers > 0) return;
-    for (unsigned way = 0; way < KZ_WAY_END; way++)
-        for (struct order *order; (order = pop(&teller->ready[way])) != NULL;)
-            free(order);
-    for (struct order *order; (order = teller->later) != NULL;) {
-        teller->later = order->next;
-        free(order);
+    if (--dispatcher->open_timers > 0) return;
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+        for (struct job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
+            free(job);
+    for (struct job *job; (job = dispatcher->later) != NULL;) {
+        dispatcher->later = job->next;
+        free(job);
     }
     for (unsigned i = 0; i < 3; i++)
-        kz_catalogue_close(teller->catalogues[i]);
-    free(teller);
+        kz_catalogue_close(dispatcher->catalogues[i]);
+    free(dispatcher);
 }
 
-bool kz_dispatcher_stop(struct kz_dispatcher *teller)
+bool kz_dispatcher_stop(struct kz_dispatcher *dispatcher)
 {
-    teller->is_stopping = true;
-    return count_under_way(teller) == 0;
+    dispatcher->is_stopping = true;
+    return count_in_flight(dispatcher) == 0;
 }
 
-void kz_dispatcher_close(struct kz_dispatcher *teller)
+void kz_dispatcher_close(struct kz_dispatcher *dispatcher)
 {
-    teller->open_timers = 2;
-    uv_close((uv_handle_t *)&teller->wake, on_closed);
-    uv_close((uv_handle_t *)&teller->tick, on_closed);
+    dispatcher->open_timers = 2;
+    uv_close((uv_handle_t *)&dispatcher->wake, on_closed);
+    uv_close((uv_handle_t *)&dispatcher->tick, on_closed);
 }

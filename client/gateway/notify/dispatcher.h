@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tells families their news: finds what is due, sends it, tries again, and notes what came of it.
+/* The dispatcher of notifications. It finds the notifications that are due, sends them, retries
+ * them and records the outcome.
  *
- * Nothing that is due is stored. It follows from where an application stands and from what its
- * address was told (pending_notification.h), so it is found again after a restart.
+ * Pending notifications are not stored. They are derived from the state of each application and the
+ * last state that was reported to each subscription (pending_notification.h), so a restart finds
+ * them again.
  *
  * Invariants:
- * 1. An address is told one thing at a time.
- * 2. What was told is noted before the next message to that address. So a message comes twice only
- *    if the process ended between the two.
- * 3. Nothing is sent while the copy of the ledger is behind the nodes'. */
+ * 1. A subscription has at most one message in flight.
+ * 2. The outcome of a message is recorded before the next message is sent to the same subscription.
+ *    A message is therefore sent twice only if the process exits between sending and recording it.
+ * 3. Nothing is sent while the mirror is behind the cluster.
+ */
 #ifndef KZ_NOTIFY_DISPATCHER_H
 #define KZ_NOTIFY_DISPATCHER_H
 
@@ -20,28 +23,30 @@
 
 enum kz_answered {
     KZ_ANSWERED_YES,
-    KZ_ANSWERED_LATER, /* the other side is away, or wants it later */
-    KZ_ANSWERED_NEVER, /* there is no such address */
+    /* A temporary failure: the receiving server is unavailable or asks for a retry. */
+    KZ_ANSWERED_LATER,
+    KZ_ANSWERED_NEVER, /* A permanent failure: the address does not exist. */
 };
 
-typedef void (*kz_sent)(void *data, enum kz_answered answered);
+typedef void (*kz_sent)(void *data, enum kz_answered result);
 
-/* A way to send letters. */
+/* The interface of one channel, such as e-mail, through which messages are sent. */
 struct kz_sender {
-    /* Sends LETTER, valid during the call, and calls SENT with DATA once, later. NULL: the operator
-     * did not switch this way on. */
-    void (*send)(void *context, const struct kz_notification_text *letter, kz_sent sent,
+    /* Sends MESSAGE, which is valid only during the call, and calls SENT with DATA exactly once,
+     * usually after it has returned. The pointer is NULL if this channel is not enabled. */
+    void (*send)(void *context, const struct kz_notification_text *message, kz_sent sent,
                  void *data);
     void *context;
-    unsigned most; /* letters under way at the same time */
+    unsigned most; /* The maximum number of messages in flight on this channel. */
 };
 
 struct kz_dispatcher_options {
     uv_loop_t *loop;
     struct kz_subscription_store *book;
     struct kz_sender senders[KZ_WAY_END];
-    const char *portal; /* its address for families, without a slash at the end */
-    /* Tells the nodes' time. Returns: the copy of the ledger; NULL while it is behind. */
+    const char *portal; /* The portal's public URL, without a trailing slash. */
+    /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
+     * while the mirror is behind the cluster. */
     const struct kz_machine *(*look)(void *context, int64_t *out_now);
     void *context;
 };
@@ -50,20 +55,25 @@ struct kz_dispatcher;
 
 struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *options);
 
-/* Begins no message more. Returns: whether none is under way. Then it can be closed. */
-bool kz_dispatcher_stop(struct kz_dispatcher *teller);
-void kz_dispatcher_close(struct kz_dispatcher *teller); /* the loop frees it */
+/* Stops sending new messages. Returns true if no message is in flight, in which case the dispatcher
+ * can be closed. */
+bool kz_dispatcher_stop(struct kz_dispatcher *dispatcher);
+/* Closes the dispatcher. The event loop frees it later. */
+void kz_dispatcher_close(struct kz_dispatcher *dispatcher);
 
-/* Takes notice that an entry of TIME changed APPLICATION. */
-void kz_dispatcher_notice(struct kz_dispatcher *teller, uint64_t application, int64_t time);
+/* Records that an entry with the timestamp TIME changed APPLICATION, and schedules a check of the
+ * application's subscriptions. */
+void kz_dispatcher_notice(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time);
 
-/* Looks at all addresses: for last days and years, and for applications that ended. */
-void kz_dispatcher_look_at_all(struct kz_dispatcher *teller);
+/* Schedules a check of all subscriptions. This finds the reminders that depend only on the date (a
+ * deadline, or a year of waiting) and the applications that have ended. */
+void kz_dispatcher_look_at_all(struct kz_dispatcher *dispatcher);
 
-/* Looks at ADDRESS, which was added or confirmed just now. */
-void kz_dispatcher_look(struct kz_dispatcher *teller, struct kz_subscription *address);
+/* Schedules a check of SUBSCRIPTION, for example because it was just added or confirmed. */
+void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
-/* Brings what ADDRESS knows up to date without a message: its family sees the page now. */
-void kz_dispatcher_settle(struct kz_dispatcher *teller, struct kz_subscription *address);
+/* Brings the last notified state of SUBSCRIPTION up to date without sending a message. This is used
+ * when the family is viewing its page and therefore already knows the current state. */
+void kz_dispatcher_settle(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The external program channel. It spawns one process for each message and maps the exit code to a
+ * delivery result. */
 #include "client/gateway/notify/external_program.h"
 
 #include "client/common/process/logger.h"
@@ -13,15 +15,15 @@
 #include <string.h>
 #include <sysexits.h>
 
-#define AT_ONCE     32
-#define PATIENCE_MS 60000
+#define IN_FLIGHT_MAX 32
+#define TIMEOUT_MS    60000
 
 struct kz_program {
     uv_loop_t *loop;
     char *path;
 };
 
-/* One start of the program. */
+/* One execution of the program. */
 struct run {
     struct kz_program *program;
     uv_process_t process;
@@ -29,7 +31,7 @@ struct run {
     uv_timer_t patience;
     uv_write_t write;
     char *text;
-    unsigned open; /* handles */
+    unsigned open; /* The number of libuv handles that are still open. */
     enum kz_answered answered;
     kz_sent sent;
     void *data;
@@ -51,14 +53,14 @@ static void close_handle(struct run *run, uv_handle_t *handle)
     if (!uv_is_closing(handle)) uv_close(handle, on_closed);
 }
 
-static void end(struct run *run)
+static void close_run(struct run *run)
 {
     close_handle(run, (uv_handle_t *)&run->process);
     close_handle(run, (uv_handle_t *)&run->patience);
     close_handle(run, (uv_handle_t *)&run->input);
 }
 
-static void on_ended(uv_process_t *process, int64_t code, int signal)
+static void on_exit_status(uv_process_t *process, int64_t code, int signal)
 {
     struct run *run = process->data;
 
@@ -70,17 +72,17 @@ static void on_ended(uv_process_t *process, int64_t code, int signal)
         kz_logger_write(KZ_LEVEL_WARNING, "program_failed program=%s code=%" PRId64 " signal=%d",
                         run->program->path, code, signal);
     }
-    end(run);
+    close_run(run);
 }
 
-static void on_patience(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     struct run *run = timer->data;
     (void)uv_process_kill(&run->process, SIGKILL);
 }
 
-/* The end of the input tells the program that this is all. One that does not read is judged by its
- * exit code all the same. */
+/* Closes the program's standard input to mark the end of the message. A write error is ignored:
+ * even if the program does not read its input, the exit code determines the result. */
 static void on_written(uv_write_t *write, int status)
 {
     struct run *run = write->data;
@@ -88,11 +90,11 @@ static void on_written(uv_write_t *write, int status)
     close_handle(run, (uv_handle_t *)&run->input);
 }
 
-static char *describe(const struct kz_notification_text *letter)
+static char *encode_input(const struct kz_notification_text *message)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
-    json_t *json = json_pack("{ss ss ss}", "to", letter->to->text, "language",
-                             languages[letter->to->language], "text", letter->short_text);
+    json_t *json = json_pack("{ss ss ss}", "to", message->to->text, "language",
+                             languages[message->to->language], "text", message->short_text);
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
@@ -114,7 +116,7 @@ static int start(struct run *run)
         {.flags = UV_INHERIT_FD, .data.fd = 2},
     };
     const uv_process_options_t options = {
-        .exit_cb = on_ended,
+        .exit_cb = on_exit_status,
         .file = run->program->path,
         .args = arguments,
         .stdio = files,
@@ -123,14 +125,14 @@ static int start(struct run *run)
     return uv_spawn(run->program->loop, &run->process, &options);
 }
 
-static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
-                        void *data)
+static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+                         void *data)
 {
     struct kz_program *program = context;
     struct run *run = kz_allocator_system.allocate(NULL, sizeof *run);
 
     *run = (struct run){.program = program,
-                        .text = describe(letter),
+                        .text = encode_input(message),
                         .open = 3,
                         .answered = KZ_ANSWERED_LATER,
                         .sent = sent,
@@ -142,11 +144,11 @@ static void send_letter(void *context, const struct kz_notification_text *letter
     if (failed != 0) {
         kz_logger_write(KZ_LEVEL_ERROR, "program_failed program=%s reason=%s", program->path,
                         uv_strerror(failed));
-        end(run);
+        close_run(run);
         return;
     }
     uv_buf_t buffer = uv_buf_init(run->text, (unsigned)strlen(run->text));
-    (void)uv_timer_start(&run->patience, on_patience, PATIENCE_MS, 0);
+    (void)uv_timer_start(&run->patience, on_timeout, TIMEOUT_MS, 0);
     if (uv_write(&run->write, (uv_stream_t *)&run->input, &buffer, 1, on_written) != 0)
         close_handle(run, (uv_handle_t *)&run->input);
 }
@@ -170,5 +172,5 @@ void kz_program_destroy(struct kz_program *program)
 
 struct kz_sender kz_program_sender(struct kz_program *program)
 {
-    return (struct kz_sender){.send = send_letter, .context = program, .most = AT_ONCE};
+    return (struct kz_sender){.send = send_message, .context = program, .most = IN_FLIGHT_MAX};
 }

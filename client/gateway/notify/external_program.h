@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The department's own program, which sends an SMS, say. It is started once for each message,
- * without arguments, and reads a line with a JSON object from its standard input:
+/* The notification channel that runs an external program, which the department supplies, for
+ * example to send an SMS. The program is started once for each message, without arguments, and
+ * reads one line with a JSON object from its standard input:
  *
  *   {"to": "+77010000000", "language": "kk", "text": "…"}
  *
- * Exit code 0: it is on its way. 65 (EX_DATAERR): there is no such address. Any other end, or none
- * within a minute: the message is given to it again later. */
+ * Exit code 0 means that the message was accepted for delivery, and 65 (EX_DATAERR) means that the
+ * address does not exist. If the program exits in any other way, or runs for more than a minute,
+ * the message is retried later.
+ */
 #ifndef KZ_NOTIFY_EXTERNAL_PROGRAM_H
 #define KZ_NOTIFY_EXTERNAL_PROGRAM_H
 
@@ -13,9 +16,10 @@
 
 struct kz_program;
 
-/* PATH is the program. */
+/* Creates the channel for the executable at PATH. */
 struct kz_program *kz_program_create(uv_loop_t *loop, const char *path);
-void kz_program_destroy(struct kz_program *program); /* when none runs; NULL is fine */
+/* Frees PROGRAM, which may be NULL. No instance of the program may still be running. */
+void kz_program_destroy(struct kz_program *program);
 
 struct kz_sender kz_program_sender(struct kz_program *program);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The e-mail channel. It formats MIME messages and sends them over SMTP with libcurl. */
 #include "client/gateway/notify/mail.h"
 
 #include "client/common/process/logger.h"
@@ -13,53 +14,60 @@
 #include <sys/random.h>
 #include <time.h>
 
-#define AT_ONCE    8
-#define WORD_BYTES 42 /* of a subject in one encoded word, whose line then has 75 (RFC 2047, 2) */
-#define LINE_BYTES 57 /* of a body: 76 characters (RFC 2045, 6.8) */
+#define IN_FLIGHT_MAX 8
+/* The number of subject bytes in one encoded word. This keeps the word within the limit of 75
+ * characters (RFC 2047, section 2). */
+#define WORD_BYTES 42
+/* The number of body bytes in one line, which is 76 characters of base64 (RFC 2045, section
+ * 6.8). */
+#define LINE_BYTES 57
 #define LOGIN_SIZE 512
 
 struct kz_mail {
     struct kz_transfers *transfers;
     char *server;
     char *from;
-    char name[LOGIN_SIZE]; /* empty: no login */
-    const char *password;  /* in `name`, behind its zero */
+    char name[LOGIN_SIZE]; /* The login name, or empty if there is no login. */
+    /* The password. It points into `name`, after the name's terminating zero. */
+    const char *password;
     bool is_local;
 };
 
-/* A message on its way. */
-struct sending {
+/* A message in flight. */
+struct delivery {
     struct kz_mail *mail;
     char *text;
     size_t size;
     size_t sent_size;
     struct curl_slist *to;
-    char reply[16]; /* how the server's last line began: "550 5.1.1" */
+    char reply[16]; /* The start of the server's last reply line, for example "550 5.1.1". */
     kz_sent sent;
     void *data;
 };
 
-/* ---- The message ---- */
+/* ---- Formatting the message ---- */
 
-/* Returns: the size of the first part of TEXT, at most MOST bytes, that ends between characters. */
-static size_t cut(const char *text, size_t most)
+/* Returns the size of the longest prefix of TEXT that has at most LIMIT bytes and does not
+ * split a UTF-8 character. */
+static size_t prefix_size(const char *text, size_t limit)
 {
     size_t size = strlen(text);
 
-    if (size <= most) return size;
-    for (size = most; ((unsigned char)text[size] & 0xc0) == 0x80; size--) {
+    if (size <= limit) return size;
+    for (size = limit; ((unsigned char)text[size] & 0xc0) == 0x80; size--) {
     }
     return size;
 }
 
-/* Writes TEXT as encoded words, so that nothing in it can end the header. */
+/* Writes the Subject header with TEXT as encoded words (RFC 2047), so that no character in TEXT can
+ * terminate the header. */
 static void write_subject(FILE *out, const char *text)
 {
     char word[KZ_BASE64_SIZE(WORD_BYTES) + 1];
 
     (void)fputs("Subject:", out);
     while (*text != '\0') {
-        size_t size = cut(text, WORD_BYTES);
+        size_t size = prefix_size(text, WORD_BYTES);
         (void)kz_base64_write((const uint8_t *)text, size, word);
         text += size;
         (void)fprintf(out, " =?utf-8?B?%s?=\r\n", word);
@@ -79,7 +87,7 @@ static void write_body(FILE *out, const char *text)
     }
 }
 
-char *kz_mail_write(const struct kz_notification_text *letter, const char *from, int64_t now_s,
+char *kz_mail_write(const struct kz_notification_text *message, const char *from, int64_t now_s,
                     const char *id, size_t *out_size)
 {
     char *text = NULL;
@@ -92,62 +100,62 @@ char *kz_mail_write(const struct kz_notification_text *letter, const char *from,
     (void)gmtime_r(&now, &parts);
     (void)strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S +0000", &parts);
     (void)fprintf(out, "Date: %s\r\nFrom: Kezek <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\n", date,
-                  from, letter->to->text, id, strchr(from, '@'));
-    write_subject(out, letter->notice);
+                  from, message->to->text, id, strchr(from, '@'));
+    write_subject(out, message->notice);
     (void)fputs("MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
                 "Content-Transfer-Encoding: base64\r\nAuto-Submitted: auto-generated\r\n\r\n",
                 out);
-    write_body(out, letter->long_text);
+    write_body(out, message->long_text);
     (void)fclose(out);
     return text;
 }
 
-/* ---- The transfer ---- */
+/* ---- Sending the message ---- */
 
-static size_t on_read(char *room, size_t one, size_t capacity, void *data)
+static size_t on_read(char *buffer, size_t item_size, size_t capacity, void *data)
 {
-    struct sending *sending = data;
-    size_t size = sending->size - sending->sent_size;
+    struct delivery *delivery = data;
+    size_t size = delivery->size - delivery->sent_size;
 
-    if (size > one * capacity) size = one * capacity;
-    memcpy(room, sending->text + sending->sent_size, size);
-    sending->sent_size += size;
+    if (size > item_size * capacity) size = item_size * capacity;
+    memcpy(buffer, delivery->text + delivery->sent_size, size);
+    delivery->sent_size += size;
     return size;
 }
 
-static size_t on_reply(char *line, size_t one, size_t size, void *data)
+static size_t on_reply(char *line, size_t item_size, size_t size, void *data)
 {
-    struct sending *sending = data;
-    (void)snprintf(sending->reply, sizeof sending->reply, "%.*s", (int)size, line);
-    return one * size;
+    struct delivery *delivery = data;
+    (void)snprintf(delivery->reply, sizeof delivery->reply, "%.*s", (int)size, line);
+    return item_size * size;
 }
 
-/* Returns: whether the server says that there is no such address, and not that it does not want
- * this sender (5.7, RFC 3463). */
-static bool knows_nobody(const struct sending *sending, long status)
+/* Returns true if the server's reply means that the recipient does not exist. A reply with the
+ * status class 5.7 (RFC 3463) is excluded, because it rejects the sender instead. */
+static bool is_unknown_recipient(const struct delivery *delivery, long status)
 {
     return (status == 550 || status == 551 || status == 553) &&
-           strncmp(sending->reply + 3, " 5.7", 4) != 0;
+           strncmp(delivery->reply + 3, " 5.7", 4) != 0;
 }
 
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
-    struct sending *sending = data;
-    enum kz_answered answered = KZ_ANSWERED_LATER;
+    struct delivery *delivery = data;
+    enum kz_answered result = KZ_ANSWERED_LATER;
 
     if (code == CURLE_OK) {
-        answered = KZ_ANSWERED_YES;
-    } else if (knows_nobody(sending, status)) {
-        answered = KZ_ANSWERED_NEVER;
+        result = KZ_ANSWERED_YES;
+    } else if (is_unknown_recipient(delivery, status)) {
+        result = KZ_ANSWERED_NEVER;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "mail_failed server=%s reply=%ld reason=%s",
-                        sending->mail->server, status, curl_easy_strerror(code));
+                        delivery->mail->server, status, curl_easy_strerror(code));
     }
     curl_easy_cleanup(easy);
-    curl_slist_free_all(sending->to);
-    sending->sent(sending->data, answered);
-    free(sending->text);
-    free(sending);
+    curl_slist_free_all(delivery->to);
+    delivery->sent(delivery->data, result);
+    free(delivery->text);
+    free(delivery);
 }
 
 static void set_server(const struct kz_mail *mail, CURL *easy)
@@ -163,41 +171,41 @@ static void set_server(const struct kz_mail *mail, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password);
 }
 
-static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
-                        void *data)
+static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+                         void *data)
 {
     struct kz_mail *mail = context;
-    struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending);
+    struct delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
     uint8_t random[KZ_ID_SIZE];
     char id[2 * KZ_ID_SIZE + 1];
-    ssize_t drawn = getrandom(random, sizeof random, 0);
+    ssize_t random_size = getrandom(random, sizeof random, 0);
     CURL *easy = curl_easy_init();
 
-    KZ_ASSERT(easy != NULL && drawn == sizeof random);
-    *sending = (struct sending){.mail = mail, .sent = sent, .data = data};
-    sending->text = kz_mail_write(letter, mail->from, (int64_t)time(NULL),
-                                  kz_hex_write(random, sizeof random, id), &sending->size);
-    sending->to = curl_slist_append(NULL, letter->to->text);
+    KZ_ASSERT(easy != NULL && random_size == sizeof random);
+    *delivery = (struct delivery){.mail = mail, .sent = sent, .data = data};
+    delivery->text = kz_mail_write(message, mail->from, (int64_t)time(NULL),
+                                   kz_hex_write(random, sizeof random, id), &delivery->size);
+    delivery->to = curl_slist_append(NULL, message->to->text);
     set_server(mail, easy);
-    (void)curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, sending->to);
+    (void)curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, delivery->to);
     (void)curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_READFUNCTION, on_read);
-    (void)curl_easy_setopt(easy, CURLOPT_READDATA, sending);
+    (void)curl_easy_setopt(easy, CURLOPT_READDATA, delivery);
     (void)curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_reply);
-    (void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, sending);
-    kz_transfers_begin(mail->transfers, easy, on_done, sending);
+    (void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, delivery);
+    kz_transfers_begin(mail->transfers, easy, on_done, delivery);
 }
 
-/* ---- The start ---- */
+/* ---- Creating the channel ---- */
 
-/* A byte order mark before the name, as Windows writes it, is passed over, and so is the line's
- * end. */
+/* Reads NAME:PASSWORD from the first line of the file PATH. The line ending is ignored, and so is a
+ * leading byte order mark, which Windows editors write. */
 static enum kz_status read_login(struct kz_mail *mail, const char *path, struct kz_error *error)
 {
     char line[LOGIN_SIZE] = "";
     FILE *file = fopen(path, "re");
     if (file == NULL) return kz_file_fail("read", path, error);
-    bool is_there = fgets(line, sizeof line, file) != NULL;
+    bool has_line = fgets(line, sizeof line, file) != NULL;
     enum kz_status status = ferror(file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
     (void)fclose(file);
     const char *name = strncmp(line, "\xef\xbb\xbf", 3) == 0 ? line + 3 : line;
@@ -206,15 +214,15 @@ static enum kz_status read_login(struct kz_mail *mail, const char *path, struct 
     explicit_bzero(line, sizeof line);
     if (status != KZ_OK) return status;
     char *colon = strchr(mail->name, ':');
-    if (!is_there || colon == NULL || colon == mail->name)
-        return kz_error_set(error, KZ_USAGE, "%s: its first line has to be NAME:PASSWORD", path);
+    if (!has_line || colon == NULL || colon == mail->name)
+        return kz_error_set(error, KZ_USAGE, "%s: the first line must be NAME:PASSWORD", path);
     *colon = '\0';
     mail->password = colon + 1;
     return KZ_OK;
 }
 
-/* Returns: the host of SERVER as libcurl understands it, to be freed by curl_free(); NULL when it
- * is no mail server's address. */
+/* Returns the host in the URL SERVER as libcurl parses it, or NULL if SERVER is not the URL of a
+ * mail server. The caller frees the result with curl_free(). */
 static char *read_host(const char *server)
 {
     CURLU *url = curl_url();
@@ -223,12 +231,12 @@ static char *read_host(const char *server)
     char *user = NULL;
 
     KZ_ASSERT(url != NULL);
-    bool is_right = strncmp(server, "smtp", 4) == 0 &&
+    bool is_valid = strncmp(server, "smtp", 4) == 0 &&
                     curl_url_set(url, CURLUPART_URL, server, 0) == CURLUE_OK &&
                     curl_url_get(url, CURLUPART_PATH, &path, 0) == CURLUE_OK &&
                     strcmp(path, "/") == 0 &&
                     curl_url_get(url, CURLUPART_USER, &user, 0) != CURLUE_OK;
-    if (is_right) (void)curl_url_get(url, CURLUPART_HOST, &host, 0);
+    if (is_valid) (void)curl_url_get(url, CURLUPART_HOST, &host, 0);
     curl_free(path);
     curl_free(user);
     curl_url_cleanup(url);
@@ -279,5 +287,5 @@ void kz_mail_destroy(struct kz_mail *mail)
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail)
 {
-    return (struct kz_sender){.send = send_letter, .context = mail, .most = AT_ONCE};
+    return (struct kz_sender){.send = send_message, .context = mail, .most = IN_FLIGHT_MAX};
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* E-mail, by the operator's mail server. One on this machine is spoken to in plain; any other has
- * to offer TLS, with a right certificate. */
+/* The e-mail channel, which sends through the operator's SMTP server. A server on this machine is
+ * contacted without encryption. Any other server must offer TLS with a valid certificate. */
 #ifndef KZ_NOTIFY_MAIL_H
 #define KZ_NOTIFY_MAIL_H
 
@@ -10,21 +10,23 @@
 struct kz_mail;
 
 struct kz_mail_options {
-    const char *server; /* smtp://HOST[:PORT] or smtps://HOST[:PORT] */
-    const char *from;   /* an address */
-    const char *login;  /* a file whose first line is NAME:PASSWORD; NULL: none is needed */
+    const char *server; /* The server's URL: smtp://HOST[:PORT] or smtps://HOST[:PORT]. */
+    const char *from;   /* The sender's e-mail address. */
+    /* The path of a file whose first line is NAME:PASSWORD, or NULL if no login is needed. */
+    const char *login;
 };
 
-/* Options are valid during the call. Errors: KZ_USAGE with what is wrong with one; KZ_IO. */
+/* Creates the channel. OPTIONS need to be valid only during the call.
+ * Errors: KZ_USAGE (an option is invalid; ERROR says which), KZ_IO (cannot read the login file). */
 enum kz_status kz_mail_create(const struct kz_mail_options *options, struct kz_transfers *transfers,
                               struct kz_mail **out_mail, struct kz_error *error);
-void kz_mail_destroy(struct kz_mail *mail); /* NULL is fine */
+void kz_mail_destroy(struct kz_mail *mail); /* Frees MAIL, which may be NULL. */
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail);
 
-/* Writes LETTER as a message (RFC 5322) of the time NOW_S, seconds since 1970. Pure. Returns:
- * malloc'ed text of OUT_SIZE bytes. ID is unique for each message. */
-char *kz_mail_write(const struct kz_notification_text *letter, const char *from, int64_t now_s,
+/* Formats MESSAGE as an e-mail (RFC 5322) dated NOW_S, in seconds since 1970. ID must be unique for
+ * each message. Performs no I/O. Returns a text of OUT_SIZE bytes, which the caller must free. */
+char *kz_mail_write(const struct kz_notification_text *message, const char *from, int64_t now_s,
                     const char *id, size_t *out_size);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Derives the pending notification by comparing an application with its last notified state. */
 #include "client/gateway/notify/pending_notification.h"
 
 #include "statemachine/record/date.h"
@@ -11,38 +12,38 @@ static bool is_near(const struct kz_local *local, int32_t last_day)
            (local->date + 1 == last_day && local->minutes >= local->policy.evening);
 }
 
-bool kz_notification_age(enum kz_notification news)
+bool kz_notification_age(enum kz_notification notification)
 {
-    return news == KZ_NOTIFICATION_TURN || news == KZ_NOTIFICATION_PLACE ||
-           news == KZ_NOTIFICATION_OWED;
+    return notification == KZ_NOTIFICATION_TURN || notification == KZ_NOTIFICATION_PLACE ||
+           notification == KZ_NOTIFICATION_OWED;
 }
 
 enum kz_notification kz_notification_find(const struct kz_application_view *application,
                                           const struct kz_local *local,
-                                          const struct kz_notified_state *known,
-                                          struct kz_notified_state *out_known)
+                                          const struct kz_notified_state *notified,
+                                          struct kz_notified_state *out_notified)
 {
     bool is_called = application->state == KZ_CALLED;
     bool has_turn = is_called || application->state == KZ_REFERRED;
     uint64_t turn = is_called ? application->bulletin : application->referral;
 
-    *out_known = *known;
+    *out_notified = *notified;
     if (has_turn) {
-        bool is_new = known->turn != turn;
+        bool is_new = notified->turn != turn;
         bool is_last = is_near(local, application->last_day);
-        out_known->turn = turn;
-        if (is_last) out_known->last_day = application->last_day;
+        out_notified->turn = turn;
+        if (is_last) out_notified->last_day = application->last_day;
         if (is_new) return is_called ? KZ_NOTIFICATION_TURN : KZ_NOTIFICATION_PLACE;
-        return is_last && known->last_day != application->last_day ? KZ_NOTIFICATION_LAST_DAY
-                                                                   : KZ_NOTIFICATION_NONE;
+        return is_last && notified->last_day != application->last_day ? KZ_NOTIFICATION_LAST_DAY
+                                                                      : KZ_NOTIFICATION_NONE;
     }
-    out_known->turn = 0;
-    if (application->owed && known->turn != 0) return KZ_NOTIFICATION_OWED;
+    out_notified->turn = 0;
+    if (application->owed && notified->turn != 0) return KZ_NOTIFICATION_OWED;
     int32_t minutes = 0;
     int32_t joined =
         kz_date_at(application->applied_at, local->territory.utc_offset_minutes, &minutes);
-    if (known->year || application->state != KZ_WAITING || local->date < joined + YEAR_DAYS)
+    if (notified->year || application->state != KZ_WAITING || local->date < joined + YEAR_DAYS)
         return KZ_NOTIFICATION_NONE;
-    out_known->year = true;
+    out_notified->year = true;
     return KZ_NOTIFICATION_YEAR;
 }

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The notifier process. It connects the mirror, the subscription store, the channels, the
+ * dispatcher and the IPC server on one event loop. */
 #include "client/gateway/notify/process.h"
 
 #include "client/common/process/logger.h"
@@ -23,24 +25,26 @@ struct process {
     const struct kz_gateway_options *options;
     uv_loop_t loop;
     uv_signal_t signals[2];
-    uv_timer_t timer; /* runs before it has begun, and when it ends */
+    /* Polls for readiness during startup, and for messages in flight during shutdown. */
+    uv_timer_t timer;
     struct kezek_uv *kezek;
     struct kz_cluster_clock *clock;
     struct kz_mirror *follower;
     struct kz_subscription_store *book;
     struct kz_dispatcher *teller;
     struct kz_transfers *transfers;
-    struct kz_program *program; /* this and the next two: NULL when the operator did not offer it */
+    /* The three channels. Each is NULL if the operator has not enabled it. */
+    struct kz_program *program;
     struct kz_mail *mail;
     struct kz_push *push;
     struct kz_subscription_requests answers;
     struct kz_ipc_server *answerer;
-    bool has_begun; /* it looked at all addresses */
+    bool has_begun; /* True once the mirror has caught up and the initial check has started. */
 };
 
-/* ---- The ledger ---- */
+/* ---- Following the ledger ---- */
 
-static const struct kz_machine *look(void *context, int64_t *out_now)
+static const struct kz_machine *current_state(void *context, int64_t *out_now)
 {
     const struct process *process = context;
     const struct kz_machine *machine = kz_mirror_machine(process->follower);
@@ -49,8 +53,9 @@ static const struct kz_machine *look(void *context, int64_t *out_now)
     return process->has_begun && kz_mirror_is_current(process->follower) ? machine : NULL;
 }
 
-/* Looks at what happened in the last day: the process may have ended before it was told. */
-static void look_back(struct process *process)
+/* Passes the changes of the last 24 hours to the dispatcher, because the previous process may have
+ * exited before it sent their notifications. Then schedules a check of all subscriptions. */
+static void check_recent_changes(struct process *process)
 {
     const struct kz_machine *machine = kz_mirror_machine(process->follower);
     int64_t since = kz_machine_time(machine) - DAY_MS;
@@ -58,7 +63,7 @@ static void look_back(struct process *process)
     const struct kz_step *steps = NULL;
     uint32_t count = 0;
 
-    for (uint32_t place = 1; kz_machine_queue_at(machine, place, &queue); place++) {
+    for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
         if (!kz_mirror_steps(process->follower, queue.id, &steps, &count)) continue;
         for (; count > 0 && steps[count - 1].time >= since; count--)
             kz_dispatcher_notice(process->teller, steps[count - 1].application,
@@ -86,7 +91,7 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
     kz_logger_write(level, "ledger text=%s", text);
 }
 
-/* ---- The end ---- */
+/* ---- Shutdown ---- */
 
 static void close_all(struct process *process)
 {
@@ -100,7 +105,8 @@ static void close_all(struct process *process)
     uv_close((uv_handle_t *)&process->timer, NULL);
 }
 
-/* Begins once the copy is current. At the end, waits for the messages that are under way. */
+/* During startup, begins dispatching once the mirror is up to date. During shutdown, closes
+ * everything once no message is in flight. */
 static void on_timer(uv_timer_t *timer)
 {
     struct process *process = timer->data;
@@ -113,7 +119,7 @@ static void on_timer(uv_timer_t *timer)
                kz_cluster_clock_is_known(process->clock)) {
         (void)uv_timer_stop(timer);
         process->has_begun = true;
-        look_back(process);
+        check_recent_changes(process);
         kz_logger_write(KZ_LEVEL_INFO, "ready");
     }
 }
@@ -129,9 +135,9 @@ static void on_signal(uv_signal_t *signal, int number)
     (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
 }
 
-/* ---- The start ---- */
+/* ---- Startup ---- */
 
-static const char *given(const char *text)
+static const char *null_if_empty(const char *text)
 {
     return text[0] == '\0' ? NULL : text;
 }
@@ -142,11 +148,11 @@ static bool open_cluster(struct process *process, struct kz_error *error)
     struct kezek_error client_error;
     const struct kezek_options client = {
         .size = sizeof client,
-        .endpoints = given(options->endpoints),
-        .cluster_file = given(options->cluster_file),
-        .key_file = given(options->key),
+        .endpoints = null_if_empty(options->endpoints),
+        .cluster_file = null_if_empty(options->cluster_file),
+        .key_file = null_if_empty(options->key),
     };
-    const struct kz_mirror_options follower = {
+    const struct kz_mirror_options mirror_options = {
         .data = options->data,
         .cluster_file = client.cluster_file,
         .endpoints = client.endpoints,
@@ -162,19 +168,19 @@ static bool open_cluster(struct process *process, struct kz_error *error)
         return false;
     }
     process->clock = kz_cluster_clock_open(&process->loop, kezek_uv_client(process->kezek));
-    return kz_mirror_open(&process->loop, &follower, &process->follower, error) == KZ_OK;
+    return kz_mirror_open(&process->loop, &mirror_options, &process->follower, error) == KZ_OK;
 }
 
-/* Opens the ways that the operator offers. */
-static enum kz_status open_ways(struct process *process, struct kz_sender *senders,
-                                struct kz_error *error)
+/* Opens the channels that the operator has enabled, and fills in their elements of SENDERS. */
+static enum kz_status open_channels(struct process *process, struct kz_sender *senders,
+                                    struct kz_error *error)
 {
     const struct kz_gateway_options *options = process->options;
     const struct kz_mail_options mail = {options->mail_server, options->mail_from,
-                                         given(options->mail_login)};
+                                         null_if_empty(options->mail_login)};
     char key[KZ_PATH_SIZE];
-    const struct kz_push_options push = {options->push_services, given(options->push_test), key,
-                                         options->portal};
+    const struct kz_push_options push = {options->push_services, null_if_empty(options->push_test),
+                                         key, options->portal};
     enum kz_status status = kz_path_join(options->addresses, "push-key", key, error);
 
     process->transfers = kz_transfers_create(&process->loop);
@@ -193,30 +199,30 @@ static enum kz_status open_ways(struct process *process, struct kz_sender *sende
     return status;
 }
 
-static enum kz_status open_teller(struct process *process, struct kz_error *error)
+static enum kz_status open_dispatcher(struct process *process, struct kz_error *error)
 {
-    struct kz_dispatcher_options teller = {
+    struct kz_dispatcher_options dispatcher_options = {
         .loop = &process->loop,
         .book = process->book,
         .portal = process->options->portal,
-        .look = look,
+        .look = current_state,
         .context = process,
     };
-    enum kz_status status = open_ways(process, teller.senders, error);
+    enum kz_status status = open_channels(process, dispatcher_options.senders, error);
 
     if (status != KZ_OK) return status;
-    process->teller = kz_dispatcher_create(&teller);
+    process->teller = kz_dispatcher_create(&dispatcher_options);
     process->answers = (struct kz_subscription_requests){
         .book = process->book,
         .teller = process->teller,
         .push = process->push,
         .limits = kz_rate_limit_create(),
         .loop = &process->loop,
-        .look = look,
+        .look = current_state,
         .context = process,
     };
-    for (unsigned way = 0; way < KZ_WAY_END; way++)
-        process->answers.has_way[way] = teller.senders[way].send != NULL;
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+        process->answers.has_way[channel] = dispatcher_options.senders[channel].send != NULL;
     return KZ_OK;
 }
 
@@ -243,13 +249,14 @@ int kz_messages_run(const struct kz_gateway_options *options)
     process.options = options;
     bool is_open = kz_event_loop_init(&process.loop, &error) == KZ_OK &&
                    kz_subscription_store_open(options->addresses, &process.book, &error) == KZ_OK &&
-                   open_cluster(&process, &error) && open_teller(&process, &error) == KZ_OK &&
+                   open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
                    kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
                                       kz_subscription_requests_take, &process.answers,
                                       &process.answerer, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
-        return error.status == KZ_USAGE ? 2 : 1; /* with wrong options it need not try again */
+        /* Exit code 2 means that the options are invalid, so a restart would not help. */
+        return error.status == KZ_USAGE ? 2 : 1;
     }
     watch_signals(&process);
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s", options->messages);

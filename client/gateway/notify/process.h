@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `kezek-gateway messages`: follows the ledger, and tells families when it is their turn. It keeps
- * what never may be in the ledger: where they want to be told. So it is a process of its own, which
- * no browser reaches, and the queue never waits for it. */
+/* The notifier process, `kezek-gateway messages`. It mirrors the ledger and notifies families when
+ * their turn comes. It stores families' addresses, which must never be in the ledger. It is
+ * therefore a separate process, which browsers cannot reach and which the queue never waits for. */
 #ifndef KZ_NOTIFY_PROCESS_H
 #define KZ_NOTIFY_PROCESS_H
 
 #include "client/gateway/options.h"
 
-/* Serves until SIGTERM or SIGINT. Returns: the exit code of the process. */
+/* Runs the notifier until it receives SIGTERM or SIGINT. Returns the exit code of the process. */
 int kz_messages_run(const struct kz_gateway_options *options);
 
 #endif

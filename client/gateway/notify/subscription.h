@@ -1,25 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where somebody wants to be told about one application, and what he was told there.
+/* A subscription: one address that receives notifications about one application, together with the
+ * last state that was reported to it.
  *
- * As bytes, little-endian:
+ * The binary encoding is little-endian:
  *
  *   OFFSET SIZE FIELD
- *        0    8 its number
- *        8    1 way: enum kz_way; 0: this address was erased, and nothing follows
- *        9    1 language: 0 Kazakh, 1 Russian, 2 English
- *       10    1 1: its owner confirmed it; 2: was told after a year; the sum of both
- *       11    1 the last news that were told: enum kz_notification
- *       12    1 what came of it: enum kz_message_outcome
+ *        0    8 subscription number
+ *        8    1 channel (enum kz_way); 0 marks an erased subscription, and no fields follow
+ *        9    1 language: 0 is Kazakh, 1 is Russian, 2 is English
+ *       10    1 flags: 1 if confirmed, plus 2 if the reminder after a year was sent
+ *       11    1 last notification (enum kz_notification)
+ *       12    1 outcome of the last notification (enum kz_message_outcome)
  *       13    3 zero
- *       16    8 application
- *       24   16 the first bytes of the hash of the application's code
- *       40   16 what the owner shows to confirm it
- *       56    8 the turn that he knows of: its bulletin or referral; 0: none
- *       64    4 the last day that he was reminded of, a date
- *       68    8 when he was told, milliseconds since 1970 UTC
- *       76    2 size of the text
- *       78      the text: an e-mail address, a phone number, a push service's endpoint
- *               push alone: 65 bytes, the browser's public key, and 16, its secret (RFC 8291) */
+ *       16    8 application number
+ *       24   16 first bytes of the hash of the family code
+ *       40   16 confirmation token
+ *       56    8 bulletin or referral of the last reported turn, or 0
+ *       64    4 date of the deadline for which a reminder was last sent
+ *       68    8 time of the last notification, in milliseconds since 1970 UTC
+ *       76    2 size of the address
+ *       78      address: an e-mail address, a phone number or a push endpoint
+ *               Web Push only: the browser's public key (65) and secret (16), see RFC 8291
+ */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_H
 #define KZ_NOTIFY_SUBSCRIPTION_H
 
@@ -39,15 +41,17 @@ enum kz_way { KZ_WAY_NONE, KZ_WAY_PROGRAM, KZ_WAY_MAIL, KZ_WAY_PUSH, KZ_WAY_END 
 enum kz_message_outcome {
     KZ_OUTCOME_NONE,
     KZ_OUTCOME_TOLD,
-    KZ_OUTCOME_TRYING, /* the other side does not answer; it is tried again */
-    KZ_OUTCOME_FAILED, /* for a day, or the other side knows no such address */
+    KZ_OUTCOME_TRYING, /* Delivery failed temporarily and will be retried. */
+    KZ_OUTCOME_FAILED, /* Delivery failed for a whole day, or the address does not exist. */
     KZ_OUTCOME_END,
 };
 
 struct kz_subscription {
     uint64_t number;
     uint64_t application;
-    uint8_t code[KZ_ID_SIZE]; /* the first bytes of its hash: with another code it is erased */
+    /* The first bytes of the hash of the family code. The subscription is erased if the
+     * application's code changes. */
+    uint8_t code[KZ_ID_SIZE];
     uint8_t token[KZ_ID_SIZE];
     uint8_t way;
     uint8_t language;
@@ -58,23 +62,28 @@ struct kz_subscription {
     int64_t told_at;
     uint8_t push_key[KZ_POINT_SIZE];
     uint8_t push_secret[KZ_PUSH_SECRET_SIZE];
-    char *text; /* malloc'ed */
-    /* Not stored: */
-    int64_t changed_at; /* the last entry that changed its application; 0: long ago */
-    bool is_queued;     /* to be told something, or to be looked at */
+    char *text; /* The address, allocated with malloc(). */
+
+    /* ---- The remaining members are not stored in the file ---- */
+    /* The time of the last entry that changed the application, or 0 if there was no recent one. */
+    int64_t changed_at;
+    bool is_queued; /* True while the dispatcher has a job for this subscription. */
 };
 
-/* Returns: whether TEXT may be an address of WAY. A mail address is user@host.name in printable
- * ASCII without spaces, quotes, brackets, commas, colons and semicolons, at most 254 characters; of
- * a program, 3 to 64 letters, digits, and "+@_.-". An endpoint is looked at by kz_push_allows(). */
-bool kz_subscription_is_right(enum kz_way way, const char *text);
+/* Returns true if TEXT is a valid address for CHANNEL. An e-mail address has the form
+ * user@host.name and at most 254 printable ASCII characters, without spaces, quotes, brackets,
+ * commas, colons or semicolons. An address for the external program has 3 to 64 characters, which
+ * are letters, digits or any of "+@_.-". Push endpoints are validated by kz_push_allows()
+ * instead. */
+bool kz_subscription_is_right(enum kz_way channel, const char *text);
 
-/* Writes ADDRESS to OUT. Returns: its size. */
-size_t kz_subscription_encode(const struct kz_subscription *address,
+/* Encodes SUBSCRIPTION into OUT. Returns the size of the encoding. */
+size_t kz_subscription_encode(const struct kz_subscription *subscription,
                               uint8_t out[static KZ_SUBSCRIPTION_BYTES_MAX]);
 
-/* Reads what kz_subscription_encode() wrote. Of an erased one, only `number` and `way` are set.
- * Returns: false when the bytes are anything else. */
-bool kz_subscription_decode(const uint8_t *bytes, size_t size, struct kz_subscription *out_address);
+/* Decodes the output of kz_subscription_encode(). For an erased subscription, only `number` and
+ * `way` are set. Returns false if the bytes are not a valid encoding. */
+bool kz_subscription_decode(const uint8_t *bytes, size_t size,
+                            struct kz_subscription *out_subscription);
 
 #endif

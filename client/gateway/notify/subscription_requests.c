@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The handler for subscription requests. It authenticates the family, validates the request and
+ * updates the subscription store. */
 #include "client/gateway/notify/subscription_requests.h"
 
 #include "client/gateway/api/rate_limit.h"
@@ -14,64 +16,65 @@
 #include <stdlib.h>
 #include <sys/random.h>
 
-static const char *const ways[KZ_WAY_END] = {NULL, "program", "mail", "push"};
+static const char *const channels[KZ_WAY_END] = {NULL, "program", "mail", "push"};
 static const char *const languages[] = {"kk", "ru", "en"};
 static const char *const outcomes[KZ_OUTCOME_END] = {NULL, "told", "trying", "failed"};
-static const char *const news[KZ_NOTIFICATION_END] = {NULL,   "turn", "place",  "last_day",
-                                                      "owed", "year", "confirm"};
+static const char *const notifications[KZ_NOTIFICATION_END] = {NULL,   "turn", "place",  "last_day",
+                                                               "owed", "year", "confirm"};
 
-/* A question that is being answered. */
-struct question {
+/* The request that is being handled. */
+struct request {
     struct kz_subscription_requests *answers;
     const json_t *json;
     const struct kz_machine *machine;
     uint64_t application;
-    uint8_t code[KZ_ID_SIZE]; /* the first bytes of its hash */
+    uint8_t code[KZ_ID_SIZE]; /* The first bytes of the hash of the family code. */
     int64_t now;
 };
 
-static json_t *problem(const char *word, const char *detail)
+static json_t *problem(const char *error_code, const char *detail)
 {
-    return json_pack("{ss ss}", "problem", word, "detail", detail);
+    return json_pack("{ss ss}", "problem", error_code, "detail", detail);
 }
 
-static const char *text_of(const struct question *question, const char *name)
+static const char *text_of(const struct request *request, const char *name)
 {
-    const char *text = json_string_value(json_object_get(question->json, name));
+    const char *text = json_string_value(json_object_get(request->json, name));
     return text == NULL ? "" : text;
 }
 
-/* Returns: the place of TEXT among the COUNT WORDS; COUNT if it is none of them. */
-static unsigned find_word(const char *const *words, unsigned count, const char *text)
+/* Returns the index of TEXT among the COUNT NAMES, or COUNT if it is not one of them. */
+static unsigned find_name(const char *const *names, unsigned count, const char *text)
 {
-    unsigned place = 0;
-    while (place < count && (words[place] == NULL || strcmp(words[place], text) != 0))
-        place++;
-    return place;
+    unsigned index = 0;
+    while (index < count && (names[index] == NULL || strcmp(names[index], text) != 0))
+        index++;
+    return index;
 }
 
-/* ---- What there is ---- */
+/* ---- Listing subscriptions ---- */
 
-static json_t *describe(const struct question *question, const struct kz_subscription *address)
+static json_t *describe(const struct request *request, const struct kz_subscription *subscription)
 {
-    const struct kz_view view = {.machine = question->machine, .now = question->now};
+    const struct kz_view view = {.machine = request->machine, .now = request->now};
     struct kz_application_view application;
     struct kz_local local;
     json_t *told_at = NULL;
 
-    if (address->told_at != 0 &&
-        kz_machine_application(view.machine, address->application, &application) &&
+    if (subscription->told_at != 0 &&
+        kz_machine_application(view.machine, subscription->application, &application) &&
         kz_local_read(&view, application.queue.territory, &local))
-        told_at = kz_json_instant(&local, address->told_at);
-    return json_pack("{sI ss ss ss sb ss? ss? so}", "number", (json_int_t)address->number, "way",
-                     ways[address->way], "address", address->text, "language",
-                     languages[address->language], "confirmed", address->is_confirmed, "news",
-                     news[address->news], "outcome", outcomes[address->outcome], "told_at",
+        told_at = kz_json_instant(&local, subscription->told_at);
+    return json_pack("{sI ss ss ss sb ss? ss? so}", "number", (json_int_t)subscription->number,
+                     "way", channels[subscription->way], "address", subscription->text, "language",
+                     languages[subscription->language], "confirmed", subscription->is_confirmed,
+                     "news", notifications[subscription->news], "outcome",
+                     outcomes[subscription->outcome], "told_at",
                      told_at == NULL ? json_null() : told_at);
 }
 
-/* Returns: what a browser has to know to subscribe, written to OUT; NULL when that is not offered.
- */
+/* Writes the public key that a browser needs in order to subscribe to OUT, in base64. Returns OUT,
+ * or NULL if Web Push is disabled. */
 static const char *push_key(const struct kz_push *push,
                             char out[static KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1])
 {
@@ -80,31 +83,33 @@ static const char *push_key(const struct kz_push *push,
     return out;
 }
 
-static json_t *list(const struct question *question)
+static json_t *list(const struct request *request)
 {
     char key[KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1];
-    const struct kz_subscription_requests *answers = question->answers;
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
-    unsigned count = kz_subscription_store_list(answers->book, question->application, addresses);
-    json_t *own = json_array();
-    json_t *open = json_array();
+    const struct kz_subscription_requests *handler = request->answers;
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    unsigned count = kz_subscription_store_list(handler->book, request->application, subscriptions);
+    json_t *listed = json_array();
+    json_t *enabled = json_array();
 
     for (unsigned i = 0; i < count; i++)
-        (void)json_array_append_new(own, describe(question, addresses[i]));
-    for (unsigned way = 0; way < KZ_WAY_END; way++)
-        if (answers->has_way[way]) (void)json_array_append_new(open, json_string(ways[way]));
-    return json_pack("{so ss? so}", "ways", open, "push_key", push_key(answers->push, key),
-                     "addresses", own);
+        (void)json_array_append_new(listed, describe(request, subscriptions[i]));
+    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+        if (handler->has_way[channel])
+            (void)json_array_append_new(enabled, json_string(channels[channel]));
+    return json_pack("{so ss? so}", "ways", enabled, "push_key", push_key(handler->push, key),
+                     "addresses", listed);
 }
 
-/* ---- A new address ---- */
+/* ---- Adding a subscription ---- */
 
-/* Returns: whether the question about the address TEXT may be sent; then it was counted. */
-static bool may_ask(const struct question *question, const char *text)
+/* Returns true if the rate limits allow another confirmation message to the address TEXT and for
+ * this application. In that case the message is counted against both limits. */
+static bool may_send_confirmation(const struct request *request, const char *text)
 {
-    struct kz_rate_limit *limits = question->answers->limits;
-    uint64_t now_ms = uv_now(question->answers->loop);
-    const uint64_t *application = &question->application;
+    struct kz_rate_limit *limits = request->answers->limits;
+    uint64_t now_ms = uv_now(request->answers->loop);
+    const uint64_t *application = &request->application;
 
     if (kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms) > 0 ||
         kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application,
@@ -115,197 +120,207 @@ static bool may_ask(const struct question *question, const char *text)
     return true;
 }
 
-/* Returns: the address of the application that has this WAY and TEXT; NULL: none. */
-static struct kz_subscription *find(const struct question *question, enum kz_way way,
+/* Returns the application's subscription with this CHANNEL and the address TEXT, or NULL if there
+ * is none. */
+static struct kz_subscription *find(const struct request *request, enum kz_way channel,
                                     const char *text)
 {
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
     unsigned count =
-        kz_subscription_store_list(question->answers->book, question->application, addresses);
+        kz_subscription_store_list(request->answers->book, request->application, subscriptions);
 
     for (unsigned i = 0; i < count; i++)
-        if (addresses[i]->way == way && strcmp(addresses[i]->text, text) == 0) return addresses[i];
+        if (subscriptions[i]->way == channel && strcmp(subscriptions[i]->text, text) == 0)
+            return subscriptions[i];
     return NULL;
 }
 
-/* Returns: a new address; NULL: the application has enough. */
-static struct kz_subscription *make(const struct question *question, enum kz_way way,
+/* Returns a new subscription, or NULL if the application already has the maximum number. */
+static struct kz_subscription *make(const struct request *request, enum kz_way channel,
                                     const char *text)
 {
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
-    struct kz_subscription_store *book = question->answers->book;
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription_store *store = request->answers->book;
 
-    if (kz_subscription_store_list(book, question->application, addresses) == KZ_ADDRESSES_MAX)
+    if (kz_subscription_store_list(store, request->application, subscriptions) == KZ_ADDRESSES_MAX)
         return NULL;
-    struct kz_subscription *address = kz_subscription_store_add(book, question->application);
-    address->way = (uint8_t)way;
-    address->text = kz_allocator_system.allocate(NULL, strlen(text) + 1);
-    memcpy(address->text, text, strlen(text));
-    memcpy(address->code, question->code, sizeof address->code);
-    return address;
+    struct kz_subscription *subscription = kz_subscription_store_add(store, request->application);
+    subscription->way = (uint8_t)channel;
+    subscription->text = kz_allocator_system.allocate(NULL, strlen(text) + 1);
+    memcpy(subscription->text, text, strlen(text));
+    memcpy(subscription->code, request->code, sizeof subscription->code);
+    return subscription;
 }
 
-/* Reads the bytes NAME of a browser's subscription. */
-static bool read_key(const struct question *question, const char *name, uint8_t *out, size_t size)
+/* Decodes the key NAME of a browser's push subscription, which must have exactly SIZE bytes. */
+static bool read_key(const struct request *request, const char *name, uint8_t *out, size_t size)
 {
-    const json_t *keys = json_object_get(question->json, "keys");
+    const json_t *keys = json_object_get(request->json, "keys");
     const char *text = json_string_value(json_object_get(keys, name));
     size_t read = 0;
 
     return text != NULL && kz_base64_read(text, strlen(text), out, size, &read) && read == size;
 }
 
-/* Returns: what is wrong with the address that the family gives; NULL when it is right. */
-static json_t *judge(const struct question *question, enum kz_way way)
+/* Validates a request to add a subscription. Returns an error response, or NULL if the request is
+ * valid and within the rate limits. */
+static json_t *validate(const struct request *request, enum kz_way channel)
 {
-    const struct kz_subscription_requests *answers = question->answers;
-    const char *text = text_of(question, "address");
+    const struct kz_subscription_requests *handler = request->answers;
+    const char *text = text_of(request, "address");
     uint8_t key[KZ_POINT_SIZE];
 
-    if (way == KZ_WAY_END || !answers->has_way[way])
-        return problem("invalid", "way: one of `ways`, as the list has them");
-    if (find_word(languages, 3, text_of(question, "language")) == 3)
-        return problem("invalid", "language: kk, ru or en");
-    if (way == KZ_WAY_PUSH) {
-        if (!kz_push_allows(answers->push, text))
+    if (channel == KZ_WAY_END || !handler->has_way[channel])
+        return problem("invalid", "way: must be one of the `ways` in the list of addresses");
+    if (find_name(languages, 3, text_of(request, "language")) == 3)
+        return problem("invalid", "language: must be kk, ru or en");
+    if (channel == KZ_WAY_PUSH) {
+        if (!kz_push_allows(handler->push, text))
             return problem("invalid", "address: this push service is not on the operator's list");
-        return read_key(question, "p256dh", key, KZ_POINT_SIZE) &&
-                       read_key(question, "auth", key, KZ_PUSH_SECRET_SIZE)
+        return read_key(request, "p256dh", key, KZ_POINT_SIZE) &&
+                       read_key(request, "auth", key, KZ_PUSH_SECRET_SIZE)
                    ? NULL
-                   : problem("invalid", "keys: p256dh and auth, in base64");
+                   : problem("invalid", "keys: must contain p256dh and auth, in base64");
     }
-    if (!kz_subscription_is_right(way, text))
-        return problem("invalid", way == KZ_WAY_MAIL
-                                      ? "address: name@example.kz, without spaces"
-                                      : "address: 3 to 64 letters, digits and +@_.-");
-    return may_ask(question, text)
+    if (!kz_subscription_is_right(channel, text))
+        return problem(
+            "invalid",
+            channel == KZ_WAY_MAIL
+                ? "address: must have the form name@example.kz, without spaces"
+                : "address: must have 3 to 64 characters from letters, digits and +@_.-");
+    return may_send_confirmation(request, text)
                ? NULL
-               : problem("too_many", "3 questions a day for an address, and for an application");
+               : problem("too_many", "at most 3 confirmation messages a day are sent per address "
+                                     "and per application");
 }
 
-/* Has the owner of ADDRESS asked whether he wants it. A browser asked its owner itself. */
-static void begin_to_ask(const struct question *question, struct kz_subscription *address)
+/* Prepares SUBSCRIPTION so that the dispatcher sends a confirmation message. A push subscription is
+ * confirmed immediately, because the browser has already asked its user for permission. */
+static void begin_confirmation(const struct request *request, struct kz_subscription *subscription)
 {
-    if (address->way == KZ_WAY_PUSH) {
-        (void)read_key(question, "p256dh", address->push_key, KZ_POINT_SIZE);
-        (void)read_key(question, "auth", address->push_secret, KZ_PUSH_SECRET_SIZE);
-        address->is_confirmed = true;
-    } else if (!address->is_confirmed) {
-        ssize_t size = getrandom(address->token, sizeof address->token, 0);
-        KZ_ASSERT(size == sizeof address->token); /* so little comes in one piece (getrandom(2)) */
-        address->outcome = KZ_OUTCOME_NONE;
-        address->told_at = 0;
+    if (subscription->way == KZ_WAY_PUSH) {
+        (void)read_key(request, "p256dh", subscription->push_key, KZ_POINT_SIZE);
+        (void)read_key(request, "auth", subscription->push_secret, KZ_PUSH_SECRET_SIZE);
+        subscription->is_confirmed = true;
+    } else if (!subscription->is_confirmed) {
+        ssize_t size = getrandom(subscription->token, sizeof subscription->token, 0);
+        /* getrandom(2) never returns a partial result for such a small request. */
+        KZ_ASSERT(size == sizeof subscription->token);
+        subscription->outcome = KZ_OUTCOME_NONE;
+        subscription->told_at = 0;
     }
 }
 
-static json_t *add(const struct question *question)
+static json_t *add(const struct request *request)
 {
-    struct kz_subscription_requests *answers = question->answers;
-    enum kz_way way = find_word(ways, KZ_WAY_END, text_of(question, "way"));
-    json_t *wrong = judge(question, way);
+    struct kz_subscription_requests *handler = request->answers;
+    enum kz_way channel = find_name(channels, KZ_WAY_END, text_of(request, "way"));
+    json_t *failure = validate(request, channel);
     struct kz_error error;
 
-    if (wrong != NULL) return wrong;
-    struct kz_subscription *known = find(question, way, text_of(question, "address"));
-    struct kz_subscription *address =
-        known != NULL ? known : make(question, way, text_of(question, "address"));
-    if (address == NULL) return problem("invalid", "an application has at most 5 addresses");
-    address->language = (uint8_t)find_word(languages, 3, text_of(question, "language"));
-    begin_to_ask(question, address);
-    kz_dispatcher_settle(answers->teller, address);
-    if (kz_subscription_store_put(answers->book, address, &error) == KZ_OK) {
-        kz_dispatcher_look(answers->teller, address);
-        return list(question);
+    if (failure != NULL) return failure;
+    struct kz_subscription *existing = find(request, channel, text_of(request, "address"));
+    struct kz_subscription *subscription =
+        existing != NULL ? existing : make(request, channel, text_of(request, "address"));
+    if (subscription == NULL) return problem("invalid", "an application has at most 5 addresses");
+    subscription->language = (uint8_t)find_name(languages, 3, text_of(request, "language"));
+    begin_confirmation(request, subscription);
+    kz_dispatcher_settle(handler->teller, subscription);
+    if (kz_subscription_store_put(handler->book, subscription, &error) == KZ_OK) {
+        kz_dispatcher_look(handler->teller, subscription);
+        return list(request);
     }
-    wrong = problem("busy", error.text);
-    if (known == NULL) (void)kz_subscription_store_erase(answers->book, address, &error);
-    return wrong;
+    failure = problem("busy", error.text);
+    if (existing == NULL) (void)kz_subscription_store_erase(handler->book, subscription, &error);
+    return failure;
 }
 
-/* ---- The others ---- */
+/* ---- Erasing, confirming and routing ---- */
 
-static json_t *erase(const struct question *question)
+static json_t *erase(const struct request *request)
 {
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
-    struct kz_subscription_store *book = question->answers->book;
-    const json_t *number = json_object_get(question->json, "number");
-    unsigned count = kz_subscription_store_list(book, question->application, addresses);
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription_store *store = request->answers->book;
+    const json_t *number = json_object_get(request->json, "number");
+    unsigned count = kz_subscription_store_list(store, request->application, subscriptions);
     struct kz_error error = {.status = KZ_OK};
 
     for (unsigned i = 0; i < count; i++)
-        if (number == NULL || json_integer_value(number) == (json_int_t)addresses[i]->number)
-            (void)kz_subscription_store_erase(book, addresses[i], &error);
-    return error.status == KZ_OK ? list(question) : problem("busy", error.text);
+        if (number == NULL || json_integer_value(number) == (json_int_t)subscriptions[i]->number)
+            (void)kz_subscription_store_erase(store, subscriptions[i], &error);
+    return error.status == KZ_OK ? list(request) : problem("busy", error.text);
 }
 
-static json_t *confirm(const struct question *question)
+static json_t *confirm(const struct request *request)
 {
-    struct kz_subscription *addresses[KZ_ADDRESSES_MAX];
-    struct kz_subscription_requests *answers = question->answers;
-    unsigned count = kz_subscription_store_list(answers->book, question->application, addresses);
+    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription_requests *handler = request->answers;
+    unsigned count = kz_subscription_store_list(handler->book, request->application, subscriptions);
     uint8_t token[KZ_ID_SIZE];
     struct kz_error error;
 
-    if (!kz_hex_read(text_of(question, "token"), token, sizeof token))
-        return problem("invalid", "token: 32 hexadecimal digits");
+    if (!kz_hex_read(text_of(request, "token"), token, sizeof token))
+        return problem("invalid", "token: must be 32 hexadecimal digits");
     for (unsigned i = 0; i < count; i++) {
-        struct kz_subscription *address = addresses[i];
-        if (memcmp(address->token, token, sizeof token) != 0) continue;
-        if (!address->is_confirmed) {
-            address->is_confirmed = true;
-            address->changed_at = question->now; /* what happened since is news */
-            if (kz_subscription_store_put(answers->book, address, &error) != KZ_OK) {
-                address->is_confirmed = false;
+        struct kz_subscription *subscription = subscriptions[i];
+        if (memcmp(subscription->token, token, sizeof token) != 0) continue;
+        if (!subscription->is_confirmed) {
+            subscription->is_confirmed = true;
+            /* Report the current state even if the change that caused it is old. */
+            subscription->changed_at = request->now;
+            if (kz_subscription_store_put(handler->book, subscription, &error) != KZ_OK) {
+                subscription->is_confirmed = false;
                 return problem("busy", error.text);
             }
-            kz_dispatcher_look(answers->teller, address);
+            kz_dispatcher_look(handler->teller, subscription);
         }
         return json_pack("{sb}", "confirmed", 1);
     }
-    return problem("not_found", "the address was erased, or this is an old link");
+    return problem("not_found", "the address was erased, or this link is out of date");
 }
 
-/* Returns: whether the question has the code of its application. */
-static bool is_family(struct question *question)
+/* Returns true if the request carries the family code of its application. */
+static bool is_family(struct request *request)
 {
     uint8_t hash[KZ_HASH_SIZE];
 
-    if (kezek_hash_code(text_of(question, "code"), hash, NULL) != KEZEK_OK ||
-        !kz_machine_secret(question->machine, question->application, question->code))
+    if (kezek_hash_code(text_of(request, "code"), hash, NULL) != KEZEK_OK ||
+        !kz_machine_secret(request->machine, request->application, request->code))
         return false;
-    return kz_sha256_is_equal(hash, question->code, sizeof question->code);
+    return kz_sha256_is_equal(hash, request->code, sizeof request->code);
 }
 
-static json_t *answer(struct question *question)
+static json_t *handle(struct request *request)
 {
     static const struct {
         const char *name;
-        json_t *(*run)(const struct question *question);
+        json_t *(*run)(const struct request *request);
     } table[] = {{"list", list}, {"add", add}, {"erase", erase}};
-    const char *name = text_of(question, "do");
+    const char *name = text_of(request, "do");
 
-    if (question->machine == NULL) return problem("busy", "the copy of the ledger is behind");
-    if (strcmp(name, "confirm") == 0) return confirm(question);
-    if (!is_family(question)) return problem("unauthorized", "this is not the application's code");
+    if (request->machine == NULL)
+        return problem("busy", "the notifier's mirror is behind the cluster; try again later");
+    if (strcmp(name, "confirm") == 0) return confirm(request);
+    if (!is_family(request)) return problem("unauthorized", "this is not the application's code");
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-        if (strcmp(table[i].name, name) == 0) return table[i].run(question);
-    return problem("invalid", "do: list, add, erase or confirm");
+        if (strcmp(table[i].name, name) == 0) return table[i].run(request);
+    return problem("invalid", "do: must be list, add, erase or confirm");
 }
 
 void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
 {
-    struct kz_subscription_requests *answers = context;
+    struct kz_subscription_requests *handler = context;
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
-    struct question question = {
-        .answers = answers,
+    struct request request = {
+        .answers = handler,
         .json = json,
         .application = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 
-    question.machine = answers->look(answers->context, &question.now);
-    json_t *told = answer(&question);
-    size_t size = json_dumpb(told, out, KZ_IPC_REPLY_SIZE - 2, JSON_COMPACT);
+    request.machine = handler->look(handler->context, &request.now);
+    json_t *response = handle(&request);
+    size_t size = json_dumpb(response, out, KZ_IPC_REPLY_SIZE - 2, JSON_COMPACT);
     out[size < KZ_IPC_REPLY_SIZE - 1 ? size : 0] = '\0';
-    json_decref(told);
+    json_decref(response);
     json_decref(json);
 }

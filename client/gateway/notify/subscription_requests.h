@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What families ask and say about their addresses. The gateway passes it on, a JSON object in a
- * line. The family's code is checked here: so whoever gets into the gateway learns no addresses but
- * of families that use it meanwhile.
+/* The notifier's handler for families' requests to list, add, erase and confirm subscriptions. The
+ * gateway forwards each request as a JSON object on one line. The family code is verified here, so
+ * an attacker who controls the gateway learns only the addresses of the families that use it during
+ * that time.
  *
  *   {"do": "list", "application": 97188, "code": "…"}
  *   {"do": "add", …, "way": "mail", "address": "a@b.kz", "language": "kk"}
- *          a browser's subscription has "keys": {"p256dh": "…", "auth": "…"} too, in base64
- *   {"do": "erase", …, "number": 7}               without a number: all of them
+ *          for Web Push, also "keys": {"p256dh": "…", "auth": "…"}, in base64
+ *   {"do": "erase", …, "number": 7}               without "number", erases all subscriptions
  *   {"do": "confirm", "application": 97188, "token": "…"}
  *
- * The answer is what the interface answers (openapi.json), or {"problem": "…", "detail": "…"}. */
+ * The response is the body that the HTTP API returns (see openapi.json), or an error of the form
+ * {"problem": "…", "detail": "…"}.
+ */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_REQUESTS_H
 #define KZ_NOTIFY_SUBSCRIPTION_REQUESTS_H
 
@@ -22,15 +25,18 @@ struct kz_push;
 struct kz_subscription_requests {
     struct kz_subscription_store *book;
     struct kz_dispatcher *teller;
-    const struct kz_push *push;   /* NULL: not offered */
-    struct kz_rate_limit *limits; /* of mails to who did not ask for them */
+    const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */
+    /* The rate limit for confirmation messages, whose recipients may not have asked for them. */
+    struct kz_rate_limit *limits;
     uv_loop_t *loop;
     bool has_way[KZ_WAY_END];
-    const struct kz_machine *(*look)(void *context, int64_t *out_now); /* as the teller's */
+    /* The same callback as in struct kz_dispatcher_options. */
+    const struct kz_machine *(*look)(void *context, int64_t *out_now);
     void *context;
 };
 
-/* Answers LINE. CONTEXT is a struct kz_subscription_requests. */
+/* Handles the request LINE and writes the response to OUT. CONTEXT points to a struct
+ * kz_subscription_requests. */
 void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE]);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The subscription store. It consists of an in-memory table with two hash indexes, and an
+ * append-only file that is compacted by replacing it atomically. */
 #include "client/gateway/notify/subscription_store.h"
 
 #include "log/files/atomic_file.h"
@@ -14,13 +16,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define VERSION       1
-#define HEADER_SIZE   16
-#define HEAD_SIZE     12 /* of a record, before the address */
-#define SEGMENT_SHIFT 12
-#define REPLACED_MIN  4096 /* fewer records are not worth a new file */
+#define VERSION     1
+#define HEADER_SIZE 16
+/* The size of a record's header, which precedes the subscription. */
+#define RECORD_HEADER_SIZE 12
+#define SEGMENT_SHIFT      12
+/* The minimum number of superseded records that justifies a compaction. */
+#define REPLACED_MIN 4096
 
-static const char NAME[8] = {'m', 'e', 's', 's', 'a', 'g', 'e', 's'};
+static const char MAGIC[8] = {'m', 'e', 's', 's', 'a', 'g', 'e', 's'};
 
 struct kz_subscription_store {
     struct kz_table addresses;
@@ -28,10 +32,12 @@ struct kz_subscription_store {
     struct kz_index by_application;
     uint64_t last_number;
     int lock;
-    int file;         /* -1: nothing may be appended before the file is rewritten */
-    off_t size;       /* of the file, up to the last whole record */
-    uint32_t records; /* in the file */
-    bool is_stale;    /* the file lacks something, or has what was erased */
+    /* The file descriptor, or -1 if the file must be rewritten before the next append. */
+    int file;
+    off_t size;       /* The size of the file up to the end of its last complete record. */
+    uint32_t records; /* The number of records in the file. */
+    /* True if the file lacks a record or still contains an erased subscription. */
+    bool is_stale;
     char path[KZ_PATH_SIZE];
 };
 
@@ -40,327 +46,337 @@ static uint64_t hash_of(uint64_t number)
     return kz_hash64(&number, sizeof number, 0);
 }
 
-/* ---- In memory ---- */
+/* ---- The table in memory ---- */
 
-static struct kz_subscription *at(const struct kz_subscription_store *book, uint32_t slot)
+static struct kz_subscription *at(const struct kz_subscription_store *store, uint32_t slot)
 {
-    return kz_table_at(&book->addresses, slot);
+    return kz_table_at(&store->addresses, slot);
 }
 
-static uint32_t find_slot(const struct kz_subscription_store *book, uint64_t number)
+static uint32_t find_slot(const struct kz_subscription_store *store, uint64_t number)
 {
-    struct kz_index_search search = kz_index_look(&book->by_number, hash_of(number));
+    struct kz_index_search search = kz_index_look(&store->by_number, hash_of(number));
     uint32_t slot = kz_index_next(&search);
 
-    while (slot != KZ_NO_SLOT && at(book, slot)->number != number)
+    while (slot != KZ_NO_SLOT && at(store, slot)->number != number)
         slot = kz_index_next(&search);
     return slot;
 }
 
-struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *book,
+struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *store,
                                                    uint64_t number)
 {
-    uint32_t slot = find_slot(book, number);
-    return slot == KZ_NO_SLOT ? NULL : at(book, slot);
+    uint32_t slot = find_slot(store, number);
+    return slot == KZ_NO_SLOT ? NULL : at(store, slot);
 }
 
-unsigned kz_subscription_store_list(const struct kz_subscription_store *book, uint64_t application,
-                                    struct kz_subscription *out_addresses[static KZ_ADDRESSES_MAX])
+unsigned
+kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
+                           struct kz_subscription *out_subscriptions[static KZ_ADDRESSES_MAX])
 {
-    struct kz_index_search search = kz_index_look(&book->by_application, hash_of(application));
+    struct kz_index_search search = kz_index_look(&store->by_application, hash_of(application));
     unsigned count = 0;
 
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
-        struct kz_subscription *address = at(book, slot);
-        if (address->application != application || count == KZ_ADDRESSES_MAX) continue;
-        unsigned place = count++;
-        for (; place > 0 && out_addresses[place - 1]->number > address->number; place--)
-            out_addresses[place] = out_addresses[place - 1];
-        out_addresses[place] = address;
+        struct kz_subscription *subscription = at(store, slot);
+        if (subscription->application != application || count == KZ_ADDRESSES_MAX) continue;
+        unsigned index = count++;
+        for (; index > 0 && out_subscriptions[index - 1]->number > subscription->number; index--)
+            out_subscriptions[index] = out_subscriptions[index - 1];
+        out_subscriptions[index] = subscription;
     }
     return count;
 }
 
-struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *book,
+struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor)
 {
-    while (*cursor < book->addresses.used) {
-        struct kz_subscription *address = at(book, (*cursor)++);
-        if (address->application != 0) return address;
+    while (*cursor < store->addresses.used) {
+        struct kz_subscription *subscription = at(store, (*cursor)++);
+        if (subscription->application != 0) return subscription;
     }
     return NULL;
 }
 
-/* Adds an empty address of these numbers. */
-static struct kz_subscription *insert(struct kz_subscription_store *book, uint64_t number,
+/* Inserts a subscription in which only NUMBER and APPLICATION are set. */
+static struct kz_subscription *insert(struct kz_subscription_store *store, uint64_t number,
                                       uint64_t application)
 {
-    uint32_t slot = kz_table_add(&book->addresses);
-    struct kz_subscription *address = at(book, slot);
+    uint32_t slot = kz_table_add(&store->addresses);
+    struct kz_subscription *subscription = at(store, slot);
 
-    address->number = number;
-    address->application = application;
-    kz_index_add(&book->by_number, hash_of(number), slot);
-    kz_index_add(&book->by_application, hash_of(application), slot);
-    return address;
+    subscription->number = number;
+    subscription->application = application;
+    kz_index_add(&store->by_number, hash_of(number), slot);
+    kz_index_add(&store->by_application, hash_of(application), slot);
+    return subscription;
 }
 
-static void forget(struct kz_subscription_store *book, struct kz_subscription *address)
+static void remove_from_memory(struct kz_subscription_store *store,
+                               struct kz_subscription *subscription)
 {
-    uint32_t slot = find_slot(book, address->number);
+    uint32_t slot = find_slot(store, subscription->number);
 
-    kz_index_remove(&book->by_number, hash_of(address->number), slot);
-    kz_index_remove(&book->by_application, hash_of(address->application), slot);
-    if (address->text != NULL) explicit_bzero(address->text, strlen(address->text));
-    free(address->text);
-    explicit_bzero(address, sizeof *address);
-    kz_table_remove(&book->addresses, slot);
+    kz_index_remove(&store->by_number, hash_of(subscription->number), slot);
+    kz_index_remove(&store->by_application, hash_of(subscription->application), slot);
+    if (subscription->text != NULL) explicit_bzero(subscription->text, strlen(subscription->text));
+    free(subscription->text);
+    explicit_bzero(subscription, sizeof *subscription);
+    kz_table_remove(&store->addresses, slot);
 }
 
-struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *book,
+struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
                                                   uint64_t application)
 {
-    return insert(book, ++book->last_number, application);
+    return insert(store, ++store->last_number, application);
 }
 
-/* ---- The file ---- */
+/* ---- Writing the file ---- */
 
-/* Writes a record with ADDRESS. Returns: its size. */
-static size_t encode(const struct kz_subscription *address,
-                     uint8_t out[static HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX])
+/* Encodes SUBSCRIPTION as a record of the file. Returns the size of the record. */
+static size_t encode(const struct kz_subscription *subscription,
+                     uint8_t out[static RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX])
 {
-    size_t size = kz_subscription_encode(address, out + HEAD_SIZE);
+    size_t size = kz_subscription_encode(subscription, out + RECORD_HEADER_SIZE);
 
     kz_put_u32(out, (uint32_t)size);
-    kz_put_u64(out + 4, kz_checksum(out + HEAD_SIZE, size));
-    return HEAD_SIZE + size;
+    kz_put_u64(out + 4, kz_checksum(out + RECORD_HEADER_SIZE, size));
+    return RECORD_HEADER_SIZE + size;
 }
 
 /* Closes a file in which appended records would not be durable. */
-static void abandon_file(struct kz_subscription_store *book)
+static void abandon_file(struct kz_subscription_store *store)
 {
-    if (book->file >= 0) (void)close(book->file);
-    book->file = -1;
-    book->is_stale = true;
+    if (store->file >= 0) (void)close(store->file);
+    store->file = -1;
+    store->is_stale = true;
 }
 
-/* Returns whether the open file is certainly still the one at the book's path. */
-static bool is_file_in_place(const struct kz_subscription_store *book)
+/* Returns true if the open file is known to still be the one at the store's path. */
+static bool is_file_in_place(const struct kz_subscription_store *store)
 {
     struct stat opened;
     struct stat named;
 
-    return fstat(book->file, &opened) == 0 && stat(book->path, &named) == 0 &&
+    return fstat(store->file, &opened) == 0 && stat(store->path, &named) == 0 &&
            opened.st_ino == named.st_ino;
 }
 
-/* Returns the content of a file with all addresses. The caller erases and frees it. */
-static uint8_t *encode_all(const struct kz_subscription_store *book, size_t *out_size)
+/* Returns the contents of a file that holds all subscriptions. The caller wipes and frees them. */
+static uint8_t *encode_all(const struct kz_subscription_store *store, size_t *out_size)
 {
-    uint8_t record[HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
-    const struct kz_subscription *address = NULL;
+    uint8_t record[RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
+    const struct kz_subscription *subscription = NULL;
     size_t size = HEADER_SIZE;
 
-    for (uint32_t cursor = 0; (address = kz_subscription_store_next(book, &cursor)) != NULL;)
-        size += encode(address, record);
+    for (uint32_t cursor = 0; (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
+        size += encode(subscription, record);
     uint8_t *bytes = kz_allocator_system.allocate(NULL, size + sizeof record);
-    memcpy(bytes, NAME, sizeof NAME);
-    kz_put_u32(bytes + sizeof NAME, VERSION);
+    memcpy(bytes, MAGIC, sizeof MAGIC);
+    kz_put_u32(bytes + sizeof MAGIC, VERSION);
     size = HEADER_SIZE;
-    for (uint32_t cursor = 0; (address = kz_subscription_store_next(book, &cursor)) != NULL;)
-        size += encode(address, bytes + size);
+    for (uint32_t cursor = 0; (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
+        size += encode(subscription, bytes + size);
     *out_size = size;
     return bytes;
 }
 
-/* Replaces the file with one that has each address once. */
-static enum kz_status rewrite(struct kz_subscription_store *book, struct kz_error *error)
+/* Replaces the file with one that has exactly one record for each subscription. */
+static enum kz_status rewrite(struct kz_subscription_store *store, struct kz_error *error)
 {
     size_t size = 0;
-    uint8_t *bytes = encode_all(book, &size);
+    uint8_t *bytes = encode_all(store, &size);
     const struct kz_atomic_file file = {
         .bytes = bytes, .size = size, .mode = 0600, .is_sole_writer = true};
-    enum kz_status status = kz_atomic_file_write(book->path, &file, error);
+    enum kz_status status = kz_atomic_file_write(store->path, &file, error);
 
     explicit_bzero(bytes, size);
     free(bytes);
     /* If only the sync of the directory failed, the open file has already lost its name. */
-    if (status == KZ_OK || !is_file_in_place(book)) abandon_file(book);
+    if (status == KZ_OK || !is_file_in_place(store)) abandon_file(store);
     if (status != KZ_OK) return status;
-    book->file = open(book->path, O_WRONLY | O_CLOEXEC);
-    if (book->file < 0) return kz_file_fail("open", book->path, error);
-    book->size = (off_t)size;
-    book->records = book->addresses.count;
-    book->is_stale = false;
+    store->file = open(store->path, O_WRONLY | O_CLOEXEC);
+    if (store->file < 0) return kz_file_fail("open", store->path, error);
+    store->size = (off_t)size;
+    store->records = store->addresses.count;
+    store->is_stale = false;
     return KZ_OK;
 }
 
-/* Adds a record with ADDRESS. What was written of it before an error is cut off again. */
-static enum kz_status append(struct kz_subscription_store *book,
-                             const struct kz_subscription *address, struct kz_error *error)
+/* Appends a record for SUBSCRIPTION. After an error, a partially written record is truncated. */
+static enum kz_status append(struct kz_subscription_store *store,
+                             const struct kz_subscription *subscription, struct kz_error *error)
 {
-    uint8_t bytes[HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
-    size_t size = encode(address, bytes);
-    enum kz_status status = book->file >= 0 ? KZ_OK : rewrite(book, error);
+    uint8_t bytes[RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX];
+    size_t size = encode(subscription, bytes);
+    enum kz_status status = store->file >= 0 ? KZ_OK : rewrite(store, error);
 
     if (status != KZ_OK) return status;
-    status = kz_file_write_at(book->file, book->path, (size_t)book->size, bytes, size, error);
+    status = kz_file_write_at(store->file, store->path, (size_t)store->size, bytes, size, error);
     if (status == KZ_OK) {
-        book->size += (off_t)size;
-        book->records++;
+        store->size += (off_t)size;
+        store->records++;
         return KZ_OK;
     }
-    (void)!ftruncate(book->file, book->size); /* else the next record replaces it, or a start */
-    book->is_stale = true;
+    /* If the truncation fails, the next record overwrites the partial one, or the next start drops
+     * it. */
+    (void)!ftruncate(store->file, store->size);
+    store->is_stale = true;
     return status;
 }
 
-enum kz_status kz_subscription_store_note(struct kz_subscription_store *book,
-                                          const struct kz_subscription *address,
+enum kz_status kz_subscription_store_note(struct kz_subscription_store *store,
+                                          const struct kz_subscription *subscription,
                                           struct kz_error *error)
 {
-    return append(book, address, error);
+    return append(store, subscription, error);
 }
 
-enum kz_status kz_subscription_store_put(struct kz_subscription_store *book,
-                                         const struct kz_subscription *address,
+enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
+                                         const struct kz_subscription *subscription,
                                          struct kz_error *error)
 {
-    enum kz_status status = append(book, address, error);
-    if (status != KZ_OK || fdatasync(book->file) == 0) return status;
-    status = kz_file_fail("sync", book->path, error);
+    enum kz_status status = append(store, subscription, error);
+    if (status != KZ_OK || fdatasync(store->file) == 0) return status;
+    status = kz_file_fail("sync", store->path, error);
     /* The kernel may have dropped the record, and a gap would hide all records after it. */
-    abandon_file(book);
+    abandon_file(store);
     return status;
 }
 
-enum kz_status kz_subscription_store_erase(struct kz_subscription_store *book,
-                                           struct kz_subscription *address, struct kz_error *error)
+enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
+                                           struct kz_subscription *subscription,
+                                           struct kz_error *error)
 {
-    const struct kz_subscription erased = {.number = address->number};
+    const struct kz_subscription erased = {.number = subscription->number};
 
-    forget(book, address);
-    book->is_stale = true;
-    return kz_subscription_store_put(book, &erased, error);
+    remove_from_memory(store, subscription);
+    store->is_stale = true;
+    return kz_subscription_store_put(store, &erased, error);
 }
 
-enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *book,
+enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *store,
                                           struct kz_error *error)
 {
-    bool is_long = book->records > 2 * book->addresses.count + REPLACED_MIN;
-    return book->is_stale || is_long ? rewrite(book, error) : KZ_OK;
+    bool is_long = store->records > 2 * store->addresses.count + REPLACED_MIN;
+    return store->is_stale || is_long ? rewrite(store, error) : KZ_OK;
 }
 
-/* ---- The start ---- */
+/* ---- Opening and reading the file ---- */
 
-/* Takes the record of the address in the SIZE bytes. Returns: whether they are one. */
-static bool take(struct kz_subscription_store *book, const uint8_t *bytes, size_t size)
+/* Loads the subscription that is encoded in the SIZE BYTES, replacing any earlier version of it.
+ * Returns false if the encoding is invalid. */
+static bool load_record(struct kz_subscription_store *store, const uint8_t *bytes, size_t size)
 {
-    struct kz_subscription address;
+    struct kz_subscription subscription;
 
-    if (!kz_subscription_decode(bytes, size, &address)) return false;
-    struct kz_subscription *old = kz_subscription_store_find(book, address.number);
-    if (address.number > book->last_number) book->last_number = address.number;
-    if (old != NULL) forget(book, old);
-    if (address.way == KZ_WAY_NONE) {
-        book->is_stale = true;
+    if (!kz_subscription_decode(bytes, size, &subscription)) return false;
+    struct kz_subscription *old = kz_subscription_store_find(store, subscription.number);
+    if (subscription.number > store->last_number) store->last_number = subscription.number;
+    if (old != NULL) remove_from_memory(store, old);
+    if (subscription.way == KZ_WAY_NONE) {
+        store->is_stale = true;
     } else {
-        *insert(book, address.number, address.application) = address;
+        *insert(store, subscription.number, subscription.application) = subscription;
     }
     return true;
 }
 
-/* Takes the records that follow the header of the SIZE bytes. Returns: where the last whole one
- * ends. */
-static size_t take_all(struct kz_subscription_store *book, const uint8_t *bytes, size_t size)
+/* Loads the records that follow the header in the SIZE BYTES of the file. Returns the offset at
+ * which the last valid record ends. */
+static size_t load_records(struct kz_subscription_store *store, const uint8_t *bytes, size_t size)
 {
     size_t end = HEADER_SIZE;
 
-    while (size - end >= HEAD_SIZE) {
+    while (size - end >= RECORD_HEADER_SIZE) {
         size_t next = kz_get_u32(bytes + end);
-        const uint8_t *address = bytes + end + HEAD_SIZE;
-        if (next > size - end - HEAD_SIZE ||
-            kz_checksum(address, next) != kz_get_u64(bytes + end + 4) || !take(book, address, next))
+        const uint8_t *subscription = bytes + end + RECORD_HEADER_SIZE;
+        if (next > size - end - RECORD_HEADER_SIZE ||
+            kz_checksum(subscription, next) != kz_get_u64(bytes + end + 4) ||
+            !load_record(store, subscription, next))
             break;
-        end += HEAD_SIZE + next;
-        book->records++;
+        end += RECORD_HEADER_SIZE + next;
+        store->records++;
     }
     return end;
 }
 
-/* Reads the file, which is there. A crash leaves less than a record behind the last whole one; or
- * zeros, where the file system had made it longer already. */
-static enum kz_status read_file(struct kz_subscription_store *book, struct kz_error *error)
+/* Loads the open file. After the last valid record, a crash can leave a partial record, or zeros if
+ * the file system had already extended the file. A tail that is longer than the largest record
+ * means corruption. */
+static enum kz_status read_file(struct kz_subscription_store *store, struct kz_error *error)
 {
     struct stat stat;
 
-    if (fstat(book->file, &stat) != 0) return kz_file_fail("read", book->path, error);
+    if (fstat(store->file, &stat) != 0) return kz_file_fail("read", store->path, error);
     size_t size = (size_t)stat.st_size;
     uint8_t *bytes = kz_allocator_system.allocate(NULL, size + 1);
     size_t size_read = 0;
     enum kz_status status =
-        kz_file_read_at(book->file, book->path, 0, size, bytes, &size_read, error);
+        kz_file_read_at(store->file, store->path, 0, size, bytes, &size_read, error);
     if (status == KZ_OK && size_read != size) {
-        status = kz_error_set(error, KZ_IO, "%s changed while it was read", book->path);
-    } else if (status == KZ_OK && (size < HEADER_SIZE || memcmp(bytes, NAME, sizeof NAME) != 0)) {
-        status = kz_error_set(error, KZ_CORRUPT, "%s is no file of addresses", book->path);
-    } else if (status == KZ_OK && kz_get_u32(bytes + sizeof NAME) != VERSION) {
-        status = kz_error_set(error, KZ_NEWER, "%s is of a later version: install it", book->path);
+        status = kz_error_set(error, KZ_IO, "%s changed while it was being read", store->path);
+    } else if (status == KZ_OK && (size < HEADER_SIZE || memcmp(bytes, MAGIC, sizeof MAGIC) != 0)) {
+        status = kz_error_set(error, KZ_CORRUPT, "%s is not a subscription store", store->path);
+    } else if (status == KZ_OK && kz_get_u32(bytes + sizeof MAGIC) != VERSION) {
+        status =
+            kz_error_set(error, KZ_NEWER, "%s was written by a newer version; install that version",
+                         store->path);
     }
-    size_t end = status == KZ_OK ? take_all(book, bytes, size) : size;
-    book->size = (off_t)end;
-    if (size - end > HEAD_SIZE + KZ_SUBSCRIPTION_BYTES_MAX)
+    size_t end = status == KZ_OK ? load_records(store, bytes, size) : size;
+    store->size = (off_t)end;
+    if (size - end > RECORD_HEADER_SIZE + KZ_SUBSCRIPTION_BYTES_MAX)
         status = kz_error_set(error, KZ_CORRUPT,
-                              "%s is damaged at byte %zu. Put it back from a backup; or, to go on "
-                              "with the addresses before that, `truncate -s %zu %s`",
-                              book->path, end, end, book->path);
+                              "%s is damaged at byte %zu. Restore it from a backup, or keep only "
+                              "the addresses before that byte with `truncate -s %zu %s`",
+                              store->path, end, end, store->path);
     explicit_bzero(bytes, size);
     free(bytes);
     return status;
 }
 
 enum kz_status kz_subscription_store_open(const char *directory,
-                                          struct kz_subscription_store **out_book,
+                                          struct kz_subscription_store **out_store,
                                           struct kz_error *error)
 {
-    struct kz_subscription_store *book = kz_allocator_system.allocate(NULL, sizeof *book);
+    struct kz_subscription_store *store = kz_allocator_system.allocate(NULL, sizeof *store);
 
-    kz_table_init(&book->addresses, &kz_allocator_system, sizeof(struct kz_subscription),
+    kz_table_init(&store->addresses, &kz_allocator_system, sizeof(struct kz_subscription),
                   SEGMENT_SHIFT);
-    kz_index_init(&book->by_number, &kz_allocator_system);
-    kz_index_init(&book->by_application, &kz_allocator_system);
-    book->file = book->lock = -1;
-    enum kz_status status = kz_path_join(directory, "addresses", book->path, error);
-    if (status == KZ_OK) status = kz_directory_lock(directory, true, &book->lock, error);
+    kz_index_init(&store->by_number, &kz_allocator_system);
+    kz_index_init(&store->by_application, &kz_allocator_system);
+    store->file = store->lock = -1;
+    enum kz_status status = kz_path_join(directory, "addresses", store->path, error);
+    if (status == KZ_OK) status = kz_directory_lock(directory, true, &store->lock, error);
     if (status == KZ_OK) {
-        book->file = open(book->path, O_RDWR | O_CLOEXEC);
-        if (book->file >= 0) {
-            status = read_file(book, error);
+        store->file = open(store->path, O_RDWR | O_CLOEXEC);
+        if (store->file >= 0) {
+            status = read_file(store, error);
         } else if (errno != ENOENT) {
-            status = kz_file_fail("open", book->path, error);
+            status = kz_file_fail("open", store->path, error);
         }
     }
-    if (status == KZ_OK) status = rewrite(book, error);
+    if (status == KZ_OK) status = rewrite(store, error);
     if (status == KZ_OK) {
-        *out_book = book;
+        *out_store = store;
     } else {
-        kz_subscription_store_close(book);
+        kz_subscription_store_close(store);
     }
     return status;
 }
 
-void kz_subscription_store_close(struct kz_subscription_store *book)
+void kz_subscription_store_close(struct kz_subscription_store *store)
 {
     uint32_t cursor = 0;
 
-    if (book == NULL) return;
-    for (struct kz_subscription *address;
-         (address = kz_subscription_store_next(book, &cursor)) != NULL;)
-        free(address->text);
-    if (book->file >= 0) (void)close(book->file);
-    if (book->lock >= 0) kz_directory_unlock(book->lock);
-    kz_index_finish(&book->by_number);
-    kz_index_finish(&book->by_application);
-    kz_table_finish(&book->addresses);
-    free(book);
+    if (store == NULL) return;
+    for (struct kz_subscription *subscription;
+         (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
+        free(subscription->text);
+    if (store->file >= 0) (void)close(store->file);
+    if (store->lock >= 0) kz_directory_unlock(store->lock);
+    kz_index_finish(&store->by_number);
+    kz_index_finish(&store->by_application);
+    kz_table_finish(&store->addresses);
+    free(store);
 }

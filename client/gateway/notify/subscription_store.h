@@ -1,71 +1,85 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All addresses, in memory and in the file DIR/addresses, which only its owner may read.
+/* The subscription store. It keeps all subscriptions in memory and in the file DIR/addresses, which
+ * only its owner can read.
  *
- * The file is a header and records. Each record replaces earlier ones of the same address:
+ * The file consists of a header and appended records. A record supersedes all earlier records of
+ * the same subscription. The sizes in bytes are in parentheses:
  *
  *   header: "messages" (8), version 1 (4), zero (4)
- *   record: size n of the address (4), XXH3-64 of its bytes (8), the address (n; subscription.h)
+ *   record: size n (4), XXH3-64 of the next n bytes (8), a subscription (n; see subscription.h)
  *
  * Invariants:
- * 1. What kz_subscription_store_put() wrote is on the disk when it returns. What
- * kz_subscription_store_note() wrote may be lost with the machine, not with the process.
- * 2. A record that was cut off at the end is dropped. So the file is read up to the first record
- *    that is not right.
- * 3. Who erases has the file written anew soon (kz_subscription_store_tidy), so nothing of the
- * address stays. */
+ * 1. A record written by kz_subscription_store_put() is durable when the call returns. A record
+ *    written by kz_subscription_store_note() survives a crash of the process, but may be lost if
+ *    the machine crashes.
+ * 2. A torn record at the end of the file is dropped. The file is therefore read up to the first
+ *    invalid record.
+ * 3. After an erasure, the next kz_subscription_store_tidy() rewrites the file, so that no trace of
+ *    the erased address remains in it.
+ */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_STORE_H
 #define KZ_NOTIFY_SUBSCRIPTION_STORE_H
 
 #include "client/gateway/notify/subscription.h"
 #include "statemachine/base/status.h"
 
-#define KZ_ADDRESSES_MAX 5 /* of an application */
+#define KZ_ADDRESSES_MAX 5 /* The maximum number of subscriptions per application. */
 
 struct kz_subscription_store;
 
-/* Opens the book of DIRECTORY, or begins one. Errors: KZ_LOCKED (another process has it),
- * KZ_CORRUPT (a record is damaged, and others stand behind it), KZ_NEWER, KZ_IO, KZ_NO_SPACE. */
+/* Opens the store in DIRECTORY, or creates an empty one.
+ * Errors: KZ_LOCKED (another process has it open), KZ_CORRUPT (the header is invalid, or a damaged
+ * record is followed by further records), KZ_NEWER (a newer version wrote the file), KZ_IO,
+ * KZ_NO_SPACE. */
 enum kz_status kz_subscription_store_open(const char *directory,
-                                          struct kz_subscription_store **out_book,
+                                          struct kz_subscription_store **out_store,
                                           struct kz_error *error);
-void kz_subscription_store_close(struct kz_subscription_store *book); /* NULL is fine */
+/* Closes and frees STORE, which may be NULL. */
+void kz_subscription_store_close(struct kz_subscription_store *store);
 
-/* Adds an address, with a number and all else zero. It stays where it is until it is erased, and is
- * stored by kz_subscription_store_put(). */
-struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *book,
+/* Adds a subscription for APPLICATION in memory, with a new number and all other members zero. The
+ * returned pointer is valid until the subscription is erased. Call kz_subscription_store_put() to
+ * write it to the file. */
+struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
                                                   uint64_t application);
 
-/* Store ADDRESS as it is now. Errors: KZ_IO, KZ_NO_SPACE; then nothing was added to the file. */
-enum kz_status kz_subscription_store_put(struct kz_subscription_store *book,
-                                         const struct kz_subscription *address,
+/* These two functions append the current state of SUBSCRIPTION to the file. The first also syncs
+ * the file.
+ * Errors: KZ_IO, KZ_NO_SPACE. A failed write adds nothing to the file. */
+enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
+                                         const struct kz_subscription *subscription,
                                          struct kz_error *error);
-enum kz_status kz_subscription_store_note(struct kz_subscription_store *book,
-                                          const struct kz_subscription *address,
+enum kz_status kz_subscription_store_note(struct kz_subscription_store *store,
+                                          const struct kz_subscription *subscription,
                                           struct kz_error *error);
 
-/* Forgets ADDRESS, which is not valid after that, and stores that. Errors: as above; without room
- * it comes back at the next start, unless kz_subscription_store_tidy() can write before. */
-enum kz_status kz_subscription_store_erase(struct kz_subscription_store *book,
-                                           struct kz_subscription *address, struct kz_error *error);
+/* Frees SUBSCRIPTION and records its erasure in the file.
+ * Errors: KZ_IO, KZ_NO_SPACE. After an error the subscription reappears at the next start, unless
+ * kz_subscription_store_tidy() succeeds before then. */
+enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
+                                           struct kz_subscription *subscription,
+                                           struct kz_error *error);
 
-/* Returns: the address NUMBER; NULL: it was erased. */
-struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *book,
+/* Returns the subscription with this NUMBER, or NULL if it was erased. */
+struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_store *store,
                                                    uint64_t number);
 
-/* Writes the addresses of APPLICATION, in the order of their numbers. Returns: how many. */
-unsigned kz_subscription_store_list(const struct kz_subscription_store *book, uint64_t application,
-                                    struct kz_subscription *out_addresses[static KZ_ADDRESSES_MAX]);
+/* Writes the subscriptions of APPLICATION to OUT_SUBSCRIPTIONS, sorted by number. Returns their
+ * count. */
+unsigned
+kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
+                           struct kz_subscription *out_subscriptions[static KZ_ADDRESSES_MAX]);
 
-/* Walks all addresses. CURSOR begins with 0; the one that was returned last may be erased
- * meanwhile. Returns: NULL at the end. */
-struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *book,
+/* Returns the next subscription in an iteration over the store, or NULL at the end. *CURSOR must
+ * start at 0. The caller may erase the most recently returned subscription during the iteration. */
+struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor);
 
-/* Writes the file anew if it has what was erased, if it lacks what could not be written, or if most
- * of it was replaced. Errors: KZ_IO, KZ_NO_SPACE; the old file stays in use unless it was
- * already replaced. In that case, and after a failed sync, the next write rewrites the file first.
- */
-enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *book,
+/* Compacts the file by rewriting it, if it contains an erased subscription, lacks a record because
+ * a write failed, or consists mostly of superseded records.
+ * Errors: KZ_IO, KZ_NO_SPACE. The old file stays in use unless it was already replaced. In that
+ * case, and after a failed sync, the next write rewrites the file first. */
+enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *store,
                                           struct kz_error *error);
 
 #endif

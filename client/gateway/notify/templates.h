@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The words of a message. A stranger may read the beginning on a locked screen: there it says only
- * that there is news. Which kindergarten it is stands nowhere but on the page, behind the code. */
+/* The texts of notifications. A stranger may read the start of a message on a locked screen, so the
+ * start says only that there is news. No message names the kindergarten. It is shown only on the
+ * application's page, which requires the family code. */
 #ifndef KZ_NOTIFY_TEMPLATES_H
 #define KZ_NOTIFY_TEMPLATES_H
 
@@ -11,18 +12,20 @@
 
 struct kz_notification_text {
     const struct kz_subscription *to;
-    char notice[256]; /* one sentence */
-    char link[128];   /* what it leads to, without the portal's address: /kk/n/97188 */
-    char short_text[KZ_NOTIFICATION_TEXT_SIZE]; /* the sentence and an address: an SMS */
-    char
-        long_text[KZ_NOTIFICATION_TEXT_SIZE]; /* lines that end with \n; what happened comes last */
+    char notice[256]; /* A single sentence, used as the e-mail subject and as the push text. */
+    /* The path of the page that the message links to, for example /kk/n/97188. */
+    char link[128];
+    char short_text[KZ_NOTIFICATION_TEXT_SIZE]; /* The notice followed by a URL, for an SMS. */
+    /* The body of an e-mail, with lines that end in \n. The details of the event come last. */
+    char long_text[KZ_NOTIFICATION_TEXT_SIZE];
 };
 
-/* Writes the letter that tells NEWS of APPLICATION to the address TO, by the CATALOGUE of its
- * language. PORTAL is the portal's address, without a slash at its end. */
-void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification news,
+/* Writes the texts of NOTIFICATION about APPLICATION for the subscription TO. CATALOGUE is the
+ * message catalogue of the subscription's language. PORTAL is the portal's URL, without a trailing
+ * slash. */
+void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
                                 const struct kz_application_view *application,
                                 const struct kz_catalogue *catalogue, const char *portal,
-                                struct kz_notification_text *out_letter);
+                                struct kz_notification_text *out_message);
 
 #endif

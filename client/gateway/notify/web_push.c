@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The Web Push channel. It validates endpoints, encrypts messages (RFC 8291), signs requests with
+ * VAPID (RFC 8292) and posts them with libcurl. */
 #include "client/gateway/notify/web_push.h"
 
 #include "client/common/crypto/web_push.h"
@@ -13,31 +15,33 @@
 #include <stdlib.h>
 #include <time.h>
 
-#define AT_ONCE      100
-#define SERVICES_MAX 16
-#define HOST_SIZE    256
-#define TTL_S        86400 /* what is older is no news */
-#define TOKEN_S      43200 /* at most a day (RFC 8292, 2) */
-#define HEADER_SIZE  2048
+#define IN_FLIGHT_MAX 100
+#define SERVICES_MAX  16
+#define HOST_SIZE     256
+/* How long a push service keeps an undelivered message. An older message is no longer useful. */
+#define TTL_S 86400
+/* The lifetime of a VAPID token, which must not exceed a day (RFC 8292, section 2). */
+#define TOKEN_S     43200
+#define HEADER_SIZE 2048
 
 struct kz_push {
     struct kz_transfers *transfers;
     struct kz_push_key *key;
     char services[SERVICES_MAX][HOST_SIZE];
     unsigned service_count;
-    char test[HOST_SIZE]; /* HOST:PORT; empty: none */
+    char test[HOST_SIZE]; /* The HOST:PORT of the test service, or empty if there is none. */
     char certificate[1024];
     char portal[1024];
 };
 
-/* Where a message goes. */
+/* The parsed endpoint to which a message is sent. */
 struct target {
     CURLU *url;
-    char origin[HOST_SIZE + 16]; /* https://HOST[:PORT] */
+    char origin[HOST_SIZE + 16]; /* The endpoint's origin: https://HOST[:PORT]. */
     bool is_test;
 };
 
-struct sending {
+struct delivery {
     struct kz_push *push;
     struct target target;
     struct curl_slist *headers;
@@ -46,7 +50,7 @@ struct sending {
     void *data;
 };
 
-/* ---- Who may be spoken to ---- */
+/* ---- Allowed endpoints ---- */
 
 static bool is_listed(const struct kz_push *push, const char *host)
 {
@@ -55,19 +59,20 @@ static bool is_listed(const struct kz_push *push, const char *host)
     return false;
 }
 
-/* Returns: the part PART of URL, written to OUT; empty when there is none. */
+/* Writes the component PART of URL to OUT, or an empty string if URL has none. Returns OUT. */
 static const char *part_of(CURLU *url, CURLUPart part, char out[static HOST_SIZE])
 {
     char *text = NULL;
-    bool is_there = curl_url_get(url, part, &text, 0) == CURLUE_OK && strlen(text) < HOST_SIZE;
+    bool is_present = curl_url_get(url, part, &text, 0) == CURLUE_OK && strlen(text) < HOST_SIZE;
 
-    (void)snprintf(out, HOST_SIZE, "%s", is_there ? text : "");
+    (void)snprintf(out, HOST_SIZE, "%s", is_present ? text : "");
     curl_free(text);
     return out;
 }
 
-/* Reads ENDPOINT as libcurl will, so that both see the same host. Returns: whether it may be spoken
- * to; then TARGET's URL is to be freed. */
+/* Parses ENDPOINT with libcurl's own parser, so that this check and the transfer see the same host.
+ * Returns true if the endpoint is allowed, in which case the caller must free the URL in
+ * OUT_TARGET. */
 static bool read_target(const struct kz_push *push, const char *endpoint, struct target *out_target)
 {
     char scheme[HOST_SIZE];
@@ -78,25 +83,25 @@ static bool read_target(const struct kz_push *push, const char *endpoint, struct
     struct target target = {.url = curl_url()};
 
     KZ_ASSERT(target.url != NULL);
-    bool is_right = curl_url_set(target.url, CURLUPART_URL, endpoint, 0) == CURLUE_OK &&
-                    strcmp(part_of(target.url, CURLUPART_SCHEME, scheme), "https") == 0 &&
-                    part_of(target.url, CURLUPART_USER, user)[0] == '\0' &&
-                    part_of(target.url, CURLUPART_HOST, host)[0] != '\0';
-    if (is_right) {
+    bool is_allowed = curl_url_set(target.url, CURLUPART_URL, endpoint, 0) == CURLUE_OK &&
+                      strcmp(part_of(target.url, CURLUPART_SCHEME, scheme), "https") == 0 &&
+                      part_of(target.url, CURLUPART_USER, user)[0] == '\0' &&
+                      part_of(target.url, CURLUPART_HOST, host)[0] != '\0';
+    if (is_allowed) {
         (void)part_of(target.url, CURLUPART_PORT, port);
         (void)snprintf(address, sizeof address, "%s:%s", host, port);
         target.is_test = push->test[0] != '\0' && strcasecmp(push->test, address) == 0;
-        bool is_usual = port[0] == '\0' || strcmp(port, "443") == 0;
-        is_right = target.is_test || (is_usual && is_listed(push, host));
+        bool is_default_port = port[0] == '\0' || strcmp(port, "443") == 0;
+        is_allowed = target.is_test || (is_default_port && is_listed(push, host));
         (void)snprintf(target.origin, sizeof target.origin, "https://%.*s", HOST_SIZE,
-                       is_usual ? host : address);
+                       is_default_port ? host : address);
     }
-    if (is_right) {
+    if (is_allowed) {
         *out_target = target;
     } else {
         curl_url_cleanup(target.url);
     }
-    return is_right;
+    return is_allowed;
 }
 
 bool kz_push_allows(const struct kz_push *push, const char *endpoint)
@@ -112,7 +117,8 @@ bool kz_push_allows(const struct kz_push *push, const char *endpoint)
     return true;
 }
 
-/* Returns: whether the address is one of the Internet, and not of this machine or its network. */
+/* Returns true if ADDRESS is a public Internet address, and not one of this machine or of a private
+ * network. */
 static bool is_public(const struct sockaddr *address)
 {
     static const struct {
@@ -122,8 +128,9 @@ static bool is_public(const struct sockaddr *address)
                  {0xa9fe0000, 16}, {0xac100000, 12}, {0xc0000000, 24}, {0xc0a80000, 16},
                  {0xc6120000, 15}, {0xe0000000, 3}};
 
-    if (address->sa_family == AF_INET6) /* 2000::/3 is what there is, but 2002: leads to IPv4 */
-    {
+    /* Public IPv6 addresses are in 2000::/3. The 6to4 range 2002::/16 is excluded because it can
+     * lead to any IPv4 address. */
+    if (address->sa_family == AF_INET6) {
         const uint8_t *bytes = ((const struct sockaddr_in6 *)address)->sin6_addr.s6_addr;
         return bytes[0] >> 5 == 1 && !(bytes[0] == 0x20 && bytes[1] == 0x02);
     }
@@ -143,9 +150,9 @@ static curl_socket_t open_socket(void *data, curlsocktype purpose, struct curl_s
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-/* ---- The message ---- */
+/* ---- Signing and encrypting the message ---- */
 
-/* Writes SIZE bytes as base64url without padding. Returns: the place behind them. */
+/* Writes SIZE bytes to OUT as base64url without padding. Returns the end of the written text. */
 static char *write_base64url(const void *bytes, size_t size, char *out)
 {
     char *end = kz_base64_write(bytes, size, out);
@@ -157,7 +164,7 @@ static char *write_base64url(const void *bytes, size_t size, char *out)
     return end;
 }
 
-/* Writes the server's signature for the service at ORIGIN (RFC 8292). */
+/* Writes the VAPID Authorization header for the push service at ORIGIN (RFC 8292). */
 static void write_authorization(const struct kz_push *push, const char *origin,
                                 char out[static HEADER_SIZE])
 {
@@ -175,109 +182,111 @@ static void write_authorization(const struct kz_push *push, const char *origin,
     *next++ = '.';
     next = write_base64url(claims, size, next);
     bool is_signed = kz_push_key_sign(push->key, token, (size_t)(next - token), signature);
-    KZ_ASSERT(is_signed); /* it fails without memory alone */
+    KZ_ASSERT(is_signed); /* Signing fails only if memory runs out. */
     *next++ = '.';
     next = write_base64url(signature, sizeof signature, next);
     next = stpcpy(next, ",k=");
     (void)write_base64url(kz_push_key_public(push->key), KZ_POINT_SIZE, next);
 }
 
-/* Encrypts what the page's worker shows. Returns: the size of BODY; 0: the browser's key is none.
- */
-static size_t write_body(const struct kz_notification_text *letter, uint8_t *body)
+/* Encrypts the payload that the portal's service worker displays. Returns the size of BODY, or 0 if
+ * the browser's key is invalid. */
+static size_t write_body(const struct kz_notification_text *message, uint8_t *body)
 {
     char text[KZ_PUSH_TEXT_MAX];
-    json_t *json = json_pack("{ss ss}", "text", letter->notice, "link", letter->link);
+    json_t *json = json_pack("{ss ss}", "text", message->notice, "link", message->link);
     size_t size = json_dumpb(json, text, sizeof text, JSON_COMPACT);
 
     json_decref(json);
     KZ_ASSERT(size <= sizeof text);
     bool is_encrypted =
-        kz_push_encrypt(letter->to->push_key, letter->to->push_secret, text, size, body);
+        kz_push_encrypt(message->to->push_key, message->to->push_secret, text, size, body);
     return is_encrypted ? size + KZ_PUSH_EXTRA : 0;
 }
 
-/* ---- The transfer ---- */
+/* ---- Sending the message ---- */
 
-static size_t pass_over(char *bytes, size_t one, size_t size, void *data)
+static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
 {
     (void)bytes;
     (void)data;
-    return one * size;
+    return item_size * size;
 }
 
-static void finish(struct sending *sending, enum kz_answered answered)
+static void finish(struct delivery *delivery, enum kz_answered result)
 {
-    sending->sent(sending->data, answered);
-    curl_slist_free_all(sending->headers);
-    curl_url_cleanup(sending->target.url);
-    free(sending);
+    delivery->sent(delivery->data, result);
+    curl_slist_free_all(delivery->headers);
+    curl_url_cleanup(delivery->target.url);
+    free(delivery);
 }
 
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
-    struct sending *sending = data;
-    enum kz_answered answered = KZ_ANSWERED_LATER;
+    struct delivery *delivery = data;
+    enum kz_answered result = KZ_ANSWERED_LATER;
 
     curl_easy_cleanup(easy);
     if (code == CURLE_OK && status >= 200 && status < 300) {
-        answered = KZ_ANSWERED_YES;
+        result = KZ_ANSWERED_YES;
     } else if (code == CURLE_OK && (status == 404 || status == 410)) {
-        answered = KZ_ANSWERED_NEVER;
+        result = KZ_ANSWERED_NEVER;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s",
-                        sending->target.origin, status, curl_easy_strerror(code));
+                        delivery->target.origin, status, curl_easy_strerror(code));
     }
-    finish(sending, answered);
+    finish(delivery, result);
 }
 
-static void set_headers(struct sending *sending, CURL *easy)
+static void set_headers(struct delivery *delivery, CURL *easy)
 {
     char authorization[HEADER_SIZE];
     char ttl[32];
 
-    write_authorization(sending->push, sending->target.origin, authorization);
+    write_authorization(delivery->push, delivery->target.origin, authorization);
     (void)snprintf(ttl, sizeof ttl, "TTL: %d", TTL_S);
     const char *const lines[] = {authorization, ttl, "Urgency: high", "Content-Encoding: aes128gcm",
                                  "Content-Type: application/octet-stream"};
     for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++)
-        sending->headers = curl_slist_append(sending->headers, lines[i]);
-    (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, sending->headers);
+        delivery->headers = curl_slist_append(delivery->headers, lines[i]);
+    (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, delivery->headers);
 }
 
-static void send_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
-                        void *data)
+static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+                         void *data)
 {
     struct kz_push *push = context;
-    struct sending *sending = kz_allocator_system.allocate(NULL, sizeof *sending);
+    struct delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
 
-    *sending = (struct sending){.push = push, .sent = sent, .data = data};
-    size_t size = write_body(letter, sending->body);
-    if (size == 0 || !read_target(push, letter->to->text, &sending->target)) {
-        finish(sending, size == 0 ? KZ_ANSWERED_NEVER : KZ_ANSWERED_LATER);
+    *delivery = (struct delivery){.push = push, .sent = sent, .data = data};
+    size_t size = write_body(message, delivery->body);
+    if (size == 0 || !read_target(push, message->to->text, &delivery->target)) {
+        finish(delivery, size == 0 ? KZ_ANSWERED_NEVER : KZ_ANSWERED_LATER);
         return;
     }
     CURL *easy = curl_easy_init();
     KZ_ASSERT(easy != NULL);
-    (void)curl_easy_setopt(easy, CURLOPT_CURLU, sending->target.url);
+    (void)curl_easy_setopt(easy, CURLOPT_CURLU, delivery->target.url);
     (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "https");
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
     (void)curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
-    (void)curl_easy_setopt(easy, CURLOPT_PIPEWAIT, 1L); /* many messages share a connection */
+    /* Prefer to multiplex messages on an existing connection. */
+    (void)curl_easy_setopt(easy, CURLOPT_PIPEWAIT, 1L);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_socket);
-    (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, &sending->target);
-    (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, pass_over);
+    (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, &delivery->target);
+    (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard);
     (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE, (long)size);
-    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, sending->body);
-    if (sending->target.is_test) (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->certificate);
-    set_headers(sending, easy);
-    kz_transfers_begin(push->transfers, easy, on_done, sending);
+    (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, delivery->body);
+    if (delivery->target.is_test) (void)curl_easy_setopt(easy, CURLOPT_CAINFO, push->certificate);
+    set_headers(delivery, easy);
+    kz_transfers_begin(push->transfers, easy, on_done, delivery);
 }
 
-/* ---- The start ---- */
+/* ---- Creating the channel ---- */
 
-/* Reads the names between commas. Returns: false when one is empty, too long or one too many. */
+/* Parses the comma-separated host names in TEXT. Returns false if a name is empty, too long or
+ * malformed, or if there are too many. */
 static bool read_services(struct kz_push *push, const char *text)
 {
     while (*text != '\0') {
@@ -311,12 +320,12 @@ enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_t
     push->transfers = transfers;
     (void)snprintf(push->portal, sizeof push->portal, "%s", options->portal);
     if (!read_services(push, options->services)) {
-        status = kz_error_set(error, KZ_USAGE,
-                              "push-services: \"%.60s\" is not allowed; allowed: host names with "
-                              "commas between",
-                              options->services);
+        status = kz_error_set(
+            error, KZ_USAGE,
+            "push-services: \"%.60s\" is not allowed; allowed: host names separated by commas",
+            options->services);
     } else if (options->test != NULL && !read_test(push, options->test)) {
-        status = kz_error_set(error, KZ_USAGE, "push-test: allowed is HOST:PORT,FILE");
+        status = kz_error_set(error, KZ_USAGE, "push-test: the value must be HOST:PORT,FILE");
     } else {
         status = kz_push_key_open(options->key, &push->key, error);
     }
@@ -337,7 +346,7 @@ void kz_push_destroy(struct kz_push *push)
 
 struct kz_sender kz_push_sender(struct kz_push *push)
 {
-    return (struct kz_sender){.send = send_letter, .context = push, .most = AT_ONCE};
+    return (struct kz_sender){.send = send_message, .context = push, .most = IN_FLIGHT_MAX};
 }
 
 const uint8_t *kz_push_public(const struct kz_push *push)

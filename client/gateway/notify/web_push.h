@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Web Push (RFC 8030): a browser shows a message though no page is open. The endpoint of a
- * subscription comes from strangers, so this speaks only to the services of the operator's list, by
- * HTTPS, and follows no redirect. A name that leads to a local address is not believed. */
+/* The Web Push channel (RFC 8030), which lets a browser show a message while no page is open. Push
+ * endpoints come from untrusted clients. The channel therefore contacts only the services on the
+ * operator's list, uses only HTTPS, follows no redirects, and refuses host names that resolve to a
+ * local address. */
 #ifndef KZ_NOTIFY_WEB_PUSH_H
 #define KZ_NOTIFY_WEB_PUSH_H
 
@@ -11,24 +12,28 @@
 struct kz_push;
 
 struct kz_push_options {
-    const char *services; /* host names, with commas between */
-    const char *test;     /* HOST:PORT,FILE: one on this machine, and its certificate; NULL: none */
-    const char *key;      /* the PEM file of the server's key, made when missing */
-    const char *portal;   /* the portal's address, for whoever runs a push service */
+    const char *services; /* The comma-separated host names of the allowed push services. */
+    /* A test service on this machine and its certificate, as HOST:PORT,FILE, or NULL for none. */
+    const char *test;
+    /* The path of the PEM file with the server's key. It is created if missing. */
+    const char *key;
+    /* The portal's URL, which is sent to the operators of push services as a contact. */
+    const char *portal;
 };
 
-/* Options are valid during the call. Errors: KZ_USAGE with what is wrong; those of
- * kz_push_key_open(). */
+/* Creates the channel. OPTIONS need to be valid only during the call.
+ * Errors: KZ_USAGE (an option is invalid; ERROR says which), and those of kz_push_key_open(). */
 enum kz_status kz_push_create(const struct kz_push_options *options, struct kz_transfers *transfers,
                               struct kz_push **out_push, struct kz_error *error);
-void kz_push_destroy(struct kz_push *push); /* NULL is fine */
+void kz_push_destroy(struct kz_push *push); /* Frees PUSH, which may be NULL. */
 
 struct kz_sender kz_push_sender(struct kz_push *push);
 
-/* Returns: the server's key as browsers want it, KZ_POINT_SIZE bytes. */
+/* Returns the server's public key in the format that browsers expect. It has KZ_POINT_SIZE
+ * bytes. */
 const uint8_t *kz_push_public(const struct kz_push *push);
 
-/* Returns: whether a message may be sent to ENDPOINT. */
+/* Returns true if ENDPOINT is an HTTPS URL of an allowed push service. */
 bool kz_push_allows(const struct kz_push *push, const char *endpoint);
 
 #endif

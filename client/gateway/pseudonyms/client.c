@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The client for the pseudonym server, built on the IPC client. */
 #include "client/gateway/pseudonyms/client.h"
 
 #include "client/gateway/ipc/client.h"
@@ -13,7 +14,7 @@ struct kz_pseudonyms {
     struct kz_ipc_client *asker;
 };
 
-struct question {
+struct request {
     kz_pseudonym_callback callback;
     void *data;
 };
@@ -31,30 +32,30 @@ void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
     free(pseudonyms);
 }
 
-static void on_answer(void *data, const char *line)
+static void on_response(void *data, const char *line)
 {
-    struct question question = *(struct question *)data;
+    struct request request = *(struct request *)data;
     uint8_t child[KZ_PSEUDONYM_SIZE] = {0};
 
     free(data);
     if (line != NULL && kz_hex_read(line, child, sizeof child)) {
-        question.callback(question.data, KZ_PSEUDONYM_OK, child);
+        request.callback(request.data, KZ_PSEUDONYM_OK, child);
     } else {
         bool is_none = line != NULL && strcmp(line, "none") == 0;
-        question.callback(question.data, is_none ? KZ_PSEUDONYM_NONE : KZ_PSEUDONYM_BUSY, child);
+        request.callback(request.data, is_none ? KZ_PSEUDONYM_NONE : KZ_PSEUDONYM_BUSY, child);
     }
 }
 
 void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
                        kz_pseudonym_callback callback, void *data)
 {
-    static const uint8_t nobody[KZ_PSEUDONYM_SIZE];
+    static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
 
     if (!kz_iin_is_right(iin)) {
-        callback(data, KZ_PSEUDONYM_NONE, nobody);
+        callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
         return;
     }
-    struct question *question = kz_allocator_system.allocate(NULL, sizeof *question);
-    *question = (struct question){callback, data};
-    kz_ipc_client_send(pseudonyms->asker, iin, on_answer, question);
+    struct request *request = kz_allocator_system.allocate(NULL, sizeof *request);
+    *request = (struct request){callback, data};
+    kz_ipc_client_send(pseudonyms->asker, iin, on_response, request);
 }

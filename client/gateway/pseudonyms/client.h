@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the keys process for pseudonyms. */
+/* The gateway's client for the pseudonym server (`kezek-gateway keys`). */
 #ifndef KZ_PSEUDONYMS_CLIENT_H
 #define KZ_PSEUDONYMS_CLIENT_H
 
@@ -10,22 +10,24 @@
 
 enum kz_pseudonym_answer {
     KZ_PSEUDONYM_OK,
-    KZ_PSEUDONYM_NONE, /* nobody has this number, or its year's key was destroyed */
-    KZ_PSEUDONYM_BUSY, /* too many are asked for, or the process is not there */
+    /* The identity number is invalid, or the key for its birth year was deleted. */
+    KZ_PSEUDONYM_NONE,
+    KZ_PSEUDONYM_BUSY, /* The rate limit was exceeded, or the server is unavailable. */
 };
 
-typedef void (*kz_pseudonym_callback)(void *data, enum kz_pseudonym_answer answer,
+typedef void (*kz_pseudonym_callback)(void *data, enum kz_pseudonym_answer result,
                                       const uint8_t child[static KZ_PSEUDONYM_SIZE]);
 
 struct kz_pseudonyms;
 
-/* PATH is the process's socket; it is connected to when it is needed. */
+/* Creates a client for the server's socket at PATH. The client connects on demand. */
 struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path);
 
-/* What still waits is answered with BUSY. The loop frees it. */
+/* Closes and frees the client. Pending requests complete with KZ_PSEUDONYM_BUSY. */
 void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms);
 
-/* Calls CALLBACK once, now or later. IIN is not kept after that. */
+/* Requests the pseudonym for the identity number IIN and calls CALLBACK exactly once, either
+ * immediately or later. The client keeps no copy of IIN after that. */
 void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
                        kz_pseudonym_callback callback, void *data);
 

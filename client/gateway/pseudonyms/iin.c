@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The check digit of an identity number. It is a weighted sum modulo 11, computed again with a
+ * second set of weights if the first result is 10. */
 #include "client/gateway/pseudonyms/iin.h"
 
 #include <string.h>
 
-static int weigh(const char *text, const int weights[static KZ_IIN_DIGITS - 1])
+static int weighted_sum(const char *text, const int weights[static KZ_IIN_DIGITS - 1])
 {
     int sum = 0;
     for (int i = 0; i < KZ_IIN_DIGITS - 1; i++)
@@ -17,7 +19,7 @@ bool kz_iin_is_right(const char *text)
     static const int second[] = {3, 4, 5, 6, 7, 8, 9, 10, 11, 1, 2};
 
     if (strlen(text) != KZ_IIN_DIGITS || strspn(text, "0123456789") != KZ_IIN_DIGITS) return false;
-    int check = weigh(text, first);
-    if (check == 10) check = weigh(text, second);
+    int check = weighted_sum(text, first);
+    if (check == 10) check = weighted_sum(text, second);
     return check == text[KZ_IIN_DIGITS - 1] - '0';
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Identity numbers (ИИН, ЖСН): 12 digits, the last of which checks the others. */
+/* Kazakhstan's individual identity numbers (IIN; ИИН, ЖСН). A number has 12 digits, the last of
+ * which is a check digit. */
 #ifndef KZ_PSEUDONYMS_IIN_H
 #define KZ_PSEUDONYMS_IIN_H
 
@@ -7,8 +8,8 @@
 
 #define KZ_IIN_DIGITS 12
 
-/* Returns: whether TEXT is a number that somebody may have. The check finds most mistakes of one
- * digit, not all. */
+/* Returns true if TEXT has 12 digits and a correct check digit. The check detects most single-digit
+ * errors, but not all. */
 bool kz_iin_is_right(const char *text);
 
 #endif

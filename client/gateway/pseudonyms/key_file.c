@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Creates and parses the file of pseudonym keys. */
 #include "client/gateway/pseudonyms/key_file.h"
 
 #include "log/files/atomic_file.h"
@@ -55,19 +56,21 @@ enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
         file = fopen(path, "re");
     }
     if (file == NULL || fstat(fileno(file), &attributes) != 0)
-        status = kz_error_set(error, KZ_IO, "can not open %s: %s", path, strerror(errno));
+        status = kz_error_set(error, KZ_IO, "cannot open %s: %s", path, strerror(errno));
     memset(out_file, 0, sizeof *out_file);
     for (int number = 1; status == KZ_OK && fgets(line, sizeof line, file) != NULL; number++) {
         line[strcspn(line, "\n")] = '\0';
         if (!read_line(line, out_file))
             status = kz_error_set(
                 error, KZ_MALFORMED,
-                "%s:%d: a line of a key file has two digits, a space and 64 hex digits", path,
+                "%s:%d: a line of a key file must have two digits, a space and 64 hex digits", path,
                 number);
     }
     if (file != NULL && ferror(file) != 0) status = kz_file_fail("read", path, error);
     if (file != NULL) (void)fclose(file);
-    if (status == KZ_OK && (attributes.st_mode & 077) != 0) /* now it is known to be a key file */
-        return kz_error_set(error, KZ_USAGE, "others may read %s; type: chmod 600 %s", path, path);
+    /* Permissions are checked last, so that chmod is suggested only for a real key file. */
+    if (status == KZ_OK && (attributes.st_mode & 077) != 0)
+        return kz_error_set(error, KZ_USAGE, "other users can read %s; run: chmod 600 %s", path,
+                            path);
     return status;
 }

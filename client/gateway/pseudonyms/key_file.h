@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The keys of pseudonyms: one for each first two digits of an identity number, which are a year of
- * birth. A line has the two digits and 64 hexadecimal ones.
+/* The file of pseudonym keys. It has one key for each value of the first two digits of an identity
+ * number, which are the year of birth. Each line has these two digits, a space and a key of 64
+ * hexadecimal digits.
  *
- * The file is made once, with all keys. A line that was removed later stays so: nobody can tell
- * then whose old pseudonyms were whose. */
+ * The file is created once, with all keys. A line that the operator deletes is never generated
+ * again, so nobody can link that year's pseudonyms to children any more.
+ */
 #ifndef KZ_PSEUDONYMS_KEY_FILE_H
 #define KZ_PSEUDONYMS_KEY_FILE_H
 
@@ -17,7 +19,9 @@ struct kz_key_file {
     uint8_t keys[KZ_KEY_FILE_YEARS][KZ_MAC_SIZE];
 };
 
-/* Errors: KZ_IO, KZ_NO_SPACE; KZ_USAGE when others may read it; KZ_MALFORMED with the line. */
+/* Reads the key file at PATH, after creating it with new keys if it does not exist.
+ * Errors: KZ_IO, KZ_NO_SPACE, KZ_USAGE (other users have access to the file), KZ_MALFORMED (a line
+ * is invalid; ERROR gives its number). */
 enum kz_status kz_key_file_open(const char *path, struct kz_key_file *out_file,
                                 struct kz_error *error);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The pseudonym server. It computes an HMAC of each identity number and limits the rate with a
+ * token bucket. */
 #include "client/gateway/pseudonyms/server.h"
 
 #include "client/common/process/logger.h"
@@ -12,50 +14,51 @@
 #include <uv.h>
 
 #define PSEUDONYM_SIZE 16
-#define TOLD_MS        3600000 /* a journal says once in so long that nothing is left */
+/* The minimum interval between two warnings that the rate limit was reached. */
+#define WARNING_INTERVAL_MS 3600000
 
-struct keeper {
+struct server {
     uv_loop_t loop;
     struct kz_ipc_server *answerer;
     uv_signal_t signals[2];
     const struct kz_key_file *keys;
     uint32_t rate;
-    double room; /* pseudonyms that may be told now */
+    double room; /* The number of tokens in the bucket. Each pseudonym costs one. */
     uint64_t counted_ms;
-    uint64_t told_ms; /* when the journal said last that nothing is left; 0: never */
+    uint64_t told_ms; /* The time of the last rate limit warning, or 0 if none was logged. */
 };
 
-static bool has_room(struct keeper *keeper)
+static bool take_token(struct server *server)
 {
-    uint64_t now = uv_now(&keeper->loop);
+    uint64_t now = uv_now(&server->loop);
 
-    keeper->room += (double)(now - keeper->counted_ms) * keeper->rate / 1000;
-    keeper->counted_ms = now;
-    if (keeper->room > KZ_PSEUDONYM_SERVER_BURST) keeper->room = KZ_PSEUDONYM_SERVER_BURST;
-    if (keeper->room >= 1) {
-        keeper->room--;
+    server->room += (double)(now - server->counted_ms) * server->rate / 1000;
+    server->counted_ms = now;
+    if (server->room > KZ_PSEUDONYM_SERVER_BURST) server->room = KZ_PSEUDONYM_SERVER_BURST;
+    if (server->room >= 1) {
+        server->room--;
         return true;
     }
-    if (keeper->told_ms == 0 || now - keeper->told_ms > TOLD_MS) {
-        keeper->told_ms = now;
+    if (server->told_ms == 0 || now - server->told_ms > WARNING_INTERVAL_MS) {
+        server->told_ms = now;
         kz_logger_write(KZ_LEVEL_WARNING,
-                        "used_up rate=%u help=if no register was brought in today, somebody may "
-                        "be trying identity numbers",
-                        keeper->rate);
+                        "used_up rate=%u help=the rate limit was reached; unless a register was "
+                        "imported today, somebody may be guessing identity numbers",
+                        server->rate);
     }
     return false;
 }
 
-static void answer(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
+static void handle_request(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
 {
-    struct keeper *keeper = context;
+    struct server *server = context;
     uint8_t mac[KZ_MAC_SIZE];
 
     (void)snprintf(out, KZ_IPC_REPLY_SIZE, "none");
     if (!kz_iin_is_right(line)) return;
     int year = (line[0] - '0') * 10 + line[1] - '0';
-    if (!keeper->keys->has[year]) return;
-    if (!has_room(keeper) || !kz_mac(keeper->keys->keys[year], line, KZ_IIN_DIGITS, mac)) {
+    if (!server->keys->has[year]) return;
+    if (!take_token(server) || !kz_mac(server->keys->keys[year], line, KZ_IIN_DIGITS, mac)) {
         (void)snprintf(out, KZ_IPC_REPLY_SIZE, "busy");
     } else {
         kz_hex_write(mac, PSEUDONYM_SIZE, out);
@@ -70,28 +73,28 @@ static void on_signal(uv_signal_t *signal, int number)
 
 int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *keys, uint32_t rate)
 {
-    static struct keeper keeper;
+    static struct server server;
     static const int numbers[] = {SIGTERM, SIGINT};
     struct kz_error error = {.text = ""};
 
-    keeper = (struct keeper){.keys = keys, .rate = rate, .room = KZ_PSEUDONYM_SERVER_BURST};
+    server = (struct server){.keys = keys, .rate = rate, .room = KZ_PSEUDONYM_SERVER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
-    if (kz_event_loop_init(&keeper.loop, &error) != KZ_OK) {
+    if (kz_event_loop_init(&server.loop, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
-    keeper.counted_ms = uv_now(&keeper.loop);
+    server.counted_ms = uv_now(&server.loop);
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        (void)uv_signal_init(&keeper.loop, &keeper.signals[i]);
-        (void)uv_signal_start(&keeper.signals[i], on_signal, numbers[i]);
+        (void)uv_signal_init(&server.loop, &server.signals[i]);
+        (void)uv_signal_start(&server.signals[i], on_signal, numbers[i]);
     }
-    if (kz_ipc_server_open(&keeper.loop, socket_path, KZ_IIN_DIGITS, answer, &keeper,
-                           &keeper.answerer, &error) != KZ_OK) {
+    if (kz_ipc_server_open(&server.loop, socket_path, KZ_IIN_DIGITS, handle_request, &server,
+                           &server.answerer, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s rate=%u", socket_path, rate);
-    (void)uv_run(&keeper.loop, UV_RUN_DEFAULT);
-    kz_ipc_server_close(keeper.answerer);
+    (void)uv_run(&server.loop, UV_RUN_DEFAULT);
+    kz_ipc_server_close(server.answerer);
     return 0;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What became of each child of a town in some months: every change of its state, in order. So what
- * a family did once can be done again. */
+/* The timelines of a territory's applications: every change of each application's state during the
+ * simulated period, in order. The simulation uses them to repeat what each family did. */
 #ifndef KZ_WHATIF_CHILD_TIMELINES_H
 #define KZ_WHATIF_CHILD_TIMELINES_H
 
@@ -8,39 +8,41 @@
 
 struct kz_timeline_event {
     uint32_t application;
-    uint32_t index; /* of the entry that did it */
+    uint32_t index; /* The index of the entry that caused the change. */
     int64_t time;
-    uint32_t kindergarten; /* referred: which one */
-    uint8_t type;          /* of that entry */
-    uint8_t state;         /* from then on */
-    bool is_lived_again;   /* with other settings */
+    uint32_t kindergarten; /* The kindergarten, if the new state is KZ_REFERRED. */
+    uint8_t type;          /* The type of the entry that caused the change. */
+    uint8_t state;         /* The application's state after the change. */
+    bool is_lived_again;   /* True once the simulation has reused this event. */
 };
 
-/* Zero is the state before the first entry. */
+/* The events of all applications of one territory. To initialize it, zero it and set
+ * `territory`. */
 struct kz_timelines {
     uint32_t territory;
-    int64_t end; /* time of the last entry */
+    int64_t end; /* The time of the last entry. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_timeline_event *events; /* by application and index, once sorted */
+    /* The events. kz_timelines_sort() orders them by application and then by entry index. */
+    struct kz_timeline_event *events;
 };
 
-/* Takes an ENTRY, the last that MACHINE applied. */
-void kz_timelines_take(struct kz_timelines *lives, const struct kz_machine *machine,
+/* Records the state changes caused by ENTRY, which is the last entry that MACHINE applied. */
+void kz_timelines_take(struct kz_timelines *timelines, const struct kz_machine *machine,
                        const struct kz_entry *entry);
 
-/* Is called after the last entry, and before any question. */
-void kz_timelines_sort(struct kz_timelines *lives);
+/* Sorts the events. Call it after the last entry and before any lookup. */
+void kz_timelines_sort(struct kz_timelines *timelines);
 
-/* Finds the first event of APPLICATION at or after the entry INDEX. Returns: NULL if there is none.
- * O(log events). */
-struct kz_timeline_event *kz_timelines_find(const struct kz_timelines *lives, uint64_t application,
-                                            uint64_t index);
+/* Returns the first event of APPLICATION at or after the entry INDEX, or NULL if there is none.
+ * Takes O(log events) time. */
+struct kz_timeline_event *kz_timelines_find(const struct kz_timelines *timelines,
+                                            uint64_t application, uint64_t index);
 
-/* Returns: what happened to the same application after EVENT; NULL: nothing. */
-struct kz_timeline_event *kz_timelines_next(const struct kz_timelines *lives,
+/* Returns the event that follows EVENT for the same application, or NULL if there is none. */
+struct kz_timeline_event *kz_timelines_next(const struct kz_timelines *timelines,
                                             struct kz_timeline_event *event);
 
-void kz_timelines_finish(struct kz_timelines *lives);
+void kz_timelines_finish(struct kz_timelines *timelines);
 
 #endif

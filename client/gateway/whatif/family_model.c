@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The model of families' behaviour. It plans actions from the real timelines and keeps them in a
+ * heap that is ordered by time. */
 #include "client/gateway/whatif/family_model.h"
 
 #include "statemachine/base/assert.h"
@@ -7,7 +9,7 @@
 
 #define DAY_MS INT64_C(86400000)
 
-/* ---- The heap ---- */
+/* ---- The heap of planned actions ---- */
 
 static bool is_before(const struct kz_act *a, const struct kz_act *b)
 {
@@ -23,10 +25,10 @@ static void push(struct kz_family_model *families, struct kz_act act)
         families->acts = realloc(families->acts, families->capacity * sizeof *families->acts);
         KZ_ASSERT(families->acts != NULL);
     }
-    uint32_t place = families->count++;
-    for (; place > 0 && is_before(&act, &families->acts[(place - 1) / 2]); place = (place - 1) / 2)
-        families->acts[place] = families->acts[(place - 1) / 2];
-    families->acts[place] = act;
+    uint32_t slot = families->count++;
+    for (; slot > 0 && is_before(&act, &families->acts[(slot - 1) / 2]); slot = (slot - 1) / 2)
+        families->acts[slot] = families->acts[(slot - 1) / 2];
+    families->acts[slot] = act;
 }
 
 static struct kz_act pop(struct kz_family_model *families)
@@ -34,16 +36,16 @@ static struct kz_act pop(struct kz_family_model *families)
     struct kz_act *acts = families->acts;
     struct kz_act first = acts[0];
     struct kz_act last = acts[--families->count];
-    uint32_t place = 0;
+    uint32_t slot = 0;
 
     for (;;) {
-        uint32_t child = 2 * place + 1;
+        uint32_t child = 2 * slot + 1;
         if (child + 1 < families->count && is_before(&acts[child + 1], &acts[child])) child++;
         if (child >= families->count || !is_before(&acts[child], &last)) break;
-        acts[place] = acts[child];
-        place = child;
+        acts[slot] = acts[child];
+        slot = child;
     }
-    acts[place] = last;
+    acts[slot] = last;
     return first;
 }
 
@@ -52,11 +54,12 @@ const struct kz_act *kz_family_model_next(const struct kz_family_model *families
     return families->count == 0 ? NULL : &families->acts[0];
 }
 
-/* ---- What a family did, and does again ---- */
+/* ---- Planning actions from the real timelines ---- */
 
-/* Returns: whether an entry of TYPE ends a call or a referral by the family's will, and not by a
- * morning, say. Then ACT does so again. */
-static bool answers(struct kz_act *act, uint8_t type)
+/* Returns true if an entry of TYPE ends a call or a referral by the family's own decision, as
+ * opposed to a timeout in a `morning` entry, for example. In that case ACT is set to repeat the
+ * decision. */
+static bool repeat_response(struct kz_act *act, uint8_t type)
 {
     switch (type) {
     case KZ_CLAIM: act->doing = KZ_TAKES_ITS_TURN; return true;
@@ -66,15 +69,16 @@ static bool answers(struct kz_act *act, uint8_t type)
     }
 }
 
-/* Finds the next time that APPLICATION got to STATE and did not live again yet; else the last time.
- * Returns: NULL if it never did. */
-static struct kz_timeline_event *remember(const struct kz_timelines *lives, uint64_t application,
-                                          uint8_t state)
+/* Returns the first event in which APPLICATION reached STATE and that has not been reused yet, and
+ * marks it as reused. Returns the last such event if all have been reused, or NULL if the
+ * application never reached STATE. */
+static struct kz_timeline_event *reuse_event(const struct kz_timelines *timelines,
+                                             uint64_t application, uint8_t state)
 {
     struct kz_timeline_event *found = NULL;
-    struct kz_timeline_event *event = kz_timelines_find(lives, application, 0);
+    struct kz_timeline_event *event = kz_timelines_find(timelines, application, 0);
 
-    for (; event != NULL; event = kz_timelines_next(lives, event)) {
+    for (; event != NULL; event = kz_timelines_next(timelines, event)) {
         if (event->state != state) continue;
         found = event;
         if (!event->is_lived_again) break;
@@ -83,24 +87,25 @@ static struct kz_timeline_event *remember(const struct kz_timelines *lives, uint
     return found;
 }
 
-/* Plans what APPLICATION does, which just got to STATE: it was called, or got a place. */
+/* Plans the response of APPLICATION, which has just reached STATE (KZ_CALLED or KZ_REFERRED). */
 static void plan(struct kz_family_model *families, uint64_t application, uint8_t state, int64_t now)
 {
     struct kz_timeline_event **example = state == KZ_CALLED ? &families->call : &families->referral;
-    struct kz_timeline_event *event = remember(families->lives, application, state);
+    struct kz_timeline_event *event = reuse_event(families->lives, application, state);
     struct kz_act act = {.time = now, .application = (uint32_t)application};
 
     if (event != NULL && kz_timelines_next(families->lives, event) != NULL) {
         *example = event;
         act.kindergarten = event[1].kindergarten;
     } else if (event != NULL) {
-        act.time += families->lives->end - event->time; /* so long it did nothing */
+        /* The real family had not responded by the end of the ledger, so wait at least as long. */
+        act.time += families->lives->end - event->time;
     }
     if (*example == NULL) return;
-    const struct kz_timeline_event *answer = kz_timelines_next(families->lives, *example);
-    act.time += answer->time - (*example)->time;
-    act.index = answer->index;
-    if (answers(&act, answer->type)) push(families, act);
+    const struct kz_timeline_event *response = kz_timelines_next(families->lives, *example);
+    act.time += response->time - (*example)->time;
+    act.index = response->index;
+    if (repeat_response(&act, response->type)) push(families, act);
 }
 
 void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine)
@@ -117,17 +122,17 @@ void kz_family_model_look(struct kz_family_model *families, const struct kz_mach
     }
 }
 
-/* ---- The beginning ---- */
+/* ---- Initialization ---- */
 
 static uint32_t find_administrator(const struct kz_machine *machine)
 {
     struct kz_actor_fields actor;
-    for (uint32_t place = 1; kz_machine_actor_at(machine, place, &actor); place++)
+    for (uint32_t slot = 1; kz_machine_actor_at(machine, slot, &actor); slot++)
         if (actor.role == KZ_ADMINISTRATOR && actor.territory == 0) return actor.number;
     return 0;
 }
 
-static bool gives_by_wishes(const struct kz_machine *machine, uint32_t territory)
+static bool assigns_by_wishes(const struct kz_machine *machine, uint32_t territory)
 {
     struct kz_territory_fields fields;
     struct kz_policy_fields policy = {.by_wishes = KZ_SETTING_OFF};
@@ -148,33 +153,35 @@ void kz_family_model_join(struct kz_family_model *families, uint64_t application
                                    .doing = KZ_TELLS_ITS_WISH});
 }
 
-void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *lives,
+void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
                            const struct kz_renumbering *numbers, const struct kz_machine *machine,
                            bool by_wishes)
 {
     struct kz_application_view view;
 
-    *families = (struct kz_family_model){.lives = lives,
-                                         .numbers = numbers,
-                                         .tell_wishes = by_wishes &&
-                                                        !gives_by_wishes(machine, lives->territory),
-                                         .actor = find_administrator(machine)};
-    for (uint32_t i = 0; i < lives->count; i++) {
-        const struct kz_timeline_event *event = &lives->events[i];
+    *families = (struct kz_family_model){
+        .lives = timelines,
+        .numbers = numbers,
+        .tell_wishes = by_wishes && !assigns_by_wishes(machine, timelines->territory),
+        .actor = find_administrator(machine)};
+    for (uint32_t i = 0; i < timelines->count; i++) {
+        const struct kz_timeline_event *event = &timelines->events[i];
         struct kz_act act = {event->time, event->index, event->application, event->kindergarten,
                              KZ_LOOKS};
         if (event->state == KZ_REFERRED) push(families, act);
         if (i > 0 && event[-1].application == event->application) continue;
         if (!kz_machine_application(machine, event->application, &view)) continue;
         kz_family_model_join(families, event->application, kz_machine_time(machine));
-        if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) && answers(&act, event->type))
-            push(families, act); /* it was called before, or had its place */
+        if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) &&
+            repeat_response(&act, event->type))
+            /* Repeat the response to a call or a referral from before the simulated period. */
+            push(families, act);
     }
 }
 
-/* ---- Acting ---- */
+/* ---- Performing actions ---- */
 
-/* Returns: whether a claim of KINDERGARTEN would get a place; then it is OUT_ENTRY. */
+/* Writes a claim for KINDERGARTEN to OUT_ENTRY. Returns true if the rules would accept it. */
 static bool can_claim(const struct kz_machine *machine, uint64_t application, uint32_t kindergarten,
                       struct kz_entry *out_entry)
 {
@@ -201,8 +208,9 @@ static bool take_turn(const struct kz_machine *machine, const struct kz_applicat
     return false;
 }
 
-/* Wishes that the family told itself stay. */
-static bool tell_wish(const struct kz_application_view *view, uint32_t kindergarten,
+/* Writes a wish for KINDERGARTEN to OUT_ENTRY. Returns false if the application is not waiting or
+ * already has wishes, which are never overwritten. */
+static bool make_wish(const struct kz_application_view *view, uint32_t kindergarten,
                       struct kz_entry *out_entry)
 {
     out_entry->type = KZ_WISH;
@@ -210,10 +218,12 @@ static bool tell_wish(const struct kz_application_view *view, uint32_t kindergar
     return view->state == KZ_WAITING && view->wishes[0] == 0;
 }
 
-/* Who does not find its place looks again tomorrow. */
-static bool look(struct kz_family_model *families, const struct kz_machine *machine,
-                 const struct kz_application_view *view, struct kz_act act,
-                 struct kz_entry *out_entry)
+/* Claims the place that the family really got, if it is open. Otherwise plans another attempt for
+ * the next day, and makes a resting application ready. Returns true if OUT_ENTRY is to be
+ * appended. */
+static bool look_for_place(struct kz_family_model *families, const struct kz_machine *machine,
+                           const struct kz_application_view *view, struct kz_act act,
+                           struct kz_entry *out_entry)
 {
     if (view->state == KZ_REFERRED || view->state == KZ_ENROLLED || view->state == KZ_WITHDRAWN)
         return false;
@@ -239,9 +249,9 @@ bool kz_family_model_act(struct kz_family_model *families, const struct kz_machi
                                 &view))
         return false;
     switch (act.doing) {
-    case KZ_TELLS_ITS_WISH: return tell_wish(&view, act.kindergarten, out_entry);
+    case KZ_TELLS_ITS_WISH: return make_wish(&view, act.kindergarten, out_entry);
     case KZ_TAKES_ITS_TURN: return take_turn(machine, &view, act.kindergarten, out_entry);
-    case KZ_LOOKS: return look(families, machine, &view, act, out_entry);
+    case KZ_LOOKS: return look_for_place(families, machine, &view, act, out_entry);
     case KZ_ENROLS: out_entry->type = KZ_ENROL; break;
     case KZ_GIVES_BACK: out_entry->type = KZ_DECLINE; break;
     }

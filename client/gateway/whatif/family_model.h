@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What families do under other settings. Nobody knows, so this is assumed:
+/* A model of how families behave under different settings. Their real behaviour cannot be known, so
+ * the model makes these assumptions:
  *
- * 1. Who is called answers as it did: it takes a place after as long, or lets its turn pass. It
- *    takes the kindergarten that it took, else one that it wished, else any that is free.
- * 2. Who gets a place enrols after as long, gives it back, or forgets it, as it did.
- * 3. Who got a place looks for it from that moment on, and takes it when it is open to all.
- * 4. Who was never called answers like the family before it.
- * 5. If only the other settings give places by wishes, a family that told none wants the
- *    kindergarten that it got.
+ * 1. A family that is called responds as it did in the real ledger: it claims a place after the
+ *    same delay, or lets its turn pass. It claims the kindergarten that it really got, or else one
+ *    of its wishes, or else any that has a free place.
+ * 2. A family that gets a place does what it really did, after the same delay: it enrols, declines
+ *    the place, or lets the referral lapse.
+ * 3. A family that got a place in the real ledger looks for that place from the same moment on, and
+ *    claims it when it is open to all.
+ * 4. A family that was never called in the real ledger responds like the family before it.
+ * 5. If only the simulated settings assign places by wishes, a family that stated no wishes wants
+ *    the kindergarten that it really got.
  *
- * With the settings that the town had, all do exactly what they did. */
+ * With the territory's real settings, every family does exactly what it did.
+ */
 #ifndef KZ_WHATIF_FAMILY_MODEL_H
 #define KZ_WHATIF_FAMILY_MODEL_H
 
@@ -18,43 +23,49 @@
 
 enum kz_doing { KZ_TELLS_ITS_WISH, KZ_TAKES_ITS_TURN, KZ_ENROLS, KZ_GIVES_BACK, KZ_LOOKS };
 
-/* What a family is going to do. */
+/* A planned action of a family. */
 struct kz_act {
     int64_t time;
-    uint32_t index;        /* of the entry with which it did so; orders what has one time */
-    uint32_t application;  /* in the town's own ledger */
-    uint32_t kindergarten; /* 0: any */
+    /* The index of the real entry that this action repeats. It orders actions with equal times. */
+    uint32_t index;
+    uint32_t application;  /* The application's number in the real ledger. */
+    uint32_t kindergarten; /* The preferred kindergarten, or 0 for any. */
     enum kz_doing doing;
 };
 
 struct kz_family_model {
     const struct kz_timelines *lives;
     const struct kz_renumbering *numbers;
-    bool tell_wishes;    /* assumption 5 */
-    uint32_t actor;      /* who writes for them; 0: there are no actors */
-    struct kz_act *acts; /* a heap, the earliest first */
+    bool tell_wishes; /* True if assumption 5 applies. */
+    /* The actor that writes the families' entries, or 0 if the ledger has no actors. */
+    uint32_t actor;
+    struct kz_act *acts; /* The planned actions, as a heap with the earliest first. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_timeline_event *call; /* the last one whose answer is known; NULL: none yet */
+    /* The most recent call whose real response is known, or NULL if there is none yet. It is the
+     * example for assumption 4, and the next member is the same for referrals. */
+    struct kz_timeline_event *call;
     struct kz_timeline_event *referral;
 };
 
-/* Begins where the town stood before LIVES: MACHINE is its state. BY_WISHES: the other settings
- * give places so. LIVES and NUMBERS outlive it. */
-void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *lives,
+/* Initializes the model. MACHINE has the state at the start of TIMELINES. BY_WISHES is true if the
+ * simulated settings assign places by wishes. TIMELINES and NUMBERS must outlive the model. */
+void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
                            const struct kz_renumbering *numbers, const struct kz_machine *machine,
                            bool by_wishes);
 
-/* Takes a new APPLICATION, whose number is that in the town's own ledger. */
+/* Adds an application to the model. APPLICATION is its number in the real ledger. */
 void kz_family_model_join(struct kz_family_model *families, uint64_t application, int64_t now);
 
-/* Families see what the last entry of MACHINE did to them, and decide what they do. */
+/* Plans the responses of the families that were called or got a place in the last entry that
+ * MACHINE applied. */
 void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine);
 
-/* Returns: the next act; NULL when nobody has anything to do. */
+/* Returns the earliest planned action, or NULL if there is none. */
 const struct kz_act *kz_family_model_next(const struct kz_family_model *families);
 
-/* Does it. Returns: whether it is an entry, in OUT_ENTRY with its time. */
+/* Removes and performs the earliest planned action. Returns true if the action results in an entry,
+ * which is written to OUT_ENTRY with its time set. */
 bool kz_family_model_act(struct kz_family_model *families, const struct kz_machine *machine,
                          struct kz_entry *out_entry);
 

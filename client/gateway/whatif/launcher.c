@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The launcher of what-if simulations. It spawns the child process with pipes for its input and
+ * output, and kills it after a timeout. */
 #include "client/gateway/whatif/launcher.h"
 
 #include "client/common/process/logger.h"
@@ -8,8 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PATIENCE_MS 50000 /* a proxy waits for 60 s */
-#define TEXT_SIZE   4096
+/* The time limit for a simulation. It is below the 60 s that a proxy waits for a response. */
+#define TIMEOUT_MS 50000
+#define TEXT_SIZE  4096
 
 struct kz_whatif_launcher {
     uv_loop_t *loop;
@@ -19,7 +22,7 @@ struct kz_whatif_launcher {
     uv_pipe_t output;
     uv_timer_t patience;
     uv_write_t write;
-    unsigned open; /* handles; 0: nothing is under way */
+    unsigned open; /* The number of open libuv handles, or 0 if no simulation is running. */
     int code;
     char line[TEXT_SIZE];
     char text[TEXT_SIZE];
@@ -30,17 +33,17 @@ struct kz_whatif_launcher {
 
 struct kz_whatif_launcher *kz_whatif_launcher_create(uv_loop_t *loop, const char *data)
 {
-    struct kz_whatif_launcher *trials = kz_allocator_system.allocate(NULL, sizeof *trials);
-    trials->loop = loop;
-    trials->data = data;
-    return trials;
+    struct kz_whatif_launcher *launcher = kz_allocator_system.allocate(NULL, sizeof *launcher);
+    launcher->loop = loop;
+    launcher->data = data;
+    return launcher;
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct kz_whatif_launcher *trials = handle->data;
-    if (--trials->open == 0)
-        trials->callback(trials->its_data, trials->code, trials->text, trials->size);
+    struct kz_whatif_launcher *launcher = handle->data;
+    if (--launcher->open == 0)
+        launcher->callback(launcher->its_data, launcher->code, launcher->text, launcher->size);
 }
 
 static void close_handle(void *handle)
@@ -48,108 +51,112 @@ static void close_handle(void *handle)
     if (!uv_is_closing(handle)) uv_close(handle, on_closed);
 }
 
-static void on_ended(uv_process_t *process, int64_t code, int signal)
+static void on_exit_status(uv_process_t *process, int64_t code, int signal)
 {
-    struct kz_whatif_launcher *trials = process->data;
+    struct kz_whatif_launcher *launcher = process->data;
 
-    trials->code = signal == 0 ? (int)code : -1;
+    launcher->code = signal == 0 ? (int)code : -1;
     if (signal != 0) kz_logger_write(KZ_LEVEL_WARNING, "trial_ended signal=%d", signal);
-    close_handle(&trials->process);
-    close_handle(&trials->patience);
+    close_handle(&launcher->process);
+    close_handle(&launcher->patience);
 }
 
-static void on_patience(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     kz_whatif_launcher_stop(timer->data);
 }
 
 static void on_written(uv_write_t *write, int status)
 {
-    struct kz_whatif_launcher *trials = write->data;
+    struct kz_whatif_launcher *launcher = write->data;
     (void)status;
-    close_handle(&trials->input);
+    close_handle(&launcher->input);
 }
 
-static void give_room(uv_handle_t *handle, size_t size, uv_buf_t *out_buffer)
+static void on_allocate(uv_handle_t *handle, size_t size, uv_buf_t *out_buffer)
 {
-    struct kz_whatif_launcher *trials = handle->data;
+    struct kz_whatif_launcher *launcher = handle->data;
     (void)size;
-    *out_buffer = uv_buf_init(trials->text + trials->size, TEXT_SIZE - (unsigned)trials->size);
+    *out_buffer =
+        uv_buf_init(launcher->text + launcher->size, TEXT_SIZE - (unsigned)launcher->size);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 {
-    struct kz_whatif_launcher *trials = stream->data;
+    struct kz_whatif_launcher *launcher = stream->data;
     (void)buffer;
     if (size < 0)
         close_handle(stream);
     else
-        trials->size += (size_t)size;
+        launcher->size += (size_t)size;
 }
 
-static int start(struct kz_whatif_launcher *trials)
+static int start(struct kz_whatif_launcher *launcher)
 {
-    char program[] = "/proc/self/exe"; /* this very version, even after an update */
+    /* This path starts the running version, even if the package has been upgraded since. */
+    char program[] = "/proc/self/exe";
     char name[] = "kezek-gateway";
     char command[] = "trial";
-    char *data = strdup(trials->data);
+    char *data = strdup(launcher->data);
     char *arguments[] = {name, command, data, NULL};
     uv_stdio_container_t files[] = {
-        {.flags = UV_CREATE_PIPE | UV_READABLE_PIPE, .data.stream = (uv_stream_t *)&trials->input},
-        {.flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE, .data.stream = (uv_stream_t *)&trials->output},
+        {.flags = UV_CREATE_PIPE | UV_READABLE_PIPE,
+         .data.stream = (uv_stream_t *)&launcher->input},
+        {.flags = UV_CREATE_PIPE | UV_WRITABLE_PIPE,
+         .data.stream = (uv_stream_t *)&launcher->output},
         {.flags = UV_INHERIT_FD, .data.fd = 2},
     };
     const uv_process_options_t options = {
-        .exit_cb = on_ended,
+        .exit_cb = on_exit_status,
         .file = program,
         .args = arguments,
         .stdio = files,
         .stdio_count = sizeof files / sizeof files[0],
     };
-    int failed = uv_spawn(trials->loop, &trials->process, &options);
+    int failed = uv_spawn(launcher->loop, &launcher->process, &options);
     free(data);
     return failed;
 }
 
-bool kz_whatif_launcher_begin(struct kz_whatif_launcher *trials, const char *line, size_t size,
-                              kz_trials_callback callback, void *its_data)
+bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *line, size_t size,
+                              kz_trials_callback callback, void *callback_data)
 {
-    if (trials->open > 0 || size > sizeof trials->line) return false;
-    memcpy(trials->line, line, size);
-    trials->size = 0;
-    trials->code = -1;
-    trials->open = 4;
-    trials->callback = callback;
-    trials->its_data = its_data;
-    (void)uv_pipe_init(trials->loop, &trials->input, 0);
-    (void)uv_pipe_init(trials->loop, &trials->output, 0);
-    (void)uv_timer_init(trials->loop, &trials->patience);
-    trials->process.data = trials->input.data = trials->output.data = trials->patience.data =
-        trials->write.data = trials;
+    if (launcher->open > 0 || size > sizeof launcher->line) return false;
+    memcpy(launcher->line, line, size);
+    launcher->size = 0;
+    launcher->code = -1;
+    launcher->open = 4;
+    launcher->callback = callback;
+    launcher->its_data = callback_data;
+    (void)uv_pipe_init(launcher->loop, &launcher->input, 0);
+    (void)uv_pipe_init(launcher->loop, &launcher->output, 0);
+    (void)uv_timer_init(launcher->loop, &launcher->patience);
+    launcher->process.data = launcher->input.data = launcher->output.data =
+        launcher->patience.data = launcher->write.data = launcher;
 
-    int failed = start(trials);
+    int failed = start(launcher);
     if (failed != 0) {
         kz_logger_write(KZ_LEVEL_ERROR, "trial_failed reason=%s", uv_strerror(failed));
-        close_handle(&trials->process);
-        close_handle(&trials->patience);
-        close_handle(&trials->input);
-        close_handle(&trials->output);
+        close_handle(&launcher->process);
+        close_handle(&launcher->patience);
+        close_handle(&launcher->input);
+        close_handle(&launcher->output);
         return true;
     }
-    uv_buf_t buffer = uv_buf_init(trials->line, (unsigned)size);
-    (void)uv_timer_start(&trials->patience, on_patience, PATIENCE_MS, 0);
-    (void)uv_read_start((uv_stream_t *)&trials->output, give_room, on_read);
-    if (uv_write(&trials->write, (uv_stream_t *)&trials->input, &buffer, 1, on_written) != 0)
-        close_handle(&trials->input);
+    uv_buf_t buffer = uv_buf_init(launcher->line, (unsigned)size);
+    (void)uv_timer_start(&launcher->patience, on_timeout, TIMEOUT_MS, 0);
+    (void)uv_read_start((uv_stream_t *)&launcher->output, on_allocate, on_read);
+    if (uv_write(&launcher->write, (uv_stream_t *)&launcher->input, &buffer, 1, on_written) != 0)
+        close_handle(&launcher->input);
     return true;
 }
 
-void kz_whatif_launcher_stop(struct kz_whatif_launcher *trials)
+void kz_whatif_launcher_stop(struct kz_whatif_launcher *launcher)
 {
-    if (trials->open > 0) (void)uv_process_kill(&trials->process, SIGKILL);
+    if (launcher->open > 0) (void)uv_process_kill(&launcher->process, SIGKILL);
 }
 
-void kz_whatif_launcher_destroy(struct kz_whatif_launcher *trials)
+void kz_whatif_launcher_destroy(struct kz_whatif_launcher *launcher)
 {
-    free(trials);
+    free(launcher);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Starts `kezek-gateway trial` (process.h) and reads its answer. One at a time: who asks meanwhile
- * is told to come back. */
+/* The launcher of what-if simulations. It starts `kezek-gateway trial` (process.h) as a child
+ * process and collects its output. Only one simulation runs at a time, and further requests are
+ * refused until it ends. */
 #ifndef KZ_WHATIF_LAUNCHER_H
 #define KZ_WHATIF_LAUNCHER_H
 
@@ -10,21 +11,24 @@
 
 struct kz_whatif_launcher;
 
-/* CODE is the process's exit code; −1: it was ended. TEXT is its output. */
+/* Receives the result of a simulation. CODE is the exit code of the process, or -1 if it was killed
+ * or could not be started. TEXT has the SIZE bytes of its standard output. */
 typedef void (*kz_trials_callback)(void *data, int code, char *text, size_t size);
 
-/* DATA is the directory of the gateway's copy of the ledger, and outlives it. */
+/* Creates a launcher. DATA is the directory of the gateway's mirror, and the string must outlive
+ * the launcher. */
 struct kz_whatif_launcher *kz_whatif_launcher_create(uv_loop_t *loop, const char *data);
 
-/* Tries the policy that the SIZE bytes at LINE are. CALLBACK is called with ITS_DATA, always later.
- * Returns: false while another one is tried. */
-bool kz_whatif_launcher_begin(struct kz_whatif_launcher *trials, const char *line, size_t size,
-                              kz_trials_callback callback, void *its_data);
+/* Starts a simulation of the policy in the SIZE bytes at LINE. CALLBACK is called with
+ * CALLBACK_DATA, always after this function has returned. Returns false if another simulation is
+ * running or LINE is too long. */
+bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *line, size_t size,
+                              kz_trials_callback callback, void *callback_data);
 
-/* Ends what is under way: the gateway stops. */
-void kz_whatif_launcher_stop(struct kz_whatif_launcher *trials);
+/* Kills the running simulation, if there is one. The gateway calls this when it shuts down. */
+void kz_whatif_launcher_stop(struct kz_whatif_launcher *launcher);
 
-/* Is called after the loop has ended. */
-void kz_whatif_launcher_destroy(struct kz_whatif_launcher *trials);
+/* Frees the launcher. Call it after the event loop has ended. */
+void kz_whatif_launcher_destroy(struct kz_whatif_launcher *launcher);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Statistics on a territory's places. Each free place is tracked from its report to its
+ * referral. */
 #include "client/gateway/whatif/place_tally.h"
 
 #include "client/replay/report/actions.h"
@@ -38,28 +40,29 @@ static void remove_place(struct kz_tally *tally, uint32_t place)
             (tally->count - place) * sizeof *tally->free);
 }
 
-static bool is_alike(const struct kz_free_place *a, const struct kz_free_place *b)
+static bool is_equivalent(const struct kz_free_place *a, const struct kz_free_place *b)
 {
     return a->kindergarten == b->kindergarten && a->birth_year == b->birth_year &&
            a->kind == b->kind;
 }
 
-/* A place is given: of those that are alike, the one that is free for longest. */
+/* Removes a place that was given to a child, and counts the days that it stayed empty. Of several
+ * equivalent places, the one that has been free for the longest is taken. */
 static void give_place(struct kz_tally *tally, struct kz_free_place taken)
 {
     uint32_t place = 0;
-    while (!is_alike(&tally->free[place], &taken))
+    while (!is_equivalent(&tally->free[place], &taken))
         KZ_ASSERT(++place < tally->count);
     int32_t days = taken.since - tally->free[place].since;
     tally->empty[days < KZ_TALLY_DAYS ? days : KZ_TALLY_DAYS]++;
     remove_place(tally, place);
 }
 
-/* A kindergarten takes COUNT places back, the newest first. */
-static void take_back(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
+/* Removes COUNT places that a kindergarten retracted, the newest first. */
+static void retract_places(struct kz_tally *tally, struct kz_free_place place, uint32_t count)
 {
     for (uint32_t i = tally->count; i > 0 && count > 0; i--) {
-        if (!is_alike(&tally->free[i - 1], &place)) continue;
+        if (!is_equivalent(&tally->free[i - 1], &place)) continue;
         remove_place(tally, i - 1);
         count--;
     }
@@ -97,7 +100,8 @@ static void begin_referral(struct kz_tally *tally, const struct kz_machine *mach
                                              today(tally, machine)});
 }
 
-/* The place goes back (R24), unless the child came, or the place never was (R37). */
+/* Ends a referral. Its place becomes free again (R24), unless the child was enrolled, the place did
+ * not exist (R37), or the kindergarten is closed. */
 static void end_referral(struct kz_tally *tally, const struct kz_machine *machine,
                          const struct kz_entry *entry, const struct kz_machine_change *change)
 {
@@ -117,8 +121,8 @@ static void end_referral(struct kz_tally *tally, const struct kz_machine *machin
                1);
 }
 
-static void take_changes(struct kz_tally *tally, const struct kz_machine *machine,
-                         const struct kz_entry *entry)
+static void count_changes(struct kz_tally *tally, const struct kz_machine *machine,
+                          const struct kz_entry *entry)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
@@ -136,7 +140,7 @@ static void take_changes(struct kz_tally *tally, const struct kz_machine *machin
     }
 }
 
-/* ---- All ---- */
+/* ---- Public functions ---- */
 
 void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, uint32_t territory)
 {
@@ -175,12 +179,12 @@ void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
         if (entry->type == KZ_VACANCY)
             add_places(tally, place, (uint32_t)fields->places);
         else
-            take_back(tally, place, (uint32_t)fields->places);
+            retract_places(tally, place, (uint32_t)fields->places);
         break;
     case KZ_KINDERGARTEN:
         if (!entry->kindergarten.open) close_kindergarten(tally, entry->kindergarten.kindergarten);
         break;
-    default: take_changes(tally, machine, entry);
+    default: count_changes(tally, machine, entry);
     }
 }
 

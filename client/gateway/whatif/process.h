@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `kezek-gateway trial`: a process of its own that tries other settings on the gateway's copy of
- * the ledger (client/gateway/whatif), and ends. It has a bound on time and memory, and gives way to
- * everything else on the machine.
+/* The what-if process, `kezek-gateway trial`. It runs one simulation (simulation.h) on the
+ * gateway's mirror and exits. It has limits on CPU time and memory, and runs at the lowest
+ * priority.
  *
- *   input:  a `policy` as a line of JSON (client/common/json)
- *   output: {from, to, was, with}, the last two as in struct kz_whatif_results
+ *   input:  a `policy` command as one line of JSON (client/common/json)
+ *   output: {from, to, was, with}, where the last two are as in struct kz_whatif_results
  *
- * Exit codes: 0; KZ_WHATIF_SHORT; KZ_WHATIF_REFUSED; anything else: it could not. */
+ * The exit code is 0 on success, or one of the two below. Any other code means that the simulation
+ * failed.
+ */
 #ifndef KZ_WHATIF_PROCESS_H
 #define KZ_WHATIF_PROCESS_H
 
-#define KZ_WHATIF_SHORT   3 /* the town has too little history */
-#define KZ_WHATIF_REFUSED 4 /* the rules refuse these settings */
+#define KZ_WHATIF_SHORT   3 /* The territory's history is too short. */
+#define KZ_WHATIF_REFUSED 4 /* The rules refuse the settings. */
 
-/* Tries on the copy in the directory DATA. Returns: the exit code. */
+/* Runs the simulation on the mirror in the directory DATA. Returns the exit code of the process. */
 int kz_whatif_process_run(const char *data);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The mapping of application numbers, stored as a sorted array with binary search. */
 #include "client/gateway/whatif/renumbering.h"
 
 #include "statemachine/base/assert.h"
@@ -6,17 +7,17 @@
 #include <stdbool.h>
 #include <stdlib.h>
 
-void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t was, uint64_t is)
+void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t simulated)
 {
     if (numbers->count == numbers->capacity) {
         numbers->capacity = numbers->capacity == 0 ? 1024 : 2 * numbers->capacity;
         numbers->pairs = realloc(numbers->pairs, numbers->capacity * sizeof *numbers->pairs);
         KZ_ASSERT(numbers->pairs != NULL);
     }
-    numbers->pairs[numbers->count++] = (struct kz_number_pair){(uint32_t)was, (uint32_t)is};
+    numbers->pairs[numbers->count++] = (struct kz_number_pair){(uint32_t)real, (uint32_t)simulated};
 }
 
-static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool is_own)
+static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool is_real)
 {
     uint32_t low = 0;
     uint32_t high = numbers->count;
@@ -24,25 +25,25 @@ static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         const struct kz_number_pair *pair = &numbers->pairs[middle];
-        if ((is_own ? pair->was : pair->is) < number)
+        if ((is_real ? pair->was : pair->is) < number)
             low = middle + 1;
         else
             high = middle;
     }
     if (low == numbers->count) return number;
     const struct kz_number_pair *pair = &numbers->pairs[low];
-    if ((is_own ? pair->was : pair->is) != number) return number;
-    return is_own ? pair->is : pair->was;
+    if ((is_real ? pair->was : pair->is) != number) return number;
+    return is_real ? pair->is : pair->was;
 }
 
-uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t was)
+uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t real)
 {
-    return find(numbers, was, true);
+    return find(numbers, real, true);
 }
 
-uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t is)
+uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t simulated)
 {
-    return find(numbers, is, false);
+    return find(numbers, simulated, false);
 }
 
 void kz_renumbering_finish(struct kz_renumbering *numbers)

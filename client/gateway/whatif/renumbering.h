@@ -1,29 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An application's number is the index of its entry, and the same entries have other indexes when
- * the clock acts more or less often. So each new application has a number in either ledger. */
+/* A mapping between the application numbers in the real ledger and those in the simulation. An
+ * application's number is the index of its entry, and the indexes shift when the simulated settings
+ * produce more or fewer clock entries. */
 #ifndef KZ_WHATIF_RENUMBERING_H
 #define KZ_WHATIF_RENUMBERING_H
 
 #include <stdint.h>
 
 struct kz_number_pair {
-    uint32_t was; /* in the town's own ledger */
-    uint32_t is;  /* with the other settings */
+    uint32_t was; /* The application's number in the real ledger. */
+    uint32_t is;  /* The application's number in the simulation. */
 };
 
-/* Zero: every application has the same number in both. */
+/* The mapping. An application that is not listed has the same number in both ledgers, and a zeroed
+ * struct is an empty mapping. */
 struct kz_renumbering {
-    struct kz_number_pair *pairs; /* both numbers rise */
+    struct kz_number_pair *pairs; /* The pairs, in ascending order of both numbers. */
     uint32_t count;
     uint32_t capacity;
 };
 
-/* Adds the next application. */
-void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t was, uint64_t is);
+/* Adds a pair. Both numbers must be greater than those of all earlier pairs. */
+void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t simulated);
 
-/* Return: the other number of an application. O(log applications). */
-uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t was);
-uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t is);
+/* These two functions convert an application number from the real ledger to the simulation, and
+ * back. They take O(log applications) time. */
+uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t real);
+uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t simulated);
 
 void kz_renumbering_finish(struct kz_renumbering *numbers);
 

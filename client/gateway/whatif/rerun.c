@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The rerun of a territory's history. It merges real entries, generated clock entries and the
+ * families' modelled actions in order of time. */
 #include "client/gateway/whatif/rerun.h"
 
 #include "statemachine/base/assert.h"
@@ -7,132 +9,137 @@
 #define DUE_MAX 64
 #define DAY_MS  INT64_C(86400000)
 
-/* ---- Entries ---- */
+/* ---- Generated entries ---- */
 
-static enum kz_result append(struct kz_rerun *again, const struct kz_entry *entry)
+static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entry)
 {
     struct kz_outcome outcome;
-    uint64_t index = kz_machine_applied(again->machine) + 1;
-    enum kz_status status = kz_machine_apply(again->machine, index, entry, &outcome);
+    uint64_t index = kz_machine_applied(rerun->machine) + 1;
+    enum kz_status status = kz_machine_apply(rerun->machine, index, entry, &outcome);
 
     KZ_ASSERT(status == KZ_OK);
     if (outcome.result != KZ_RESULT_OK) return outcome.result;
-    kz_tally_take(&again->tally, again->machine, entry);
-    kz_family_model_look(&again->families, again->machine);
+    kz_tally_take(&rerun->tally, rerun->machine, entry);
+    kz_family_model_look(&rerun->families, rerun->machine);
     return KZ_RESULT_OK;
 }
 
-/* Appends what is due at TIME, as a leader does: lists, mornings, calls. */
-static void let_clock_act(struct kz_rerun *again, int64_t time)
+/* Appends the clock entries that are due at TIME, as a leader would: publications, mornings and
+ * grants. */
+static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 {
     struct kz_entry due[DUE_MAX];
     uint32_t count = 0;
 
-    while ((count = kz_machine_due(again->machine, time, due, DUE_MAX)) > 0)
+    while ((count = kz_machine_due(rerun->machine, time, due, DUE_MAX)) > 0)
         for (uint32_t i = 0; i < count; i++)
-            (void)append(again, &due[i]);
-    again->next_due = kz_machine_next_due(again->machine, time);
+            (void)append(rerun, &due[i]);
+    rerun->next_due = kz_machine_next_due(rerun->machine, time);
 }
 
-static void append_and_call(struct kz_rerun *again, const struct kz_entry *entry)
+static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry)
 {
-    (void)append(again, entry);
-    if (kz_machine_is_calling(again->machine)) let_clock_act(again, entry->time);
+    (void)append(rerun, entry);
+    if (kz_machine_is_calling(rerun->machine)) append_due_entries(rerun, entry->time);
 }
 
-/* Lets the clock and the families act up to the entry INDEX of the town's own ledger, at TIME. */
-static void pass_time(struct kz_rerun *again, int64_t time, uint64_t index)
+/* Appends all clock entries and family actions that precede the real entry INDEX, whose time is
+ * TIME. */
+static void advance_to(struct kz_rerun *rerun, int64_t time, uint64_t index)
 {
     struct kz_entry entry;
 
     for (;;) {
-        const struct kz_act *act = kz_family_model_next(&again->families);
+        const struct kz_act *act = kz_family_model_next(&rerun->families);
         bool acts = act != NULL && (act->time < time || (act->time == time && act->index <= index));
-        if (again->next_due <= (acts ? act->time : time)) {
-            let_clock_act(again, again->next_due);
+        if (rerun->next_due <= (acts ? act->time : time)) {
+            append_due_entries(rerun, rerun->next_due);
         } else if (!acts) {
             return;
-        } else if (kz_family_model_act(&again->families, again->machine, &entry)) {
-            append_and_call(again, &entry);
+        } else if (kz_family_model_act(&rerun->families, rerun->machine, &entry)) {
+            append_and_call(rerun, &entry);
         }
     }
 }
 
-/* ---- The town's own entries ---- */
+/* ---- Entries of the real ledger ---- */
 
-/* Returns: whether the entry follows from the settings, or is a family's answer. */
-static bool is_decided_again(const struct kz_rerun *again, uint64_t index,
-                             const struct kz_entry *entry)
+/* Returns true if the real ENTRY must be skipped: it is a clock entry or a family's response, which
+ * the rerun generates itself, or a policy of the simulated territory, or a cluster entry other than
+ * `version`. */
+static bool is_skipped(const struct kz_rerun *rerun, uint64_t index, const struct kz_entry *entry)
 {
     if (kz_type_is_clock(entry->type)) return true;
     if (kz_type_is_cluster(entry->type)) return entry->type != KZ_VERSION_ENTRY;
-    if (entry->type == KZ_POLICY) return entry->policy.territory == again->lives->territory;
+    if (entry->type == KZ_POLICY) return entry->policy.territory == rerun->lives->territory;
     if (entry->type != KZ_CLAIM && entry->type != KZ_ENROL && entry->type != KZ_DECLINE)
         return false;
     const struct kz_timeline_event *event =
-        kz_timelines_find(again->lives, kz_record_application(entry), index);
+        kz_timelines_find(rerun->lives, kz_record_application(entry), index);
     return event != NULL && event->index == index;
 }
 
-/* Every u64 of these types is the number of an application. */
-static void number_anew(const struct kz_rerun *again, struct kz_entry *entry)
+/* Converts the application numbers in ENTRY to those of the simulation. In the entry types that
+ * reach this function, every u64 field is an application number. */
+static void renumber(const struct kz_rerun *rerun, struct kz_entry *entry)
 {
     const struct kz_schema *schema = kz_schema_of(entry->type);
 
     for (unsigned i = 0; i < schema->count; i++) {
         uint64_t *number = (uint64_t *)((uint8_t *)entry + schema->fields[i].offset);
         if (schema->fields[i].form == KZ_FIELD_TYPE_U64)
-            *number = kz_renumbering_is(&again->numbers, *number);
+            *number = kz_renumbering_is(&rerun->numbers, *number);
     }
 }
 
-void kz_rerun_take(struct kz_rerun *again, uint64_t index, const struct kz_entry *own)
+void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry *real)
 {
-    struct kz_entry entry = *own;
+    struct kz_entry entry = *real;
 
-    /* For a day there was no leader, and so no mornings. */
-    if (own->time - again->last > DAY_MS)
-        again->next_due = kz_machine_next_due(again->machine, own->time);
-    again->last = own->time;
-    pass_time(again, own->time, index);
-    if (is_decided_again(again, index, own)) return;
-    number_anew(again, &entry);
-    append_and_call(again, &entry);
+    /* A gap of more than a day means that the cluster had no leader. The real ledger has no
+     * mornings for that time, so the rerun skips them too. */
+    if (real->time - rerun->last > DAY_MS)
+        rerun->next_due = kz_machine_next_due(rerun->machine, real->time);
+    rerun->last = real->time;
+    advance_to(rerun, real->time, index);
+    if (is_skipped(rerun, index, real)) return;
+    renumber(rerun, &entry);
+    append_and_call(rerun, &entry);
     if (entry.type == KZ_APPLICATION) {
-        kz_renumbering_add(&again->numbers, index, kz_machine_applied(again->machine));
-        kz_family_model_join(&again->families, index, entry.time);
+        kz_renumbering_add(&rerun->numbers, index, kz_machine_applied(rerun->machine));
+        kz_family_model_join(&rerun->families, index, entry.time);
     }
     if (entry.type == KZ_POLICY || entry.type == KZ_TERRITORY)
-        again->next_due = kz_machine_next_due(again->machine, entry.time);
+        rerun->next_due = kz_machine_next_due(rerun->machine, entry.time);
 }
 
-/* ---- The beginning and the end ---- */
+/* ---- Starting and finishing ---- */
 
-enum kz_result kz_rerun_begin(struct kz_rerun *again, struct kz_machine *machine,
-                              struct kz_timelines *lives, const struct kz_policy_fields *policy)
+enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine,
+                              struct kz_timelines *timelines, const struct kz_policy_fields *policy)
 {
     int64_t now = kz_machine_time(machine);
     struct kz_entry entry = {
         .type = KZ_VERSION_ENTRY, .time = now, .version.rules = kz_rules_known()};
 
-    *again = (struct kz_rerun){.machine = machine, .lives = lives, .last = now};
-    kz_family_model_begin(&again->families, lives, &again->numbers, machine,
+    *rerun = (struct kz_rerun){.machine = machine, .lives = timelines, .last = now};
+    kz_family_model_begin(&rerun->families, timelines, &rerun->numbers, machine,
                           policy->by_wishes == KZ_SETTING_ON);
-    kz_tally_begin(&again->tally, machine, lives->territory);
-    if (kz_machine_rules(machine) < kz_rules_known()) (void)append(again, &entry);
+    kz_tally_begin(&rerun->tally, machine, timelines->territory);
+    if (kz_machine_rules(machine) < kz_rules_known()) (void)append(rerun, &entry);
     entry = (struct kz_entry){
-        .type = KZ_POLICY, .time = now, .actor = again->families.actor, .policy = *policy};
-    enum kz_result result = append(again, &entry);
+        .type = KZ_POLICY, .time = now, .actor = rerun->families.actor, .policy = *policy};
+    enum kz_result result = append(rerun, &entry);
     if (result == KZ_RESULT_OK)
-        let_clock_act(again, now);
+        append_due_entries(rerun, now);
     else
-        kz_rerun_finish(again);
+        kz_rerun_finish(rerun);
     return result;
 }
 
-void kz_rerun_finish(struct kz_rerun *again)
+void kz_rerun_finish(struct kz_rerun *rerun)
 {
-    kz_tally_finish(&again->tally);
-    kz_family_model_finish(&again->families);
-    kz_renumbering_finish(&again->numbers);
+    kz_tally_finish(&rerun->tally);
+    kz_family_model_finish(&rerun->families);
+    kz_renumbering_finish(&rerun->numbers);
 }

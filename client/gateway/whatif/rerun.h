@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A town's months once more, with other settings. The rules get the same entries of staff and
- * families; what the clock does follows from the settings, and what families answer from
- * family_model.h. */
+/* A rerun of a territory's history with different settings. The state machine receives the real
+ * entries of staff and families, with two exceptions: clock entries are generated from the new
+ * settings, and families' responses to calls and referrals come from family_model.h. */
 #ifndef KZ_WHATIF_RERUN_H
 #define KZ_WHATIF_RERUN_H
 
@@ -14,19 +14,21 @@ struct kz_rerun {
     struct kz_renumbering numbers;
     struct kz_family_model families;
     struct kz_tally tally;
-    int64_t next_due; /* when the clock acts next */
-    int64_t last;     /* time of the last entry of the town's own ledger */
+    int64_t next_due; /* The time at which the next clock entry is due. */
+    int64_t last;     /* The time of the last entry from the real ledger. */
 };
 
-/* Begins with MACHINE, the state before the months of LIVES, and sets POLICY, which has all
- * settings. All of them outlive AGAIN. Returns: what the rules say to the policy; if that is not
- * `ok`, nothing has begun. */
-enum kz_result kz_rerun_begin(struct kz_rerun *again, struct kz_machine *machine,
-                              struct kz_timelines *lives, const struct kz_policy_fields *policy);
+/* Starts a rerun from MACHINE, which has the state at the start of TIMELINES, and applies POLICY,
+ * in which every setting must be specified. The arguments must outlive RERUN. Returns the result
+ * that the rules give the policy. Unless it is KZ_RESULT_OK, the rerun has not started and needs no
+ * cleanup. */
+enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine,
+                              struct kz_timelines *timelines,
+                              const struct kz_policy_fields *policy);
 
-/* Takes the next ENTRY of the town's own ledger, whose index there is INDEX. */
-void kz_rerun_take(struct kz_rerun *again, uint64_t index, const struct kz_entry *entry);
+/* Feeds the next ENTRY of the real ledger to the rerun. INDEX is its index in the real ledger. */
+void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry *entry);
 
-void kz_rerun_finish(struct kz_rerun *again);
+void kz_rerun_finish(struct kz_rerun *rerun);
 
 #endif

@@ -1,37 +1,49 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What other settings would have done in a town's last months (docs/reference/rules.md, R11). */
+/* The what-if simulation. It estimates what different settings would have done in a territory's
+ * recent months (docs/reference/rules.md, R11). */
 #ifndef KZ_WHATIF_SIMULATION_H
 #define KZ_WHATIF_SIMULATION_H
 
 #include "log/log.h"
 #include "statemachine/rules/machine.h"
 
-#define KZ_WHATIF_DAYS     183     /* that are looked at, at most */
-#define KZ_WHATIF_DAYS_MIN 28      /* of fewer nobody should learn anything */
-#define KZ_WHATIF_ENTRIES  3000000 /* of all towns, at most; else fewer days */
+#define KZ_WHATIF_DAYS 183 /* The maximum number of days that are simulated. */
+/* The minimum number of days. A shorter history gives no meaningful result. */
+#define KZ_WHATIF_DAYS_MIN 28
+/* The maximum number of entries that are replayed, counted over all territories. The period is
+ * shortened to fit. */
+#define KZ_WHATIF_ENTRIES 3000000
 
 struct kz_whatif_results {
-    uint64_t by_turn; /* places given by a call, or by wishes in the queue's order */
+    /* The number of places given in queue order, by a call or by wishes. The next member counts
+     * those that were claimed while they were open to all. */
+    uint64_t by_turn;
     uint64_t by_speed;
-    uint64_t returned; /* of both: the family gave it back, or brought no papers in time */
-    int32_t half_days; /* that half of the places stood empty at most; −1: there was none … */
-    int32_t most_days; /* … and nine of ten */
-    uint32_t left;     /* free at the end */
+    /* The number of given places that came back because the referral ended without an enrolment. */
+    uint64_t returned;
+    /* The median number of days that a place stayed empty, or -1 if there were no places. */
+    int32_t half_days;
+    /* The 90th percentile of the days that a place stayed empty, or -1 if there were no places. */
+    int32_t most_days;
+    uint32_t left; /* The number of places that are free at the end. */
 };
 
 struct kz_whatif {
-    int32_t first_day; /* dates of the town */
+    /* The first and the last day of the period, as local dates of the territory. */
+    int32_t first_day;
     int32_t last_day;
-    struct kz_whatif_results was;  /* as the ledger says */
-    struct kz_whatif_results with; /* the other settings; family_model.h says what is assumed */
+    struct kz_whatif_results was; /* The real results, according to the ledger. */
+    /* The results with the simulated settings, under the assumptions in family_model.h. */
+    struct kz_whatif_results with;
 };
 
-/* Tries POLICY, which has all settings and the number of its territory, on the ledger LOG of the
- * directory DATA. Some seconds for a large town; without memory it ends the process. Errors:
- * KZ_NOT_FOUND (the town's history is too short), KZ_USAGE (the rules refuse POLICY), and those of
- * kz_history_state_open(). */
+/* Simulates POLICY on the ledger LOG, which is stored in the directory DATA. POLICY must specify
+ * its territory and every setting. This takes a few seconds for a large territory, and aborts the
+ * process if memory runs out.
+ * Errors: KZ_NOT_FOUND (the territory's history is too short), KZ_USAGE (the rules refuse POLICY),
+ * and those of kz_history_state_open(). */
 enum kz_status kz_whatif_run(const char *data, struct kz_log *log,
-                             const struct kz_policy_fields *policy, struct kz_whatif *out_trial,
+                             const struct kz_policy_fields *policy, struct kz_whatif *out_whatif,
                              struct kz_error *error);
 
 #endif

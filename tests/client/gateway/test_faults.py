@@ -51,7 +51,7 @@ class Faults(unittest.TestCase):
 
     def test_only_of_a_key_file_the_mode_is_to_be_changed(self):
         file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "keys"
-        for text, said in ("# A page\n", f"{file}:1: a line of a key file has"), (f"19 {'0a' * 32}\n", f"type: chmod 600 {file}"):
+        for text, said in ("# A page\n", f"{file}:1: a line of a key file must have"), (f"19 {'0a' * 32}\n", f"run: chmod 600 {file}"):
             file.write_text(text)
             file.chmod(0o644)
             done = subprocess.run([portal.GATEWAY, "keys", "--pseudonyms", file.with_name("socket"), "--pseudonym-keys", file],
