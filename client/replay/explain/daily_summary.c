@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Merges the moves of an explanation by day and by cause. */
 #include "client/replay/explain/daily_summary.h"
 
 #include "statemachine/base/allocator.h"
@@ -7,30 +8,30 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns: where MOVE belongs; the list's end if it begins a line. What happened to the child
- * itself is never put together. */
-static size_t find(const struct kz_daily_summary *days, const struct kz_move *move)
+/* Returns the index of the line into which MOVE is merged, or the number of lines if it starts a
+ * new one. Changes of the ratio and changes to the application itself are never merged. */
+static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
 {
-    size_t i = move->cause < KZ_CAUSE_RATIO ? days->since : days->count;
-    while (i < days->count && days->causes[i].move.cause != move->cause)
+    size_t i = move->cause < KZ_CAUSE_RATIO ? summary->since : summary->count;
+    while (i < summary->count && summary->causes[i].move.cause != move->cause)
         i++;
     return i;
 }
 
-static struct kz_day_cause *add(struct kz_daily_summary *days)
+static struct kz_day_cause *add(struct kz_daily_summary *summary)
 {
-    if (days->count == days->capacity) {
-        size_t capacity = days->capacity == 0 ? 64 : 2 * days->capacity;
+    if (summary->count == summary->capacity) {
+        size_t capacity = summary->capacity == 0 ? 64 : 2 * summary->capacity;
         struct kz_day_cause *causes = kz_allocator_system.allocate(NULL, capacity * sizeof *causes);
-        if (days->count > 0) memcpy(causes, days->causes, days->count * sizeof *causes);
-        free(days->causes);
-        days->causes = causes;
-        days->capacity = capacity;
+        if (summary->count > 0) memcpy(causes, summary->causes, summary->count * sizeof *causes);
+        free(summary->causes);
+        summary->causes = causes;
+        summary->capacity = capacity;
     }
-    return &days->causes[days->count++];
+    return &summary->causes[summary->count++];
 }
 
-void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *step,
+void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_step *step,
                            const struct kz_move *move)
 {
     int32_t minutes;
@@ -38,10 +39,11 @@ void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *
     int32_t by = (int32_t)move->after - (int32_t)move->before;
     bool is_end = move->before == 0 || move->after == 0 || move->cause == KZ_CAUSE_OWN_CORRECTED;
 
-    if (days->count > 0 && days->causes[days->count - 1].date != date) days->since = days->count;
-    size_t i = find(days, move);
-    if (i == days->count) {
-        *add(days) = (struct kz_day_cause){
+    if (summary->count > 0 && summary->causes[summary->count - 1].date != date)
+        summary->since = summary->count;
+    size_t i = find(summary, move);
+    if (i == summary->count) {
+        *add(summary) = (struct kz_day_cause){
             .date = date,
             .utc_offset_minutes = step->utc_offset_minutes,
             .time = step->time,
@@ -50,23 +52,24 @@ void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *
             .before = (int32_t)move->before,
             .after = (int32_t)move->before,
         };
-        days->causes[i].move.count = 0;
+        summary->causes[i].move.count = 0;
     }
-    struct kz_day_cause *cause = &days->causes[i];
+    struct kz_day_cause *cause = &summary->causes[i];
     cause->last_index = step->index;
     cause->move.count += move->count;
     cause->after += by;
     cause->by += is_end ? 0 : by;
     cause->has_between |= kz_move_has_between(move);
-    for (i++; i < days->count; i++) {
-        days->causes[i].before += by;
-        days->causes[i].after += by;
+    for (i++; i < summary->count; i++) {
+        summary->causes[i].before += by;
+        summary->causes[i].after += by;
     }
-    if (is_end) days->since = days->count; /* no line reaches over a time without a number */
+    /* Never merge moves across a time in which the application had no position in this queue. */
+    if (is_end) summary->since = summary->count;
 }
 
-void kz_daily_summary_finish(struct kz_daily_summary *days)
+void kz_daily_summary_finish(struct kz_daily_summary *summary)
 {
-    free(days->causes);
-    *days = (struct kz_daily_summary){0};
+    free(summary->causes);
+    *summary = (struct kz_daily_summary){0};
 }

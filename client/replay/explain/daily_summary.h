@@ -1,37 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why a number changed, day by day: what one cause did in one day is one line. In a city's queue
- * thousands of entries move a number in one morning. */
+/* Summarizes the changes of an application's position by day, with one line for each cause on each
+ * day. In a large city's queue, thousands of entries can change a position in a single morning. */
 #ifndef KZ_EXPLAIN_DAILY_SUMMARY_H
 #define KZ_EXPLAIN_DAILY_SUMMARY_H
 
 #include "client/replay/explain/explainer.h"
 
-/* What one cause did in one day. */
+/* One line of the summary: the combined effect of one cause on one day. */
 struct kz_day_cause {
-    int32_t date; /* in the territory */
+    int32_t date; /* The local date in the territory. */
     int32_t utc_offset_minutes;
-    int64_t time; /* of the first entry that did it */
+    int64_t time; /* The time of the first entry with this cause. */
     uint32_t first_index;
     uint32_t last_index;
-    struct kz_move move; /* the first one; its count is that of all */
-    int32_t before;      /* positions, as if the causes of a day came one after the other */
+    struct kz_move move; /* The first move. Its `count` is the total of all merged moves. */
+    /* The positions before and after, as if the day's causes had taken effect one after another. */
+    int32_t before;
     int32_t after;
-    int32_t by;       /* after − before; 0 when the child came into a queue or left it */
-    bool has_between; /* kz_move_has_between() of any of them */
+    /* The change of position (after − before), or 0 if the application entered or left a queue. */
+    int32_t by;
+    bool has_between; /* True if kz_move_has_between() is true for any of the merged moves. */
 };
 
-/* In the order of the ledger. Zero is an empty list. */
+/* The lines of the summary, in ledger order. A zeroed struct is an empty summary. */
 struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;
     size_t capacity;
-    size_t since; /* the first one that the next move may belong to */
+    size_t since; /* The index of the first line into which the next move can be merged. */
 };
 
-/* Takes the next MOVE of an application. STEP is one of its entry's. */
-void kz_daily_summary_take(struct kz_daily_summary *days, const struct kz_step *step,
+/* Adds the application's next MOVE to the summary. STEP is any step of the entry that caused the
+ * move. */
+void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_step *step,
                            const struct kz_move *move);
 
-void kz_daily_summary_finish(struct kz_daily_summary *days);
+void kz_daily_summary_finish(struct kz_daily_summary *summary);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The explainer. It updates the counts of one queue at each step, and turns each change of the
+ * application's position into a move with a cause. */
 #include "client/replay/explain/explainer.h"
 
 #include "statemachine/base/assert.h"
@@ -10,16 +12,22 @@
 struct kz_explainer {
     uint64_t application;
     int64_t applied_at;
-    /* Of the queue in which it stands, or will stand. */
+    /* The waiting counts, ratio and cycle of the queue that the application is in or is about to
+     * enter. */
     struct kz_calling calling;
-    uint32_t ahead[KZ_WAITING_SETS]; /* of those waiting: before the application by date */
-    uint32_t since;                  /* the entry with which it comes */
-    uint8_t set;                     /* where it waits */
-    uint32_t position_before; /* when somebody left to come again: the application, or another */
-    /* Moves of the present entry. */
+    /* For each waiting set, the number of applications that precede this one by date. */
+    uint32_t ahead[KZ_WAITING_SETS];
+    /* The index of the entry in which the application enters the queue. */
+    uint32_t since;
+    uint8_t set; /* The application's waiting set, or KZ_NOT_WAITING. */
+    /* The position just before this application, or another one, left the queue in order to enter
+     * again with a new queue or date. */
+    uint32_t position_before;
+    /* The moves of the current entry. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
-    enum kz_cause last; /* of the last one, as others call it */
+    /* The cause of the last move, as it is named in the explanations of other applications. */
+    enum kz_cause last;
 };
 
 static const char *const names[KZ_CAUSE_END] = {
@@ -94,7 +102,8 @@ void kz_explainer_destroy(struct kz_explainer *explainer)
     free(explainer);
 }
 
-/* What a step is called by others, and by the application itself. */
+/* The two names of a step's cause: in the explanations of other applications, and in that of the
+ * application that the step changes. */
 struct causes {
     enum kz_cause others;
     enum kz_cause own;
@@ -112,7 +121,8 @@ static struct causes causes_in_morning(const struct kz_step *step)
     }
 }
 
-/* Somebody is called, or has its place at once; and twins of it come first now. */
+/* In a `grant` entry, an application is called or immediately gets a place from its wishes, and its
+ * twins move to the front of the queue. */
 static struct causes causes_in_grant(const struct kz_step *step)
 {
     switch (step->state_after) {
@@ -122,7 +132,8 @@ static struct causes causes_in_grant(const struct kz_step *step)
     }
 }
 
-/* A privilege is why a child of another category goes first; in the own category it is the date. */
+/* Returns why a new application is ahead of the explained one: because of its date if both are in
+ * the same waiting set, and otherwise because of its category. */
 static enum kz_cause cause_of_joining(const struct kz_explainer *explainer,
                                       const struct kz_step *step)
 {
@@ -184,7 +195,9 @@ static void count_step(struct kz_explainer *explainer, const struct kz_step *ste
     calling->general = step->general;
 }
 
-/* Steps of one cause are one move, and so is an own step with those of others beside it. */
+/* Adds MOVE, or merges it into the previous move if both have the cause OTHERS. A step of the
+ * application itself is therefore merged with adjacent steps of other applications that have the
+ * same cause. */
 static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_move move)
 {
     if (explainer->move_count > 0 && explainer->last == others) {
@@ -197,7 +210,8 @@ static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_
     explainer->moves[explainer->move_count++] = move;
 }
 
-/* What the application held has ended. That may also pause it, or let it rest. */
+/* Adds a second move if STEP ended the application's grant or referral and, as a consequence,
+ * paused the application or made it rest. */
 static void add_consequence(struct kz_explainer *explainer, const struct kz_step *step,
                             struct kz_move move)
 {
@@ -218,8 +232,8 @@ void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *co
     explainer->set = KZ_NOT_WAITING;
 }
 
-static void take_own(struct kz_explainer *explainer, const struct kz_step *step,
-                     struct kz_move move)
+static void add_own_step(struct kz_explainer *explainer, const struct kz_step *step,
+                         struct kz_move move)
 {
     explainer->set = step->set_after;
     if (step->state_before == KZ_NOT_HERE) move.before = explainer->position_before;
@@ -233,10 +247,12 @@ static void take_own(struct kz_explainer *explainer, const struct kz_step *step,
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
 {
     bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
-    /* Before `since`, the application may have been here and left again. */
+    /* Before the entry `since`, the application may already have been in this queue and left it
+     * again. Those steps are counted like the steps of any other application. */
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
-    if (!is_own && explainer->set == KZ_NOT_WAITING) { /* nothing can move it */
+    /* The application is not waiting, so it has no position that the step could change. */
+    if (!is_own && explainer->set == KZ_NOT_WAITING) {
         count_step(explainer, step);
         return false;
     }
@@ -258,7 +274,7 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
     };
     count_step(explainer, step);
     if (is_own) {
-        take_own(explainer, step, move);
+        add_own_step(explainer, step, move);
         return false;
     }
     if (step->type == KZ_REDATE) move.before = explainer->position_before;

@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Explains why the position of one application changed.
+/* Explains why the position of one application changed (docs/reference/rules.md, "Explanations of
+ * position changes").
  *
- * It follows the queue in which the application stands. There it counts how many wait, and how many
- * of them go before the application by date. R8 makes the position of these numbers, so a step
- * costs the same in a queue of any size. */
+ * The explainer follows the steps of the application's queue. It counts the waiting applications,
+ * and how many of them have an earlier date than this one. By R8 the position is a function of
+ * these counts, so a step costs the same in a queue of any size.
+ */
 #ifndef KZ_EXPLAIN_EXPLAINER_H
 #define KZ_EXPLAIN_EXPLAINER_H
 
 #include "client/replay/explain/queue_steps.h"
 
-/* Those of others, then the application's own. */
+/* The cause of a move. Changes to other applications come first, then a change of the ratio, and
+ * then changes to the application itself. */
 enum kz_cause {
     KZ_CAUSE_CALLED,
     KZ_CAUSE_TOOK_OPEN,
     KZ_CAUSE_WITHDREW,
     KZ_CAUSE_RESTED,
-    KZ_CAUSE_JOINED_OUT_OF_TURN, /* these three in the order of enum kz_category */
+    /* This cause and the next two are in the order of enum kz_category. */
+    KZ_CAUSE_JOINED_OUT_OF_TURN,
     KZ_CAUSE_JOINED_FIRST_PRIORITY,
     KZ_CAUSE_JOINED_GENERAL,
     KZ_CAUSE_JOINED_EARLIER,
@@ -56,46 +60,52 @@ enum kz_cause {
     KZ_CAUSE_END,
 };
 
-/* Returns: its name in the message catalogue: "called", "own_joined" … */
+/* Returns the name of CAUSE in the message catalogue, for example "called" or "own_joined". */
 const char *kz_cause_name(enum kz_cause cause);
 
-/* One line of an explanation: what one cause did in one entry. */
+/* A move, which is one line of an explanation: the effect of one cause in one entry. */
 struct kz_move {
     enum kz_cause cause;
-    uint32_t before; /* positions; 0: not waiting */
+    /* The positions before and after the move. 0 means that the application is not waiting. */
+    uint32_t before;
     uint32_t after;
-    uint32_t count;   /* the applications that moved it, one by one; own_resting: unused turns */
-    uint8_t category; /* own_reclassified: the new one */
-    uint32_t old_first_priority; /* the ratio before it, and after */
+    /* The number of applications that changed the position, taken one at a time. For
+     * KZ_CAUSE_OWN_RESTING it is the number of unused turns. */
+    uint32_t count;
+    uint8_t category; /* The new category, for KZ_CAUSE_OWN_RECLASSIFIED. */
+    /* The calling ratio before the move (these two members) and after it (the next two). */
+    uint32_t old_first_priority;
     uint32_t old_general;
     uint32_t first_priority;
     uint32_t general;
 };
 
-/* Returns: whether fewer applications moved it than it has places more or less. Between two of them
- * others are called, which wants a sentence of its own. */
+/* Returns true if the position changed by more than the number of applications that caused MOVE.
+ * This happens when the ratio puts other applications in between, and the explanation then adds a
+ * note. */
 bool kz_move_has_between(const struct kz_move *move);
 
-/* Of one entry: the three stages of a morning, and what becomes of the application. */
+/* The maximum number of moves in one entry. It covers the three stages of a `morning` entry and the
+ * changes to the application itself. */
 #define KZ_MOVES_MAX 8
 
 struct kz_explainer;
 
-/* Returns: NULL without memory. */
+/* Creates an explainer for APPLICATION. Returns NULL if memory runs out. */
 struct kz_explainer *kz_explainer_create(uint64_t application);
-void kz_explainer_destroy(struct kz_explainer *explainer); /* NULL is fine */
+/* Frees EXPLAINER, which may be NULL. */
+void kz_explainer_destroy(struct kz_explainer *explainer);
 
-/* The application comes into a queue with the step COMING. All steps of that queue are taken next,
- * from its first one on. */
+/* Switches to the queue that the application enters in the step COMING. The caller must then pass
+ * all steps of that queue to kz_explainer_take(), starting with the queue's first step. */
 void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming);
 
-/* Takes the next STEP of the queue. Returns: whether the application left it, for another one or
- * for another date; it then has to enter again. */
+/* Processes the next STEP of the queue. Returns true if the application left the queue because its
+ * queue or its date changed. The caller must then call kz_explainer_enter() again. */
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step);
 
-/* Tells what moved the application, or happened to it, in the steps taken since the last time:
- * those of one entry. OUT_MOVES is valid until the next step. Returns: how many moves, at most
- * KZ_MOVES_MAX. */
+/* Returns the number of moves that the steps since the previous call produced, which is at most
+ * KZ_MOVES_MAX. Call it after the steps of each entry. *OUT_MOVES is valid until the next step. */
 uint32_t kz_explainer_tell(struct kz_explainer *explainer, const struct kz_move **out_moves);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the steps of an entry from the state machine's list of changed applications. */
 #include "client/replay/explain/queue_steps.h"
 
 #include "statemachine/base/assert.h"
@@ -6,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Adds STEP, with what its queue and its territory are like now. */
+/* Appends STEP, after filling in the current state of its queue and its territory. */
 static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct kz_step step)
 {
     if (steps->count == steps->capacity) {
@@ -20,9 +21,9 @@ static bool add(struct kz_steps *steps, const struct kz_machine *machine, struct
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     struct kz_queue_id queue = {step.territory, step.birth_year, step.kind};
-    bool is_there = kz_machine_calling(machine, queue, &calling) &&
-                    kz_machine_territory(machine, step.territory, &territory, &policy);
-    KZ_ASSERT(is_there);
+    bool exists = kz_machine_calling(machine, queue, &calling) &&
+                  kz_machine_territory(machine, step.territory, &territory, &policy);
+    KZ_ASSERT(exists);
     step.time = kz_machine_time(machine);
     step.index = (uint32_t)kz_machine_applied(machine);
     step.cycle = (uint16_t)calling.cycle;
@@ -53,8 +54,9 @@ static bool add_to(struct kz_steps *steps, const struct kz_machine *machine,
     return add(steps, machine, step);
 }
 
-/* An application that changes queues makes a step in both. With another date it stands elsewhere in
- * its queue, which is two steps too. */
+/* Appends the steps for one changed application. An application that moves to another queue
+ * produces a step in both queues. A change of date also produces two steps, both in the same
+ * queue. */
 static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
                        enum kz_entry_type type, const struct kz_machine_change *change)
 {
@@ -90,7 +92,8 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     return add_to(steps, machine, after->queue, step);
 }
 
-/* A policy may change the ratio, of every queue of its territory. */
+/* Appends a step for every queue of TERRITORY, because a `policy` entry may have changed their
+ * ratio. */
 static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, uint32_t territory)
 {
     const struct kz_step step = {.type = KZ_POLICY,
@@ -110,7 +113,8 @@ static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, 
     return true;
 }
 
-/* Where a step stands among those of one morning: R23 a, b, c. */
+/* Returns the stage of a `morning` entry that STEP belongs to: 0, 1 or 2 for R23 (a), (b) or
+ * (c). */
 static int stage_of(const struct kz_step *step)
 {
     switch (step->state_before) {

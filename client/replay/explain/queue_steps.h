@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an entry did to the queues, step by step. In each step one application comes into a queue,
- * leaves it, or stands elsewhere in it; or the ratio of the queue changes.
+/* Converts the effect of an entry on the queues into steps. In each step, one application enters a
+ * queue, leaves it or changes within it, or the queue's ratio changes.
  *
  * Invariants:
- * 1. All that moves a position is a step, and so is all that an application goes through. Who gets
- *    another date or queue leaves in one step, and comes in the next.
- * 2. The steps of a morning are in the order of R23: referrals that lapse, pauses that end, grants
- *    that end unused; each by application number. Of a grant, the called one comes before its
- *    twins. */
+ * 1. Everything that changes a position is a step, and so is every change of an application's
+ *    state. An application that gets a different date or queue leaves in one step and enters in the
+ *    next.
+ * 2. The steps of a `morning` entry are in the order of R23: referrals that lapse, pauses that end,
+ *    and grants that end unused, each sorted by application number. In a `grant` entry, the called
+ *    application precedes its twins.
+ */
 #ifndef KZ_EXPLAIN_QUEUE_STEPS_H
 #define KZ_EXPLAIN_QUEUE_STEPS_H
 
@@ -15,42 +17,49 @@
 
 #include <stdbool.h>
 
-#define KZ_NOT_WAITING KZ_WAITING_SETS          /* as a set */
-#define KZ_NOT_HERE    KZ_APPLICATION_STATE_END /* as a state: it came with the step, or left */
+/* The waiting set of an application that is not waiting. */
+#define KZ_NOT_WAITING KZ_WAITING_SETS
+/* The state of an application before the step in which it enters a queue, or after the step in
+ * which it leaves. */
+#define KZ_NOT_HERE KZ_APPLICATION_STATE_END
 
-/* A ledger has about as many as entries, so they are small. */
+/* One step. The struct is kept small, because a ledger has about as many steps as entries. */
 struct kz_step {
-    int64_t time; /* of the entry */
+    int64_t time; /* The time of the entry. */
     int64_t applied_at;
-    uint32_t index;       /* of the entry */
-    uint32_t application; /* 0: the ratio changes */
-    uint32_t territory;   /* this and the next two: the queue */
+    uint32_t index;       /* The index of the entry. */
+    uint32_t application; /* The application, or 0 for a change of the ratio. */
+    uint32_t territory;   /* This member and the next two identify the queue. */
     uint16_t birth_year;
     uint8_t kind;
-    uint8_t type;         /* of the entry */
-    uint8_t state_before; /* in this queue */
+    uint8_t type;         /* The type of the entry. */
+    uint8_t state_before; /* The application's state in this queue, before and after the step. */
     uint8_t state_after;
-    uint8_t set_before; /* of the queue's waiting: a category, KZ_OWED or KZ_NOT_WAITING */
+    /* The application's waiting set before and after the step: a category, KZ_OWED or
+     * KZ_NOT_WAITING. */
+    uint8_t set_before;
     uint8_t set_after;
-    uint8_t category; /* the rest is as it is after the step */
+    /* This member and the following ones have their values from after the step. */
+    uint8_t category;
     uint8_t unused;
     uint16_t cycle;
     uint8_t first_priority;
     uint8_t general;
     int16_t utc_offset_minutes;
-    uint32_t reserved; /* zero */
+    uint32_t reserved; /* Always zero. */
 };
 
-_Static_assert(sizeof(struct kz_step) == 48, "no byte is padding: steps are kept in a file");
+_Static_assert(sizeof(struct kz_step) == 48, "steps are stored in a file and must have no padding");
 
-/* Zero is an empty list. */
+/* A list of steps. A zeroed struct is an empty list. */
 struct kz_steps {
     struct kz_step *items;
     uint32_t count;
     uint32_t capacity;
 };
 
-/* Writes to STEPS what ENTRY, the last that MACHINE applied, did. Returns: false without memory. */
+/* Replaces the contents of STEPS with the steps of ENTRY, which is the last entry that MACHINE
+ * applied. Returns false if memory runs out. */
 bool kz_steps_read(struct kz_steps *steps, const struct kz_machine *machine,
                    const struct kz_entry *entry);
 void kz_steps_finish(struct kz_steps *steps);

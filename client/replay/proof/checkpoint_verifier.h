@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks a ledger's checkpoints while somebody applies its entries: auditors and followers. A
- * checkpoint is good when
+/* Verifies the checkpoints of a ledger while an auditor or a mirror replays its entries. A
+ * checkpoint's *point* is the `barrier` entry that it refers to. A checkpoint is valid if:
  *
- *   1. a majority of the voters signed it, with the keys that the ledger names for them;
- *   2. the Merkle root of the entries up to its point is the one that they signed;
- *   3. the results and the state there are those that the rules give here, and the positions, too.
+ * 1. a majority of the voters signed it, with the keys that the ledger lists for them;
+ * 2. the Merkle root of the entries up to its point equals the signed root;
+ * 3. the signed results, state and positions at its point equal those of the local replay.
  *
- * The positions are left to the caller: to hash them takes long, so it is done by another thread.
- * If 1 holds and 2 does not, an entry was changed, added or removed since, and no earlier than the
- * previous checkpoint's point. A good checkpoint vouches for every entry before it, too. The
- * `digest` entries of older ledgers say the third alone, and nobody signs them. */
+ * The caller verifies the positions, because hashing them is slow and is done on another thread. If
+ * condition 1 holds and condition 2 does not, an entry after the previous checkpoint's point was
+ * changed, added or removed after the signing. A valid checkpoint vouches for all entries up to its
+ * point. The `digest` entries of older ledgers are unsigned, and only condition 3 applies to
+ * them.
+ */
 #ifndef KZ_PROOF_CHECKPOINT_VERIFIER_H
 #define KZ_PROOF_CHECKPOINT_VERIFIER_H
 
@@ -19,74 +21,89 @@
 
 struct kz_checkpoint_verifier;
 
-/* An entry that was just applied. */
+/* An entry that has just been applied. */
 struct kz_examined {
     uint64_t index;
     const struct kz_entry *entry;
     enum kz_result result;
-    const struct kz_machine *machine; /* as it is after the entry */
-    const uint8_t *root; /* the Merkle root of all entries up to it; needed for a `barrier` only */
+    const struct kz_machine *machine; /* The state after the entry. */
+    /* The Merkle root of all entries up to and including this one. It is required only for a
+     * `barrier`. */
+    const uint8_t *root;
 };
 
-/* The last good checkpoint. */
+/* A checkpoint that has been verified, and its signers. */
 struct kz_vouched {
-    uint64_t entry; /* its index; 0: there is none */
+    uint64_t entry; /* The index of the checkpoint entry, or 0 if there is none. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
     struct kz_signers signers;
-    bool is_learned; /* with keys that the cluster file does not name */
+    /* True if its majority relies on keys that were learned from the ledger and are not in the
+     * cluster file. */
+    bool is_learned;
 };
 
-/* With KNOWN, a cluster file that outlives the examiner, a checkpoint vouches only if a majority of
- * the file's nodes signed it: who rewrites a ledger could name keys of his own in it. What vouches
- * for a point vouches for the members there, so they may sign the next one, too: a majority of the
- * voters, or of those that one change makes of them. In this way an old file is enough for nodes
- * that were replaced one by one. NULL: the ledger's word counts. Returns: NULL without memory. */
+/* Creates a verifier. Returns NULL if memory runs out.
+ *
+ * CLUSTER_FILE must outlive the verifier. If it is NULL, the keys in the ledger are trusted.
+ * Otherwise a checkpoint is trusted only if a majority of the file's nodes signed it, because an
+ * attacker who rewrites a ledger could list other keys in it.
+ *
+ * A trusted checkpoint also vouches for the members at its point. The next checkpoint is therefore
+ * trusted if a majority of those voters signed it, or a majority of the voters that result from one
+ * membership change. An old cluster file thus stays sufficient when nodes are replaced one at a
+ * time (docs/internals/node.md, "The chain of signers").
+ */
 struct kz_checkpoint_verifier *
-kz_checkpoint_verifier_create(const struct kz_trusted_cluster *known);
-void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *examiner); /* NULL is fine */
+kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file);
+/* Frees VERIFIER, which may be NULL. */
+void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier);
 
-/* Takes the next entry. A checkpoint costs 0.1 ms for each signature.
- * Errors: KZ_CORRUPT (ERROR names the entry, or the range that has it), KZ_NEWER, KZ_NO_MEMORY. */
-enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *examiner,
+/* Processes the next entry. A checkpoint takes 0.1 ms for each signature.
+ * Errors: KZ_CORRUPT (verification failed; ERROR names the entry, or the range that contains it),
+ * KZ_NEWER (the entry requires newer rules), KZ_NO_MEMORY. */
+enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
                                            const struct kz_examined *entry, struct kz_error *error);
 
-/* Returns: whether a checkpoint about the entry taken last, a `barrier`, has positions. MACHINE has
- * applied it. */
-bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *examiner,
+/* Returns true if a checkpoint of the most recent entry, which is a `barrier`, would include the
+ * positions. MACHINE has applied that entry. */
+bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *verifier,
                                             const struct kz_machine *machine);
 
-/* Returns: the id of the cluster in force, all zero if the ledger has not named one; valid until
- * the next entry. */
-const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *examiner);
+/* Returns the current cluster id, which is all zeros if the ledger has not named one. The pointer
+ * is valid until the next entry. */
+const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns: what the last `digest` or `checkpoint` had to say: its `at`, and the values of that
- * entry here, without signatures. All zero if `at` is none to have such values. Valid until the
- * next entry. */
+/* Returns the values that the last `digest` or `checkpoint` entry should have contained: its `at`,
+ * and the values that the local replay computed for that index, without signatures. Everything is
+ * zero if `at` is not a valid point. The pointer is valid until the next entry. */
 const struct kz_checkpoint_fields *
-kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *examiner);
+kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns: what vouches for the ledger so far; valid until the next entry. */
+/* Returns the last trusted checkpoint. The pointer is valid until the next entry. */
 const struct kz_vouched *
-kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *examiner);
+kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns: the entry of the last checkpoint if it does not vouch, though the voters that the ledger
- * names signed it; else 0. */
-uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *examiner);
+/* Returns the index of the last checkpoint if it is valid according to the ledger's own keys but is
+ * not trusted. Otherwise returns 0. */
+uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *verifier);
 
-/* Returns: the last one that vouched and has positions, in the same way. */
+/* Returns the last trusted checkpoint that includes positions. The pointer is valid until the next
+ * entry. */
 const struct kz_vouched *
-kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *examiner);
+kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *verifier);
 
-/* ---- In an image of the state, so that who starts there goes on examining ---- */
+/* ---- Saving in a state image, so that verification can resume from the image ---- */
 
-/* Writes what EXAMINER noted, learned voters apart: it has no file. Allocates nothing. */
-void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *examiner,
+/* Writes the state of VERIFIER, except for the learned voters, which are needed only with a cluster
+ * file. Does not allocate memory. */
+void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
                                  struct kz_image_writer *writer);
 
-/* Reads that into EXAMINER, which is new. Returns: false if it is damaged, or of another version of
- * the program; READER knows why. Then only destroy EXAMINER. */
-bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *examiner,
+/* Restores a saved state into the newly created VERIFIER. Returns false if the image is corrupted
+ * or was written by another version of the program, and READER has the reason. After a failure,
+ * VERIFIER can only be destroyed. */
+bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
                                     struct kz_image_reader *reader);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The strict reader for the lines of a proof. */
 #include "client/replay/proof/proof_reader.h"
 
 #include "statemachine/base/assert.h"
@@ -7,15 +8,15 @@
 
 #include <string.h>
 
-static size_t left(const struct kz_proof_reader *reader)
+static size_t remaining(const struct kz_proof_reader *reader)
 {
     return (size_t)(reader->end - reader->next);
 }
 
-/* Returns: the next SIZE characters; NULL if fewer are left. */
+/* Consumes and returns the next SIZE characters. Fails and returns NULL if fewer remain. */
 static const char *take(struct kz_proof_reader *reader, size_t size)
 {
-    if (reader->failed || left(reader) < size) {
+    if (reader->failed || remaining(reader) < size) {
         reader->failed = true;
         return NULL;
     }
@@ -27,7 +28,7 @@ static const char *take(struct kz_proof_reader *reader, size_t size)
 bool kz_proof_reader_sees(const struct kz_proof_reader *reader, const char *literal)
 {
     size_t size = strlen(literal);
-    return !reader->failed && left(reader) >= size && memcmp(reader->next, literal, size) == 0;
+    return !reader->failed && remaining(reader) >= size && memcmp(reader->next, literal, size) == 0;
 }
 
 void kz_proof_reader_skip(struct kz_proof_reader *reader, const char *literal)
@@ -105,7 +106,7 @@ void kz_proof_reader_hashes(struct kz_proof_reader *reader, struct kz_proof *out
 const char *kz_proof_reader_line(struct kz_proof_reader *reader, size_t *out_size)
 {
     const char *line = reader->next;
-    const char *newline = reader->failed ? NULL : memchr(line, '\n', left(reader));
+    const char *newline = reader->failed ? NULL : memchr(line, '\n', remaining(reader));
     if (newline == NULL) {
         reader->failed = true;
         return NULL;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Formats, parses and verifies the text of proofs. */
 #include "client/replay/proof/proof_text.h"
 
 #include "statemachine/base/assert.h"
@@ -26,10 +27,10 @@ static void write_text(struct writer *writer, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    size_t room = KZ_PROOF_TEXT_SIZE - writer->size;
-    int size = vsnprintf(writer->out + writer->size, room, format, arguments);
+    size_t capacity = KZ_PROOF_TEXT_SIZE - writer->size;
+    int size = vsnprintf(writer->out + writer->size, capacity, format, arguments);
     va_end(arguments);
-    KZ_ASSERT(size >= 0 && (size_t)size < room);
+    KZ_ASSERT(size >= 0 && (size_t)size < capacity);
     writer->size += (size_t)size;
 }
 
@@ -114,9 +115,10 @@ static void read_position(struct kz_proof_reader *reader, struct kz_position_pro
     kz_proof_reader_hashes(reader, &out->in_queues);
 }
 
-/* Says what is wrong with a text that could not be read up to its end. */
-static enum kz_status refuse(const struct kz_proof_reader *begin, const struct kz_proof_reader *end,
-                             struct kz_error *error)
+/* Sets ERROR to the reason why a text could not be parsed. BEGIN is the reader at the start of the
+ * text, and END is the reader where it failed. */
+static enum kz_status report_malformed(const struct kz_proof_reader *begin,
+                                       const struct kz_proof_reader *end, struct kz_error *error)
 {
     bool is_ours = kz_proof_reader_sees(begin, POSITION_LINE) ||
                    kz_proof_reader_sees(begin, ENTRY_LINE) || kz_proof_reader_sees(begin, "kezek/");
@@ -124,13 +126,13 @@ static enum kz_status refuse(const struct kz_proof_reader *begin, const struct k
 
     if (!is_ours)
         return kz_error_set(error, KZ_MALFORMED,
-                            "it is no proof of kezek: its first line is that of something else");
+                            "this is not a Kezek proof: its first line is not recognized");
     for (const char *next = begin->next; next < end->next; next++)
         line += *next == '\n';
     if (end->next == end->end || memchr(end->next, '\n', (size_t)(end->end - end->next)) == NULL)
-        return kz_error_set(error, KZ_MALFORMED, "the proof is not whole: it ends in line %u",
+        return kz_error_set(error, KZ_MALFORMED, "the proof is incomplete: it ends in line %u",
                             line);
-    return kz_error_set(error, KZ_MALFORMED, "line %u is not one of a proof of kezek", line);
+    return kz_error_set(error, KZ_MALFORMED, "line %u is not valid in a Kezek proof", line);
 }
 
 enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proof_text *out_proof,
@@ -148,10 +150,10 @@ enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proo
         read_position(&reader, &out_proof->position);
     }
     kz_signed_checkpoint_read(&reader, &out_proof->checkpoint);
-    return reader.failed ? refuse(&begin, &reader, error) : KZ_OK;
+    return reader.failed ? report_malformed(&begin, &reader, error) : KZ_OK;
 }
 
-/* ---- Checking ---- */
+/* ---- Verifying ---- */
 
 static bool leads_to_root(const struct kz_proof_text *proof)
 {
@@ -172,11 +174,11 @@ static bool leads_to_root(const struct kz_proof_text *proof)
 }
 
 enum kz_status kz_proof_text_check(const struct kz_proof_text *proof,
-                                   const struct kz_trusted_cluster *known,
+                                   const struct kz_trusted_cluster *cluster_file,
                                    struct kz_signers *out_signers, struct kz_error *error)
 {
     enum kz_status status =
-        kz_signed_checkpoint_check(&proof->checkpoint, known, out_signers, error);
+        kz_signed_checkpoint_check(&proof->checkpoint, cluster_file, out_signers, error);
     if (status != KZ_OK || leads_to_root(proof)) return status;
     return kz_error_set(error, KZ_CORRUPT,
                         "the nodes signed something else: %s is not in the checkpoint of "

@@ -1,33 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A proof as a text that families keep, and that anybody checks with a cluster file alone. Of an
- * entry (C2SP tlog-proof):
+/* The text format of proofs. A family can keep a proof, and anybody can verify it with only a
+ * cluster file. The proof of an entry is a C2SP tlog-proof:
  *
  *   c2sp.org/tlog-proof@v1
  *   extra <the record, base64>
  *   index <the entry's index − 1>
- *   <hashes from the record up to the root, base64, one a line>
+ *   <hashes from the record up to the root, base64, one per line>
  *   <empty line>
  *   <the signed checkpoint>
  *
- * Of a position (log/merkle/positions.h):
+ * The proof of a position has this format (see log/merkle/positions.h):
  *
  *   kezek position v1
  *   <application> <position>
  *   <number of the queue's leaf, from 0> <the leaf, base64>
- *   <hashes from the application up to the list's root>
+ *   <hashes from the application up to the root of the list tree>
  *   <empty line>
- *   <hashes from the queue's leaf up to positions>
+ *   <hashes from the queue's leaf up to the root of the position tree>
  *   <empty line>
  *   <the signed checkpoint>
  *
- * A signed checkpoint alone is a proof of the whole ledger up to its entry. */
+ * A signed checkpoint by itself is a proof of the whole ledger up to the entry that it refers
+ * to.
+ */
 #ifndef KZ_PROOF_PROOF_TEXT_H
 #define KZ_PROOF_PROOF_TEXT_H
 
 #include "client/replay/proof/signed_checkpoint.h"
 #include "log/merkle/positions.h"
 
-#define KZ_PROOF_TEXT_SIZE 16384 /* always enough, the closing zero included */
+/* A buffer size that is enough for any proof, including the terminating zero. */
+#define KZ_PROOF_TEXT_SIZE 16384
 
 enum kz_proof_kind {
     KZ_PROOF_OF_CHECKPOINT,
@@ -36,7 +39,7 @@ enum kz_proof_kind {
 };
 
 struct kz_entry_proof {
-    uint64_t index; /* from 1 */
+    uint64_t index; /* The entry's index, starting at 1. */
     uint32_t record_size;
     uint8_t record[KZ_RECORD_SIZE_MAX];
     struct kz_proof path;
@@ -44,12 +47,13 @@ struct kz_entry_proof {
 
 struct kz_proof_text {
     enum kz_proof_kind kind;
-    struct kz_entry_proof entry;       /* KZ_PROOF_OF_ENTRY */
-    struct kz_position_proof position; /* KZ_PROOF_OF_POSITION */
+    struct kz_entry_proof entry;       /* Set if `kind` is KZ_PROOF_OF_ENTRY. */
+    struct kz_position_proof position; /* Set if `kind` is KZ_PROOF_OF_POSITION. */
     struct kz_signed_checkpoint checkpoint;
 };
 
-/* Write a proof for the CHECKPOINT of CLUSTER, and a closing zero. Return: the size without it. */
+/* These two functions format PROOF, together with the CHECKPOINT of CLUSTER, as a zero-terminated
+ * text. They return its size without the zero. */
 size_t kz_proof_text_of_entry(const uint8_t cluster[static KZ_ID_SIZE],
                               const struct kz_checkpoint_fields *checkpoint,
                               const struct kz_entry_proof *proof,
@@ -59,15 +63,17 @@ size_t kz_proof_text_of_position(const uint8_t cluster[static KZ_ID_SIZE],
                                  const struct kz_position_proof *proof,
                                  char out[static KZ_PROOF_TEXT_SIZE]);
 
-/* Reads the SIZE characters at TEXT. Errors: KZ_MALFORMED, with a sentence that says whether it is
- * no proof at all, one of another log, or one that is not whole. */
+/* Parses the SIZE characters at TEXT as a proof.
+ * Errors: KZ_MALFORMED (ERROR says whether the text is not a Kezek proof, is truncated, or has an
+ * invalid line). */
 enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proof_text *out_proof,
                                    struct kz_error *error);
 
-/* Checks all that PROOF says, by the keys of KNOWN. Errors: those of kz_signed_checkpoint_check();
- * KZ_CORRUPT when the hashes do not lead to what was signed; KZ_NO_MEMORY. */
+/* Verifies the signatures and hashes of PROOF with the keys in CLUSTER_FILE.
+ * Errors: those of kz_signed_checkpoint_check(), KZ_CORRUPT (the hashes do not lead to the signed
+ * root), KZ_NO_MEMORY. */
 enum kz_status kz_proof_text_check(const struct kz_proof_text *proof,
-                                   const struct kz_trusted_cluster *known,
+                                   const struct kz_trusted_cluster *cluster_file,
                                    struct kz_signers *out_signers, struct kz_error *error);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Creates proofs of entries from the ledger's Merkle tiles, and proofs of positions from a hashed
+ * copy of the waiting lists. */
 #include "client/replay/proof/prove.h"
 
 #include <inttypes.h>
@@ -7,7 +9,7 @@
 
 static enum kz_status no_memory(struct kz_error *error)
 {
-    return kz_error_set(error, KZ_NO_MEMORY, "no memory for the proof");
+    return kz_error_set(error, KZ_NO_MEMORY, "out of memory while creating the proof");
 }
 
 /* ---- Entries ---- */
@@ -43,7 +45,7 @@ enum kz_status kz_prove_entry(struct kz_log *log, struct kz_tiles *tiles,
 
     status = kz_proof_include(&subtrees, index - 1, checkpoint->at, &proof.path);
     if (status != KZ_OK)
-        return kz_error_set(error, status, "the ledger's leaf hashes can not be read: %s",
+        return kz_error_set(error, status, "cannot read the ledger's leaf hashes: %s",
                             kz_status_text(status));
     (void)kz_proof_text_of_entry(cluster, checkpoint, &proof, out_text);
     return KZ_OK;
@@ -57,7 +59,8 @@ struct kz_proved_positions {
     struct kz_waiting_copy state;
     const struct kz_allocator *allocator;
     struct kz_kept_positions *kept;
-    uint32_t *places; /* in state.applications, in the order of the numbers there */
+    /* The offsets into state.applications, sorted by the application number at each offset. */
+    uint32_t *places;
 };
 
 void kz_proved_positions_destroy(struct kz_proved_positions *positions)
@@ -77,20 +80,21 @@ static int compare(const void *a, const void *b, void *applications)
     return (x > y) - (x < y);
 }
 
-/* Returns: the places of all applications, in the order of their numbers; NULL without memory. */
+/* Returns the offsets of all applications in STATE, sorted by application number, or NULL if memory
+ * runs out. */
 static uint32_t *sort(const struct kz_waiting_copy *state)
 {
-    uint32_t *places = malloc(state->applications_count * sizeof *places);
-    if (places == NULL) return NULL;
+    uint32_t *offsets = malloc(state->applications_count * sizeof *offsets);
+    if (offsets == NULL) return NULL;
     for (uint32_t i = 0; i < state->applications_count; i++)
-        places[i] = i;
-    qsort_r(places, state->applications_count, sizeof *places, compare, state->applications);
-    return places;
+        offsets[i] = i;
+    qsort_r(offsets, state->applications_count, sizeof *offsets, compare, state->applications);
+    return offsets;
 }
 
-/* Returns: false if APPLICATION did not wait. */
+/* Finds the offset of APPLICATION in state.applications. Returns false if it was not waiting. */
 static bool find(const struct kz_proved_positions *positions, uint64_t application,
-                 uint64_t *out_place)
+                 uint64_t *out_offset)
 {
     const uint64_t *numbers = positions->state.applications;
     uint64_t first = 0;
@@ -98,12 +102,12 @@ static bool find(const struct kz_proved_positions *positions, uint64_t applicati
 
     while (first < end) {
         uint64_t middle = (first + end) / 2;
-        uint32_t place = positions->places[middle];
-        if (numbers[place] == application) {
-            *out_place = place;
+        uint32_t offset = positions->places[middle];
+        if (numbers[offset] == application) {
+            *out_offset = offset;
             return true;
         }
-        if (numbers[place] < application)
+        if (numbers[offset] < application)
             first = middle + 1;
         else
             end = middle;
@@ -111,10 +115,11 @@ static bool find(const struct kz_proved_positions *positions, uint64_t applicati
     return false;
 }
 
-static enum kz_status differ(const struct kz_checkpoint_fields *checkpoint, struct kz_error *error)
+static enum kz_status report_mismatch(const struct kz_checkpoint_fields *checkpoint,
+                                      struct kz_error *error)
 {
     return kz_error_set(error, KZ_MISMATCH,
-                        "the positions after entry %" PRIu64 " are not those of its checkpoint",
+                        "the positions after entry %" PRIu64 " do not match its checkpoint",
                         checkpoint->at);
 }
 
@@ -130,7 +135,7 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     if (checkpoint->queues == 0)
         return kz_error_set(error, KZ_MISMATCH,
                             "the checkpoint of entry %" PRIu64 " has no positions", checkpoint->at);
-    if (checkpoint->queues != state->count) return differ(checkpoint, error);
+    if (checkpoint->queues != state->count) return report_mismatch(checkpoint, error);
     struct kz_proved_positions *positions = calloc(1, sizeof *positions);
     if (positions == NULL) return no_memory(error);
 
@@ -146,7 +151,7 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     kz_kept_positions_root(positions->kept, root);
     if (memcmp(root, checkpoint->positions, sizeof root) != 0) {
         kz_proved_positions_destroy(positions);
-        return differ(checkpoint, error);
+        return report_mismatch(checkpoint, error);
     }
     positions->state = *state;
     *state = (struct kz_waiting_copy){0};
@@ -158,16 +163,16 @@ enum kz_status kz_prove_position(const struct kz_proved_positions *positions, ui
                                  char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
 {
     struct kz_position_proof proof;
-    uint64_t place = 0;
+    uint64_t offset = 0;
     uint32_t number = 0;
 
-    if (!find(positions, application, &place))
+    if (!find(positions, application, &offset))
         return kz_error_set(error, KZ_NOT_FOUND,
                             "application %" PRIu64 " was not waiting after entry %" PRIu64,
                             application, positions->checkpoint.at);
-    for (; place >= positions->state.queues[number].count; number++)
-        place -= positions->state.queues[number].count;
-    kz_kept_positions_prove(positions->kept, number, place + 1, &proof);
+    for (; offset >= positions->state.queues[number].count; number++)
+        offset -= positions->state.queues[number].count;
+    kz_kept_positions_prove(positions->kept, number, offset + 1, &proof);
     (void)kz_proof_text_of_position(positions->cluster, &positions->checkpoint, &proof, out_text);
     return KZ_OK;
 }

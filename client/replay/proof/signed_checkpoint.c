@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Formats and parses signed checkpoints, and verifies their signatures against a cluster file. */
 #include "client/replay/proof/signed_checkpoint.h"
 
 #include "log/merkle/sha256.h"
@@ -10,8 +11,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NAME_SIZE (sizeof "kezek/" - 1 + 2 * KZ_ID_SIZE) /* without a closing zero */
-#define DASH      "\xe2\x80\x94 "                        /* U+2014, and a space */
+/* The size of the signer's name, without a terminating zero. */
+#define NAME_SIZE (sizeof "kezek/" - 1 + 2 * KZ_ID_SIZE)
+#define DASH      "\xe2\x80\x94 " /* An em dash (U+2014) and a space. */
 
 static void write_name(const uint8_t *cluster, char out_name[static NAME_SIZE + 1])
 {
@@ -26,13 +28,13 @@ static void make_key_id(const char *name, const uint8_t *key, uint8_t out_id[sta
 
     memcpy(text, name, NAME_SIZE);
     text[NAME_SIZE] = '\n';
-    text[NAME_SIZE + 1] = 1; /* Ed25519 */
+    text[NAME_SIZE + 1] = 1; /* The signature type for Ed25519. */
     memcpy(text + NAME_SIZE + 2, key, KZ_KEY_SIZE);
     kz_sha256(text, sizeof text, hash);
     memcpy(out_id, hash, KZ_KEY_ID_SIZE);
 }
 
-/* ---- As text ---- */
+/* ---- Formatting and parsing ---- */
 
 size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
                                    const struct kz_checkpoint_fields *checkpoint,
@@ -89,7 +91,8 @@ static void read_text(struct kz_proof_reader *reader, struct kz_signed_checkpoin
     fields->queues = (uint32_t)queues;
 }
 
-/* Reads one line. Those of other names, and of other kinds of keys, are for others. */
+/* Parses one signature line. A line with another name or another type of key is ignored, because it
+ * is meant for other verifiers. */
 static void read_signature(struct kz_proof_reader *reader, struct kz_signed_checkpoint *out)
 {
     char name[NAME_SIZE + 1];
@@ -124,17 +127,20 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
         read_signature(reader, out_checkpoint);
 }
 
-/* ---- Checking ---- */
+/* ---- Verifying ---- */
 
-/* What became of the signatures. */
+/* The results of verifying a checkpoint's signatures. */
 struct tally {
-    uint64_t signers[KZ_TRUSTED_NODES_MAX]; /* ids, each once */
+    /* The ids of the nodes whose signatures count, without duplicates. */
+    uint64_t signers[KZ_TRUSTED_NODES_MAX];
     unsigned count;
-    unsigned known; /* signatures by keys of the cluster file, retired ones too */
-    const struct kz_trusted_node *retired; /* signed after its last index */
+    /* The number of signatures by keys in the cluster file, including retired keys. */
+    unsigned known;
+    /* A key that signed after its last index, or NULL if there is none. */
+    const struct kz_trusted_node *retired;
 };
 
-static void note_signer(struct tally *tally, uint64_t id)
+static void add_signer(struct tally *tally, uint64_t id)
 {
     for (unsigned i = 0; i < tally->count; i++) {
         if (tally->signers[i] == id) return;
@@ -153,24 +159,25 @@ static bool may_sign(const struct kz_trusted_node *node, uint64_t at)
 }
 
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
-                                   const struct kz_trusted_cluster *known)
+                                   const struct kz_trusted_cluster *cluster_file)
 {
     struct tally tally = {.count = 0};
     struct kz_signers signers = {0};
 
-    for (unsigned i = 0; i < known->count; i++) {
-        const struct kz_trusted_node *node = &known->nodes[i];
+    for (unsigned i = 0; i < cluster_file->count; i++) {
+        const struct kz_trusted_node *node = &cluster_file->nodes[i];
         signers.nodes += node->until == 0;
         for (unsigned j = 0; j < checkpoint->count && may_sign(node, checkpoint->at); j++) {
             if (memcmp(checkpoint->signatures[j].key, node->key, KZ_KEY_SIZE) == 0)
-                note_signer(&tally, node->id);
+                add_signer(&tally, node->id);
         }
     }
     signers.signers = tally.count;
     return signers;
 }
 
-/* Looks for a signature by the key of NODE. Returns: false if it is there and wrong. */
+/* Looks for a signature by the key of NODE and records it in TALLY. Returns false if there is one
+ * and it is invalid. */
 static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char *text,
                        size_t text_size, const struct kz_trusted_node *node, struct tally *tally)
 {
@@ -188,16 +195,16 @@ static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char
             return false;
         tally->known++;
         if (may_sign(node, checkpoint->fields.at))
-            note_signer(tally, node->id);
+            add_signer(tally, node->id);
         else
             tally->retired = node;
     }
     return true;
 }
 
-static enum kz_status too_few(const struct kz_signed_checkpoint *checkpoint,
-                              const struct tally *tally, const struct kz_signers *signers,
-                              struct kz_error *error)
+static enum kz_status report_too_few(const struct kz_signed_checkpoint *checkpoint,
+                                     const struct tally *tally, const struct kz_signers *signers,
+                                     struct kz_error *error)
 {
     char why[160] = "";
 
@@ -209,16 +216,16 @@ static enum kz_status too_few(const struct kz_signed_checkpoint *checkpoint,
     else if (tally->known < checkpoint->count)
         (void)snprintf(
             why, sizeof why,
-            "; %u signed with keys that the cluster file does not name: a newer file may",
+            "; %u signed with keys that are not in the cluster file, so try a newer file",
             checkpoint->count - tally->known);
     return kz_error_set(error, KZ_CORRUPT,
                         "the checkpoint of entry %" PRIu64
-                        " is signed by %u of %u nodes, which is no majority%s",
+                        " is signed by %u of %u nodes, which is not a majority%s",
                         checkpoint->fields.at, signers->signers, signers->nodes, why);
 }
 
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
-                                          const struct kz_trusted_cluster *known,
+                                          const struct kz_trusted_cluster *cluster_file,
                                           struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
@@ -226,25 +233,26 @@ enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *che
     struct kz_signers signers = {0};
     size_t size = kz_checkpoint_text(checkpoint->cluster, &checkpoint->fields, text, sizeof text);
 
-    if (memcmp(checkpoint->cluster, known->id, KZ_ID_SIZE) != 0) {
+    if (memcmp(checkpoint->cluster, cluster_file->id, KZ_ID_SIZE) != 0) {
         char own[2 * KZ_ID_SIZE + 1];
         char other[2 * KZ_ID_SIZE + 1];
-        return kz_error_set(error, KZ_MISMATCH,
-                            "the checkpoint is of the cluster %s, and the cluster file of %s",
-                            kz_hex_write(checkpoint->cluster, KZ_ID_SIZE, own),
-                            kz_hex_write(known->id, KZ_ID_SIZE, other));
+        return kz_error_set(
+            error, KZ_MISMATCH,
+            "the checkpoint belongs to cluster %s, but the cluster file describes %s",
+            kz_hex_write(checkpoint->cluster, KZ_ID_SIZE, own),
+            kz_hex_write(cluster_file->id, KZ_ID_SIZE, other));
     }
-    for (unsigned i = 0; i < known->count; i++) {
-        const struct kz_trusted_node *node = &known->nodes[i];
+    for (unsigned i = 0; i < cluster_file->count; i++) {
+        const struct kz_trusted_node *node = &cluster_file->nodes[i];
         signers.nodes += node->until == 0;
         if (check_node(checkpoint, text, size, node, &tally)) continue;
         return kz_error_set(error, KZ_CORRUPT,
                             "the signature of node %" PRIu64
-                            " is not that of this checkpoint: one of them was changed",
+                            " does not match this checkpoint: one of the two was changed",
                             node->id);
     }
     signers.signers = tally.count;
     *out_signers = signers;
     if (kz_signers_are_majority(&signers)) return KZ_OK;
-    return too_few(checkpoint, &tally, &signers, error);
+    return report_too_few(checkpoint, &tally, &signers, error);
 }

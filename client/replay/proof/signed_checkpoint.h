@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A checkpoint with its nodes' signatures, as text (C2SP signed-note):
+/* The text format of a checkpoint with the nodes' signatures, which is a C2SP signed note:
  *
- *   the text of log/checkpoint.h
+ *   <the checkpoint text; see log/checkpoint.h>
  *   <empty line>
- *   — kezek/<cluster id> <base64 of a key's id (4 bytes) and its signature (64)>      for each node
+ *   — kezek/<cluster id> <base64 of a key id (4 bytes) and a signature (64)>    one line per node
  *
- * A key's id is the beginning of the SHA-256 of the name, a newline, the byte 1 and the public key.
- * Whoever checks needs a cluster file and nothing else. */
+ * A key id is the start of the SHA-256 of the name "kezek/<cluster id>", a newline, the byte 1 and
+ * the public key. Verification requires only a cluster file.
+ */
 #ifndef KZ_PROOF_SIGNED_CHECKPOINT_H
 #define KZ_PROOF_SIGNED_CHECKPOINT_H
 
@@ -14,7 +15,8 @@
 #include "client/replay/proof/proof_reader.h"
 #include "log/checkpoint.h"
 
-#define KZ_SIGNED_CHECKPOINT_SIZE 4096 /* always enough, the closing zero included */
+/* A buffer size that is enough for any signed checkpoint, including the terminating zero. */
+#define KZ_SIGNED_CHECKPOINT_SIZE 4096
 #define KZ_KEY_ID_SIZE            4
 
 struct kz_note_signature {
@@ -24,40 +26,45 @@ struct kz_note_signature {
 
 struct kz_signed_checkpoint {
     uint8_t cluster[KZ_ID_SIZE];
-    struct kz_checkpoint_fields fields; /* `count` is 0: the signatures are those below */
+    /* The signed fields. Their `count` is 0, because the signatures are in the members below. */
+    struct kz_checkpoint_fields fields;
     unsigned count;
     struct kz_note_signature signatures[KZ_MEMBERS_MAX];
 };
 
-/* Who signed, of the nodes that a cluster file names. */
+/* The number of nodes that signed a checkpoint, and the number that could have signed. */
 struct kz_signers {
     unsigned signers;
-    unsigned nodes; /* with a present key; more than half of them are a majority */
+    /* The number of nodes with a current key. A majority is more than half of them. */
+    unsigned nodes;
 };
 
 bool kz_signers_are_majority(const struct kz_signers *signers);
 
-/* Counts the nodes of KNOWN whose keys stand among CHECKPOINT's signatures, which are right. A
- * retired key counts up to its last index. */
+/* Counts the nodes in CLUSTER_FILE whose keys appear among the signatures of CHECKPOINT. The
+ * signatures must already be verified. A retired key counts for checkpoints up to its last
+ * index. */
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
-                                   const struct kz_trusted_cluster *known);
+                                   const struct kz_trusted_cluster *cluster_file);
 
-/* Writes CHECKPOINT of CLUSTER, and a closing zero. Returns: the size without the zero. */
+/* Formats the CHECKPOINT of CLUSTER as a zero-terminated text. Returns its size without the
+ * zero. */
 size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
                                    const struct kz_checkpoint_fields *checkpoint,
                                    char out[static KZ_SIGNED_CHECKPOINT_SIZE]);
 
-/* Reads a signed checkpoint, to the end of READER, which fails if there is anything else. Lines of
- * other signers are passed over. */
+/* Parses a signed checkpoint, which must extend to the end of READER. Otherwise READER fails.
+ * Signature lines with other names are ignored. */
 void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
                                struct kz_signed_checkpoint *out_checkpoint);
 
-/* Checks that a majority of the nodes of KNOWN signed CHECKPOINT. A retired key counts up to its
- * last index. Errors, with a sentence that says who did not sign, or why a signature does not
- * count: KZ_MISMATCH (it is of another cluster), KZ_CORRUPT (a signature is wrong, or there are too
- * few). OUT_SIGNERS is filled in unless there is a mismatch. */
+/* Verifies that a majority of the nodes in CLUSTER_FILE signed CHECKPOINT. A retired key counts for
+ * checkpoints up to its last index. OUT_SIGNERS is set on success, and also if there are too few
+ * signatures.
+ * Errors: KZ_MISMATCH (the checkpoint belongs to another cluster), KZ_CORRUPT (a signature is
+ * invalid, or there are too few; ERROR says why a signature does not count). */
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,
-                                          const struct kz_trusted_cluster *known,
+                                          const struct kz_trusted_cluster *cluster_file,
                                           struct kz_signers *out_signers, struct kz_error *error);
 
 #endif

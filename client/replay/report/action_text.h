@@ -1,28 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A deed in words: as a row for a spreadsheet, or as a line of text. */
+/* Describes an action (actions.h) for people, as a CSV row or as a line of text. */
 #ifndef KZ_REPORT_ACTION_TEXT_H
 #define KZ_REPORT_ACTION_TEXT_H
 
 #include "client/replay/report/actions.h"
 #include "client/replay/report/csv.h"
 
-/* Write the heads of the columns, and the row of DEED. KINDS: what it is to be looked at for
- * (findings.h). MACHINE has just applied its entry. */
-void kz_describe_columns(struct kz_csv *sheet);
-void kz_describe_row(struct kz_csv *sheet, const struct kz_machine *machine,
-                     const struct kz_action *deed, uint32_t kinds);
+/* These two functions write the header row and the row for ACTION. KINDS has one bit for each kind
+ * of finding that applies to the action (findings.h). MACHINE has just applied the action's
+ * entry. */
+void kz_describe_columns(struct kz_csv *csv);
+void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
+                     const struct kz_action *action, uint32_t kinds);
 
-/* Writes a cell: whether a paper was shown; nothing where none is needed. */
-void kz_describe_paper(struct kz_csv *sheet, const struct kz_action *deed);
+/* Writes a cell that says whether a document was shown. The cell is empty if none is required. */
+void kz_describe_paper(struct kz_csv *csv, const struct kz_action *action);
 
-/* Writes the author of DEED: "clerk 12". */
-void kz_describe_author(const struct kz_catalogue *catalogue, const struct kz_action *deed,
+/* Writes the author of ACTION to OUT, for example "clerk 12". */
+void kz_describe_author(const struct kz_catalogue *catalogue, const struct kz_action *action,
                         char *out, size_t size);
 
-/* Prints a line: the entry, its local time, its author, and what it did: "72  2025-09-03 02:41
- * clerk 12: Change of category, № 52, no priority → out of turn". The names are those that MACHINE
- * has now. */
+/* Prints one line with the entry's index, local time, author and effect. Names are taken from the
+ * current state of MACHINE. For example:
+ *
+ *   72  2025-09-03 02:41  clerk 12: Change of category, № 52, no priority → out of turn
+ */
 void kz_describe_line(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                      const struct kz_action *deed, FILE *out);
+                      const struct kz_action *action, FILE *out);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Pictures as inline SVG. Widths are shares of the page's own, so text keeps its size on a phone
- * and on paper. style.css gives the tones. */
+/* Draws charts as inline SVG. Widths are percentages of the page's width, so text keeps its size
+ * both on a phone and in print. A tone is one of the five fill colours that style.css defines. */
 #ifndef KZ_REPORT_CHARTS_H
 #define KZ_REPORT_CHARTS_H
 
@@ -10,30 +10,31 @@
 
 #define KZ_COLUMNS_MAX 12
 
-/* Part of a bar. TONE is 1 (the darkest) to 4, or 5, which warns. */
+/* One segment of a bar. Its tone is 1 (the darkest) to 4, or 5 for the warning colour. */
 struct kz_part {
     uint64_t value;
     int tone;
 };
 
-/* Draws a bar, HEIGHT pixels high, of COUNT parts. Parts that have room for it carry their share if
- * IS_LABELLED. */
-void kz_chart_bar(const struct kz_html *paper, const struct kz_part *parts, size_t count,
-                  int height, bool is_labelled);
+/* Draws a horizontal bar of COUNT segments that is HEIGHT pixels high. If IS_LABELLED is true, each
+ * segment that is wide enough is labelled with its percentage. */
+void kz_chart_bar(const struct kz_html *html, const struct kz_part *parts, size_t count, int height,
+                  bool is_labelled);
 
-/* Draws the small square that stands for a tone in a legend. */
-void kz_chart_tone(const struct kz_html *paper, int tone);
+/* Draws the small square that represents TONE in a legend. */
+void kz_chart_tone(const struct kz_html *html, int tone);
 
-/* Writes what a tone stands for: its square, and the sentence NAME of GROUP. */
-void kz_chart_key(const struct kz_html *paper, int tone, const char *group, const char *name);
+/* Writes a legend item: the square for TONE, followed by the message NAME from the catalogue's
+ * GROUP. */
+void kz_chart_key(const struct kz_html *html, int tone, const char *group, const char *name);
 
 struct kz_column {
     char label[KZ_PHRASE_SIZE];
-    uint64_t lower; /* of tone 1 */
-    uint64_t upper; /* on top of it, of tone 5 */
+    uint64_t lower; /* The value of the lower segment, which has tone 1. */
+    uint64_t upper; /* The value of the upper segment, which has tone 5. */
 };
 
-/* Draws up to KZ_COLUMNS_MAX columns, with their sums above them. */
-void kz_chart_columns(const struct kz_html *paper, const struct kz_column *columns, uint32_t count);
+/* Draws up to KZ_COLUMNS_MAX stacked columns, each with its total above it. */
+void kz_chart_columns(const struct kz_html *html, const struct kz_column *columns, uint32_t count);
 
 #endif

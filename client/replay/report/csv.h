@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* CSV that a spreadsheet opens by itself: it knows UTF-8 by the mark at the beginning, and expects
- * the separator of its language. What would begin a formula gets an apostrophe, so that nobody's
- * name can compute anything. */
+/* A writer of CSV files that a spreadsheet opens without an import dialog. The file starts with a
+ * UTF-8 byte order mark and uses the separator that is customary in its language. A text that would
+ * start a formula is prefixed with an apostrophe, so that a name cannot inject a formula. */
 #ifndef KZ_REPORT_CSV_H
 #define KZ_REPORT_CSV_H
 
@@ -18,18 +18,19 @@ struct kz_csv {
     bool in_row;
 };
 
-/* Begins a sheet on OUT, in the language of CATALOGUE. Both outlive it. */
-void kz_csv_begin(struct kz_csv *sheet, FILE *out, const struct kz_catalogue *catalogue);
+/* Starts a CSV file on OUT, in the language of CATALOGUE. Both must outlive the writer. */
+void kz_csv_begin(struct kz_csv *csv, FILE *out, const struct kz_catalogue *catalogue);
 
-/* Write the row's next cell: SIZE bytes of text, the sentence NAME of GROUP, a number, a date as
- * "2026-11-24", a local time as "2026-11-24 07:00", nothing. */
-void kz_csv_text(struct kz_csv *sheet, const char *text, size_t size);
-void kz_csv_word(struct kz_csv *sheet, const char *group, const char *name);
-void kz_csv_number(struct kz_csv *sheet, uint64_t number);
-void kz_csv_date(struct kz_csv *sheet, int32_t date);
-void kz_csv_time(struct kz_csv *sheet, int64_t time, int32_t utc_offset_minutes);
-void kz_csv_nothing(struct kz_csv *sheet);
+/* Each of these functions writes the next cell of the row. In order, they write SIZE bytes of text,
+ * the message NAME from the catalogue's GROUP, a number, a date such as "2026-11-24", a local time
+ * such as "2026-11-24 07:00", and an empty cell. */
+void kz_csv_text(struct kz_csv *csv, const char *text, size_t size);
+void kz_csv_word(struct kz_csv *csv, const char *group, const char *name);
+void kz_csv_number(struct kz_csv *csv, uint64_t number);
+void kz_csv_date(struct kz_csv *csv, int32_t date);
+void kz_csv_time(struct kz_csv *csv, int64_t time, int32_t utc_offset_minutes);
+void kz_csv_nothing(struct kz_csv *csv);
 
-void kz_csv_end_row(struct kz_csv *sheet);
+void kz_csv_end_row(struct kz_csv *csv);
 
 #endif

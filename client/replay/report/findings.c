@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Detects findings in entries, and groups them by kind, entry type, result and author. */
 #include "client/replay/report/findings.h"
 
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
 
-#define DAY_S         86400
-#define OPENS         (8 * 60) /* working hours, in minutes since midnight */
-#define CLOSES        (20 * 60)
-#define FRIDAY        4
-#define REFERRALS     3
-#define OFFSET_SHIFT  1000 /* makes every clock a number above 0 */
-#define QUEUES_A_HOME 400  /* birth years 2000 to 2199, of two kinds */
+#define DAY_S        86400
+#define OPENS        (8 * 60) /* Working hours, in minutes since midnight. */
+#define CLOSES       (20 * 60)
+#define FRIDAY       4
+#define DECLINES_MIN 3
+/* Added to a UTC offset in minutes to make it positive, because 0 in a count map means "absent". */
+#define OFFSET_SHIFT 1000
+/* The number of possible queues per kindergarten: two kinds for each birth year from 2000 to
+ * 2199. */
+#define QUEUES_PER_KINDERGARTEN 400
 
 enum { FREE_DAY = 1, WORKING_DAY = 2 };
 
@@ -36,10 +40,11 @@ const char *kz_finding_name(enum kz_finding_kind kind)
     return names[kind];
 }
 
-/* ---- Looking ---- */
+/* ---- Detecting findings ---- */
 
-/* What one deed is looked at with. A failed allocation is remembered, and told in the end. */
-struct look {
+/* The context for checking one action. A failed allocation is recorded in `failed` and reported at
+ * the end. */
+struct check {
     struct kz_findings *notices;
     const struct kz_machine *machine;
     const struct kz_entry *entry;
@@ -48,197 +53,202 @@ struct look {
     bool failed;
 };
 
-static void mark(struct look *look, enum kz_finding_kind kind)
+static void mark(struct check *check, enum kz_finding_kind kind)
 {
-    look->kinds |= UINT32_C(1) << kind;
+    check->kinds |= UINT32_C(1) << kind;
 }
 
-/* Sets the number of KEY. Returns: the one before it. */
-static uint32_t exchange(struct look *look, struct kz_count_map *counts, uint32_t key,
+/* Sets the value of KEY to NUMBER and returns the previous value. */
+static uint32_t exchange(struct check *check, struct kz_count_map *map, uint32_t key,
                          uint32_t number)
 {
-    uint32_t *value = kz_count_map_at(counts, key);
-    look->failed |= value == NULL;
+    uint32_t *value = kz_count_map_at(map, key);
+    check->failed |= value == NULL;
     if (value == NULL) return 0;
     uint32_t before = *value;
     *value = number;
     return before;
 }
 
-static uint32_t read(struct look *look, struct kz_count_map *counts, uint32_t key)
+static uint32_t read(struct check *check, struct kz_count_map *map, uint32_t key)
 {
-    const uint32_t *value = kz_count_map_at(counts, key);
-    look->failed |= value == NULL;
+    const uint32_t *value = kz_count_map_at(map, key);
+    check->failed |= value == NULL;
     return value == NULL ? 0 : *value;
 }
 
-static bool is_working_time(struct look *look)
+static bool is_working_time(struct check *check)
 {
     int32_t minutes = 0;
-    int32_t date = kz_date_at(look->deed->time, look->deed->utc_offset_minutes, &minutes);
-    uint32_t day = date > 0 ? read(look, &look->notices->days, (uint32_t)date) : 0;
+    int32_t date = kz_date_at(check->deed->time, check->deed->utc_offset_minutes, &minutes);
+    uint32_t day = date > 0 ? read(check, &check->notices->days, (uint32_t)date) : 0;
     if (day == 0) day = kz_date_weekday(date) <= FRIDAY ? WORKING_DAY : FREE_DAY;
     return day == WORKING_DAY && minutes >= OPENS && minutes < CLOSES;
 }
 
-/* An application or a category, which may be a privilege. */
-static void look_at_category(struct look *look)
+/* Checks the category in an `application` or `reclassify` entry, which may grant a privilege. */
+static void check_category(struct check *check)
 {
-    const struct kz_action *deed = look->deed;
-    if (deed->after == KZ_GENERAL || read(look, &look->notices->begun, deed->territory) == 0)
+    const struct kz_action *action = check->deed;
+    if (action->after == KZ_GENERAL || read(check, &check->notices->begun, action->territory) == 0)
         return;
-    if (deed->paper == KZ_PAPER_MISSING) mark(look, KZ_FINDING_NO_PAPER);
-    if (!is_working_time(look)) mark(look, KZ_FINDING_OFF_HOURS);
+    if (action->paper == KZ_PAPER_MISSING) mark(check, KZ_FINDING_NO_PAPER);
+    if (!is_working_time(check)) mark(check, KZ_FINDING_OFF_HOURS);
 }
 
-static void look_at_application(struct look *look)
+static void check_application(struct check *check)
 {
     int32_t minutes = 0;
-    const struct kz_action *deed = look->deed;
-    struct kz_count_map *begun = &look->notices->begun;
-    if (!look->entry->application.has_applied_at) {
-        (void)exchange(look, begun, deed->territory, 1);
-    } else if (read(look, begun, deed->territory) != 0 &&
-               kz_date_at(deed->applied_at, deed->utc_offset_minutes, &minutes) <
-                   kz_date_at(deed->time, deed->utc_offset_minutes, &minutes)) {
-        mark(look, KZ_FINDING_OLD_DATE);
+    const struct kz_action *action = check->deed;
+    struct kz_count_map *begun = &check->notices->begun;
+    if (!check->entry->application.has_applied_at) {
+        (void)exchange(check, begun, action->territory, 1);
+    } else if (read(check, begun, action->territory) != 0 &&
+               kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes) <
+                   kz_date_at(action->time, action->utc_offset_minutes, &minutes)) {
+        mark(check, KZ_FINDING_OLD_DATE);
     }
-    look_at_category(look);
+    check_category(check);
 }
 
-static void look_at_places(struct look *look)
+static void check_places(struct check *check)
 {
-    struct kz_findings *notices = look->notices;
-    const struct kz_places_fields *places = &look->entry->places;
-    uint32_t now = (uint32_t)(look->deed->time / 1000);
-    uint32_t home = read(look, &notices->homes, places->kindergarten);
-    if (home == 0) {
-        home = ++notices->home_count;
-        (void)exchange(look, &notices->homes, places->kindergarten, home);
+    struct kz_findings *findings = check->notices;
+    const struct kz_places_fields *places = &check->entry->places;
+    uint32_t now = (uint32_t)(check->deed->time / 1000);
+    uint32_t ordinal = read(check, &findings->homes, places->kindergarten);
+    if (ordinal == 0) {
+        ordinal = ++findings->home_count;
+        (void)exchange(check, &findings->homes, places->kindergarten, ordinal);
     }
     uint32_t queue = (uint32_t)(places->birth_year - KZ_BIRTH_YEAR_MIN) * 2 + places->kind;
-    uint32_t key = home * QUEUES_A_HOME + queue;
-    if (look->deed->type == KZ_VACANCY) {
-        (void)exchange(look, &notices->reported, key, now);
+    uint32_t key = ordinal * QUEUES_PER_KINDERGARTEN + queue;
+    if (check->deed->type == KZ_VACANCY) {
+        (void)exchange(check, &findings->reported, key, now);
     } else {
-        uint32_t before = read(look, &notices->reported, key);
-        if (before != 0 && now - before < DAY_S) mark(look, KZ_FINDING_TAKEN_BACK);
+        uint32_t before = read(check, &findings->reported, key);
+        if (before != 0 && now - before < DAY_S) mark(check, KZ_FINDING_TAKEN_BACK);
     }
 }
 
-/* The places of a day open by the clock that its morning had. */
-static void look_at_clock(struct look *look)
+/* Checks a `territory` entry for a change of the UTC offset during the day. The time of day is
+ * computed with the old offset, because that offset determined when the day's places opened. */
+static void check_utc_offset(struct check *check)
 {
     int32_t minutes = 0;
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    uint32_t offset = (uint32_t)(look->entry->territory.utc_offset_minutes + OFFSET_SHIFT);
-    uint32_t before = exchange(look, &look->notices->offsets, look->deed->territory, offset);
+    uint32_t offset = (uint32_t)(check->entry->territory.utc_offset_minutes + OFFSET_SHIFT);
+    uint32_t before = exchange(check, &check->notices->offsets, check->deed->territory, offset);
     if (before == 0 || before == offset) return;
-    if (!kz_machine_territory(look->machine, look->deed->territory, &territory, &policy)) return;
-    (void)kz_date_at(look->deed->time, (int32_t)before - OFFSET_SHIFT, &minutes);
-    if (minutes >= policy.morning && minutes < policy.evening) mark(look, KZ_FINDING_CLOCK_CHANGED);
+    if (!kz_machine_territory(check->machine, check->deed->territory, &territory, &policy)) return;
+    (void)kz_date_at(check->deed->time, (int32_t)before - OFFSET_SHIFT, &minutes);
+    if (minutes >= policy.morning && minutes < policy.evening)
+        mark(check, KZ_FINDING_CLOCK_CHANGED);
 }
 
-static void look_at_decline(struct look *look)
+static void check_decline(struct check *check)
 {
-    struct kz_count_map *declined = &look->notices->declined;
-    uint32_t count = read(look, declined, (uint32_t)look->deed->application) + 1;
-    (void)exchange(look, declined, (uint32_t)look->deed->application, count);
-    if (count >= REFERRALS) mark(look, KZ_FINDING_DECLINED);
+    struct kz_count_map *declined = &check->notices->declined;
+    uint32_t count = read(check, declined, (uint32_t)check->deed->application) + 1;
+    (void)exchange(check, declined, (uint32_t)check->deed->application, count);
+    if (count >= DECLINES_MIN) mark(check, KZ_FINDING_DECLINED);
 }
 
-static void look_at_accepted(struct look *look)
+static void check_accepted(struct check *check)
 {
-    const struct kz_calendar_fields *day = &look->entry->calendar;
-    switch (look->deed->type) {
-    case KZ_TERRITORY: look_at_clock(look); break;
+    const struct kz_calendar_fields *day = &check->entry->calendar;
+    switch (check->deed->type) {
+    case KZ_TERRITORY: check_utc_offset(check); break;
     case KZ_CALENDAR:
-        (void)exchange(look, &look->notices->days, (uint32_t)day->date,
+        (void)exchange(check, &check->notices->days, (uint32_t)day->date,
                        day->working ? WORKING_DAY : FREE_DAY);
         break;
-    case KZ_APPLICATION: look_at_application(look); break;
-    case KZ_RECLASSIFY: look_at_category(look); break;
-    case KZ_REINSTATE: mark(look, KZ_FINDING_RESTORED); break;
-    case KZ_DECLINE: look_at_decline(look); break;
+    case KZ_APPLICATION: check_application(check); break;
+    case KZ_RECLASSIFY: check_category(check); break;
+    case KZ_REINSTATE: mark(check, KZ_FINDING_RESTORED); break;
+    case KZ_DECLINE: check_decline(check); break;
     case KZ_VACANCY:
-    case KZ_RETRACT: look_at_places(look); break;
-    case KZ_TWIN: mark(look, KZ_FINDING_TWINS); break;
-    case KZ_EXTEND: mark(look, KZ_FINDING_EXTENDED); break;
-    case KZ_REVOKE: mark(look, KZ_FINDING_REVOKED); break;
-    case KZ_REDATE: mark(look, KZ_FINDING_REDATED); break;
+    case KZ_RETRACT: check_places(check); break;
+    case KZ_TWIN: mark(check, KZ_FINDING_TWINS); break;
+    case KZ_EXTEND: mark(check, KZ_FINDING_EXTENDED); break;
+    case KZ_REVOKE: mark(check, KZ_FINDING_REVOKED); break;
+    case KZ_REDATE: mark(check, KZ_FINDING_REDATED); break;
     default: break;
     }
 }
 
-static void look_at(struct look *look)
+static void check_action(struct check *check)
 {
-    const struct kz_action *deed = look->deed;
-    if (deed->result == KZ_RESULT_OK)
-        look_at_accepted(look);
-    else if (deed->author == KZ_AUTHOR_CLOCK)
-        mark(look, KZ_FINDING_CLOCK_REFUSED);
-    else if (deed->result == KZ_RESULT_NOT_ALLOWED)
-        mark(look, KZ_FINDING_NOT_ALLOWED);
-    else if (deed->result != KZ_RESULT_REPEATED)
-        mark(look, KZ_FINDING_REFUSED);
+    const struct kz_action *action = check->deed;
+    if (action->result == KZ_RESULT_OK)
+        check_accepted(check);
+    else if (action->author == KZ_AUTHOR_CLOCK)
+        mark(check, KZ_FINDING_CLOCK_REFUSED);
+    else if (action->result == KZ_RESULT_NOT_ALLOWED)
+        mark(check, KZ_FINDING_NOT_ALLOWED);
+    else if (action->result != KZ_RESULT_REPEATED)
+        mark(check, KZ_FINDING_REFUSED);
 }
 
-/* ---- Keeping ---- */
+/* ---- Grouping findings ---- */
 
-/* Finds the notice that DEED belongs to, or begins one. Returns: NULL without memory. */
-static struct kz_finding *find(struct kz_findings *notices, enum kz_finding_kind kind,
-                               const struct kz_action *deed)
+/* Returns the finding that ACTION belongs to, after creating it if necessary, or NULL if memory
+ * runs out. */
+static struct kz_finding *find(struct kz_findings *findings, enum kz_finding_kind kind,
+                               const struct kz_action *action)
 {
-    for (size_t i = 0; i < notices->count; i++) {
-        struct kz_finding *notice = &notices->list[i];
-        const struct kz_action *first = &notice->deeds[0];
-        if (notice->kind == kind && first->author == deed->author && first->actor == deed->actor &&
-            first->type == deed->type && first->result == deed->result)
-            return notice;
+    for (size_t i = 0; i < findings->count; i++) {
+        struct kz_finding *finding = &findings->list[i];
+        const struct kz_action *first = &finding->deeds[0];
+        if (finding->kind == kind && first->author == action->author &&
+            first->actor == action->actor && first->type == action->type &&
+            first->result == action->result)
+            return finding;
     }
-    struct kz_finding *list = realloc(notices->list, (notices->count + 1) * sizeof *list);
+    struct kz_finding *list = realloc(findings->list, (findings->count + 1) * sizeof *list);
     if (list == NULL) return NULL;
-    notices->list = list;
-    list[notices->count] = (struct kz_finding){.kind = kind};
-    return &list[notices->count++];
+    findings->list = list;
+    list[findings->count] = (struct kz_finding){.kind = kind};
+    return &list[findings->count++];
 }
 
-bool kz_findings_take(struct kz_findings *notices, const struct kz_machine *machine,
+bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *machine,
                       const struct kz_entry *entry, enum kz_result result,
-                      const struct kz_actor_fields *writer, struct kz_action *out_deed,
+                      const struct kz_actor_fields *writer, struct kz_action *out_action,
                       uint32_t *out_kinds)
 {
-    if (!kz_actions_read(&notices->deeds, machine, entry, result, writer, out_deed)) return false;
-    struct look look = {notices, machine, entry, out_deed, 0, false};
-    look_at(&look);
-    bool is_kept = notices->territory == 0 || notices->territory == out_deed->territory;
+    if (!kz_actions_read(&findings->deeds, machine, entry, result, writer, out_action))
+        return false;
+    struct check check = {findings, machine, entry, out_action, 0, false};
+    check_action(&check);
+    bool is_kept = findings->territory == 0 || findings->territory == out_action->territory;
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
-        if (!is_kept || (look.kinds >> kind & 1) == 0) continue;
-        struct kz_finding *notice = find(notices, kind, out_deed);
-        if (notice == NULL) return false;
-        if (notice->count < KZ_FINDING_DEEDS) notice->deeds[notice->count] = *out_deed;
-        notice->count++;
+        if (!is_kept || (check.kinds >> kind & 1) == 0) continue;
+        struct kz_finding *finding = find(findings, kind, out_action);
+        if (finding == NULL) return false;
+        if (finding->count < KZ_FINDING_DEEDS) finding->deeds[finding->count] = *out_action;
+        finding->count++;
     }
-    *out_kinds = look.kinds;
-    return !look.failed;
+    *out_kinds = check.kinds;
+    return !check.failed;
 }
 
-void kz_findings_begin(struct kz_findings *notices)
+void kz_findings_begin(struct kz_findings *findings)
 {
-    free(notices->list);
-    notices->list = NULL;
-    notices->count = 0;
+    free(findings->list);
+    findings->list = NULL;
+    findings->count = 0;
 }
 
-void kz_findings_finish(struct kz_findings *notices)
+void kz_findings_finish(struct kz_findings *findings)
 {
-    kz_findings_begin(notices);
-    kz_actions_finish(&notices->deeds);
-    kz_count_map_finish(&notices->begun);
-    kz_count_map_finish(&notices->offsets);
-    kz_count_map_finish(&notices->days);
-    kz_count_map_finish(&notices->homes);
-    kz_count_map_finish(&notices->reported);
-    kz_count_map_finish(&notices->declined);
+    kz_findings_begin(findings);
+    kz_actions_finish(&findings->deeds);
+    kz_count_map_finish(&findings->begun);
+    kz_count_map_finish(&findings->offsets);
+    kz_count_map_finish(&findings->days);
+    kz_count_map_finish(&findings->homes);
+    kz_count_map_finish(&findings->reported);
+    kz_count_map_finish(&findings->declined);
 }

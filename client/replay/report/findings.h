@@ -1,67 +1,82 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an auditor should look at. The rules allow most of it: people explain it, or can not. */
+/* Collects findings, which are the entries that an auditor should review. The rules allow most of
+ * these entries, so a finding only asks its author for an explanation. See docs/using/audit.md,
+ * "Findings". */
 #ifndef KZ_REPORT_FINDINGS_H
 #define KZ_REPORT_FINDINGS_H
 
 #include "client/replay/report/actions.h"
 
-#define KZ_FINDING_DEEDS 20 /* of one author that are kept */
+#define KZ_FINDING_DEEDS 20 /* The maximum number of actions that are kept for one finding. */
 
-/* In the order in which people read them; kz_finding_name() says what each is. */
+/* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
+ * catalogue key of each kind's description. */
 enum kz_finding_kind {
-    KZ_FINDING_OLD_DATE,  /* the queue began with the first application without a date of its own */
-    KZ_FINDING_NO_PAPER,  /* of a privilege, from then on */
-    KZ_FINDING_OFF_HOURS, /* the same; working hours: 08:00 to 20:00 of a working day */
+    /* An application that was entered with an earlier date after its territory's import had ended.
+     * The import ends with the first application that has no `applied_at`. */
+    KZ_FINDING_OLD_DATE,
+    KZ_FINDING_NO_PAPER, /* A privilege that was given without a document, after the import. */
+    /* A privilege that was given outside working hours (08:00 to 20:00 on a working day), after the
+     * import. */
+    KZ_FINDING_OFF_HOURS,
     KZ_FINDING_REDATED,
     KZ_FINDING_RESTORED,
     KZ_FINDING_TWINS,
     KZ_FINDING_REVOKED,
     KZ_FINDING_EXTENDED,
-    KZ_FINDING_TAKEN_BACK, /* within 24 hours */
-    KZ_FINDING_DECLINED,   /* the third referral of a family, and each later one */
+    KZ_FINDING_TAKEN_BACK, /* Places that were retracted within 24 hours of being reported. */
+    KZ_FINDING_DECLINED,   /* A family's third declined referral, and each later one. */
     KZ_FINDING_NOT_ALLOWED,
     KZ_FINDING_REFUSED,
-    KZ_FINDING_CLOCK_REFUSED, /* an honest leader never writes one */
-    KZ_FINDING_CLOCK_CHANGED, /* between a morning and its evening */
+    KZ_FINDING_CLOCK_REFUSED, /* A refused clock entry, which an honest leader never writes. */
+    /* A change of the UTC offset between a day's morning and its evening. */
+    KZ_FINDING_CLOCK_CHANGED,
     KZ_FINDING_END,
 };
 
-/* Returns: its name in the catalogue's group "notice". */
+/* Returns the name of KIND in the catalogue's group "notice". */
 const char *kz_finding_name(enum kz_finding_kind kind);
 
-/* Deeds of one kind and type, with one result, that one author wrote. */
+/* A finding: the actions that have the same kind, entry type, result and author. */
 struct kz_finding {
     enum kz_finding_kind kind;
     uint64_t count;
-    struct kz_action deeds[KZ_FINDING_DEEDS]; /* the first of them */
+    struct kz_action deeds[KZ_FINDING_DEEDS]; /* The first KZ_FINDING_DEEDS of these actions. */
 };
 
-/* Zero is the state before the first entry. */
+/* The collected findings, and the state that is needed to detect them. A zeroed struct is the
+ * initial state. */
 struct kz_findings {
-    uint32_t territory;      /* whose notices are kept; 0: all */
-    struct kz_finding *list; /* in the order in which they began */
+    uint32_t territory;      /* The territory whose findings are kept, or 0 for all. */
+    struct kz_finding *list; /* The findings, in order of first occurrence. */
     size_t count;
 
     struct kz_actions deeds;
-    struct kz_count_map begun;   /* territory → 1 once its queue began */
-    struct kz_count_map offsets; /* territory → its clock, from 1 */
-    struct kz_count_map days;    /* date → what the calendar says */
-    struct kz_count_map homes;   /* kindergarten → its place, from 1 */
-    struct kz_count_map reported; /* place, birth year and kind → when places were reported, in s */
-    struct kz_count_map declined; /* application → referrals that it gave back */
+    struct kz_count_map begun; /* Maps a territory to 1 once its import has ended. */
+    /* Maps a territory to its UTC offset, shifted so that it is positive. */
+    struct kz_count_map offsets;
+    /* Maps a date to its kind (working day or day off), if a `calendar` entry has set it. */
+    struct kz_count_map days;
+    struct kz_count_map homes; /* Maps a kindergarten to its ordinal, starting at 1. */
+    /* Maps a kindergarten's ordinal, a birth year and a kind to the time at which places were last
+     * reported, in seconds. */
+    struct kz_count_map reported;
+    /* Maps an application to the number of referrals that it declined. */
+    struct kz_count_map declined;
     uint32_t home_count;
 };
 
-/* Takes ENTRY, the last that MACHINE applied, with its RESULT. WRITER: its actor as it was before
- * the entry; NULL: none. OUT_KINDS has a bit for each kind that OUT_DEED is. Returns: false without
- * memory. */
-bool kz_findings_take(struct kz_findings *notices, const struct kz_machine *machine,
+/* Checks ENTRY, which is the last entry that MACHINE applied and had this RESULT. WRITER is the
+ * entry's actor as it was before the entry, or NULL if there was no such actor. Writes the entry's
+ * action to OUT_ACTION, and sets one bit in OUT_KINDS for each kind of finding that applies.
+ * Returns false if memory runs out. */
+bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *machine,
                       const struct kz_entry *entry, enum kz_result result,
-                      const struct kz_actor_fields *writer, struct kz_action *out_deed,
+                      const struct kz_actor_fields *writer, struct kz_action *out_action,
                       uint32_t *out_kinds);
 
-/* Forgets the notices so far, but not how things stand. */
-void kz_findings_begin(struct kz_findings *notices);
-void kz_findings_finish(struct kz_findings *notices);
+/* Discards the findings so far, but keeps the state that is needed to detect later ones. */
+void kz_findings_begin(struct kz_findings *findings);
+void kz_findings_finish(struct kz_findings *findings);
 
 #endif

@@ -1,72 +1,71 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The section about what an auditor should look at. It names entries and their authors, no child.
- */
+/* The report's section on findings. It lists entries and their authors, and identifies no child. */
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
 #include "client/replay/report/sections.h"
 
 #include <inttypes.h>
 
-static void say(const struct kz_html *paper, const char *tag, const char *group, const char *name,
-                const struct kz_filling *filling)
+static void write_message(const struct kz_html *html, const char *tag, const char *group,
+                          const char *name, const struct kz_filling *filling)
 {
     char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(paper->catalogue, group, name, filling, filling == NULL ? 0 : 1, text,
+    kz_catalogue_say(html->catalogue, group, name, filling, filling == NULL ? 0 : 1, text,
                      sizeof text);
-    kz_html_put(paper, tag, text);
+    kz_html_put(html, tag, text);
 }
 
-/* Writes the numbers of the entries that are kept. */
-static void write_entries(const struct kz_html *paper, const struct kz_finding *notice)
+/* Writes the indexes of the entries that were kept for FINDING. */
+static void write_entries(const struct kz_html *html, const struct kz_finding *finding)
 {
     char list[KZ_FINDING_DEEDS * 24];
     size_t size = 0;
-    for (uint64_t i = 0; i < notice->count && i < KZ_FINDING_DEEDS; i++)
+    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
         size += (size_t)snprintf(list + size, sizeof list - size, "%s%" PRIu64, i == 0 ? "" : ", ",
-                                 notice->deeds[i].index);
-    if (notice->count > KZ_FINDING_DEEDS) (void)snprintf(list + size, sizeof list - size, " …");
+                                 finding->deeds[i].index);
+    if (finding->count > KZ_FINDING_DEEDS) (void)snprintf(list + size, sizeof list - size, " …");
     const struct kz_filling filling = {"list", list};
-    say(paper, "small", "notice", "entries", &filling);
+    write_message(html, "small", "notice", "entries", &filling);
 }
 
-static void write_notice(const struct kz_html *paper, const struct kz_finding *notice)
+static void write_finding(const struct kz_html *html, const struct kz_finding *finding)
 {
     char author[KZ_PHRASE_SIZE * 4];
-    const struct kz_action *first = &notice->deeds[0];
-    kz_describe_author(paper->catalogue, first, author, sizeof author);
-    (void)fputs("<tr><td>", paper->out);
-    kz_html_put(paper, "span", author);
-    (void)fputs("<br>", paper->out);
-    say(paper, "small", "entry", kz_enum_name(&kz_entry_type_words, first->type), NULL);
+    const struct kz_action *first = &finding->deeds[0];
+    kz_describe_author(html->catalogue, first, author, sizeof author);
+    (void)fputs("<tr><td>", html->out);
+    kz_html_put(html, "span", author);
+    (void)fputs("<br>", html->out);
+    write_message(html, "small", "entry", kz_enum_name(&kz_entry_type_words, first->type), NULL);
     if (first->result != KZ_RESULT_OK) {
-        (void)fputs("<br>", paper->out);
-        say(paper, "small", "result", kz_enum_name(&kz_result_words, first->result), NULL);
+        (void)fputs("<br>", html->out);
+        write_message(html, "small", "result", kz_enum_name(&kz_result_words, first->result), NULL);
     }
-    (void)fputs("<br>", paper->out);
-    write_entries(paper, notice);
-    (void)fputs("</td>", paper->out);
-    kz_html_figure(paper, "td", notice->count);
-    (void)fputs("</tr>\n", paper->out);
+    (void)fputs("<br>", html->out);
+    write_entries(html, finding);
+    (void)fputs("</td>", html->out);
+    kz_html_figure(html, "td", finding->count);
+    (void)fputs("</tr>\n", html->out);
 }
 
-void kz_section_looks(const struct kz_html *paper, const struct kz_report_data *findings)
+void kz_section_looks(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_findings *notices = findings->notices;
-    (void)fputs("<section class=\"long\">\n", paper->out);
-    say(paper, "h2", "notice", "title", NULL);
-    say(paper, "p", "notice", notices->count == 0 ? "nothing" : "note", NULL);
+    const struct kz_findings *findings = data->notices;
+    (void)fputs("<section class=\"long\">\n", html->out);
+    write_message(html, "h2", "notice", "title", NULL);
+    write_message(html, "p", "notice", findings->count == 0 ? "nothing" : "note", NULL);
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {
         bool is_begun = false;
-        for (size_t i = 0; i < notices->count; i++) {
-            if (notices->list[i].kind != kind) continue;
+        for (size_t i = 0; i < findings->count; i++) {
+            if (findings->list[i].kind != kind) continue;
             if (!is_begun) {
-                say(paper, "h3", "notice", kz_finding_name(kind), NULL);
-                (void)fputs("<table>\n", paper->out);
+                write_message(html, "h3", "notice", kz_finding_name(kind), NULL);
+                (void)fputs("<table>\n", html->out);
             }
             is_begun = true;
-            write_notice(paper, &notices->list[i]);
+            write_finding(html, &findings->list[i]);
         }
-        if (is_begun) (void)fputs("</table>\n", paper->out);
+        if (is_begun) (void)fputs("</table>\n", html->out);
     }
-    (void)fputs("</section>\n", paper->out);
+    (void)fputs("</section>\n", html->out);
 }

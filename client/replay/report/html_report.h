@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The report as one HTML page without outside resources. The same figures give the same bytes. */
+/* Writes the audit report as one self-contained HTML page. The same data always produces the same
+ * bytes. */
 #ifndef KZ_REPORT_HTML_REPORT_H
 #define KZ_REPORT_HTML_REPORT_H
 
@@ -9,16 +10,18 @@
 
 struct kz_report_data {
     const struct kz_statistics *figures;
-    const struct kz_machine *machine; /* after the last entry */
-    uint64_t agreed;                  /* `digest` and `checkpoint` entries that were right */
-    uint64_t signed_up_to; /* the last entry that the nodes of a cluster file signed; 0: none */
+    const struct kz_machine *machine; /* The state after the last entry. */
+    /* The number of `digest` and `checkpoint` entries that were verified. */
+    uint64_t agreed;
+    /* The last entry that the nodes in the cluster file signed, or 0 if there is none. */
+    uint64_t signed_up_to;
     const struct kz_findings *notices;
-    const char *root; /* of the Merkle tree, as hex */
+    const char *root; /* The ledger's Merkle root, in hexadecimal. */
 };
 
-/* Writes the page in LANGUAGE, that of PAPER's catalogue. The file's own error flag tells whether
- * all was written. */
-void kz_page_write(const struct kz_html *paper, const char *language,
-                   const struct kz_report_data *findings);
+/* Writes the page. LANGUAGE must be the language of the catalogue in HTML. The caller detects write
+ * errors with ferror() on the output file. */
+void kz_page_write(const struct kz_html *html, const char *language,
+                   const struct kz_report_data *data);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The HTML writer: localized numbers and dates, escaping, and simple elements. */
 #include "client/replay/report/html_writer.h"
 
 #include "statemachine/record/date.h"
@@ -6,9 +7,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* ---- Phrases ---- */
+/* ---- Formatting values ---- */
 
-void kz_html_number(const struct kz_html *paper, uint64_t number, char out[static KZ_PHRASE_SIZE])
+void kz_html_number(const struct kz_html *html, uint64_t number, char out[static KZ_PHRASE_SIZE])
 {
     uint64_t power = 1;
     while (number / power >= 1000)
@@ -19,13 +20,13 @@ void kz_html_number(const struct kz_html *paper, uint64_t number, char out[stati
         char longer[KZ_PHRASE_SIZE];
         (void)snprintf(rest, sizeof rest, "%03u", (unsigned)(number / power % 1000));
         const struct kz_filling fillings[] = {{"thousands", out}, {"rest", rest}};
-        kz_catalogue_say(paper->catalogue, "number", "thousands", fillings, 2, longer,
+        kz_catalogue_say(html->catalogue, "number", "thousands", fillings, 2, longer,
                          sizeof longer);
         memcpy(out, longer, sizeof longer);
     }
 }
 
-void kz_html_date(const struct kz_html *paper, int32_t date, char out[static KZ_PHRASE_SIZE])
+void kz_html_date(const struct kz_html *html, int32_t date, char out[static KZ_PHRASE_SIZE])
 {
     int year = 0;
     int month = 0;
@@ -38,66 +39,66 @@ void kz_html_date(const struct kz_html *paper, int32_t date, char out[static KZ_
     (void)snprintf(years, sizeof years, "%d", year);
     (void)snprintf(number, sizeof number, "%d", month);
     (void)snprintf(days, sizeof days, "%d", day);
-    kz_catalogue_say(paper->catalogue, "month", number, NULL, 0, name, sizeof name);
+    kz_catalogue_say(html->catalogue, "month", number, NULL, 0, name, sizeof name);
     const struct kz_filling fillings[] = {{"year", years}, {"month", name}, {"day", days}};
-    kz_catalogue_say(paper->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
+    kz_catalogue_say(html->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
 }
 
-void kz_html_share(const struct kz_html *paper, uint64_t part, uint64_t whole,
+void kz_html_share(const struct kz_html *html, uint64_t part, uint64_t whole,
                    char out[static KZ_PHRASE_SIZE])
 {
     char percent[24];
     (void)snprintf(percent, sizeof percent, "%" PRIu64, (part * 200 + whole) / (2 * whole));
     const struct kz_filling filling = {"n", percent};
-    kz_catalogue_say(paper->catalogue, "number", "percent", &filling, 1, out, KZ_PHRASE_SIZE);
+    kz_catalogue_say(html->catalogue, "number", "percent", &filling, 1, out, KZ_PHRASE_SIZE);
 }
 
-/* ---- Elements ---- */
+/* ---- Writing elements ---- */
 
-void kz_html_text(const struct kz_html *paper, const char *text, size_t size)
+void kz_html_text(const struct kz_html *html, const char *text, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
         switch (text[i]) {
-        case '&': (void)fputs("&amp;", paper->out); break;
-        case '<': (void)fputs("&lt;", paper->out); break;
-        case '>': (void)fputs("&gt;", paper->out); break;
-        case '"': (void)fputs("&quot;", paper->out); break;
-        default: (void)fputc(text[i], paper->out);
+        case '&': (void)fputs("&amp;", html->out); break;
+        case '<': (void)fputs("&lt;", html->out); break;
+        case '>': (void)fputs("&gt;", html->out); break;
+        case '"': (void)fputs("&quot;", html->out); break;
+        default: (void)fputc(text[i], html->out);
         }
     }
 }
 
-void kz_html_put(const struct kz_html *paper, const char *tag, const char *text)
+void kz_html_put(const struct kz_html *html, const char *tag, const char *text)
 {
-    (void)fprintf(paper->out, "<%s>", tag);
-    kz_html_text(paper, text, strlen(text));
-    (void)fprintf(paper->out, "</%.*s>\n", (int)strcspn(tag, " "), tag);
+    (void)fprintf(html->out, "<%s>", tag);
+    kz_html_text(html, text, strlen(text));
+    (void)fprintf(html->out, "</%.*s>\n", (int)strcspn(tag, " "), tag);
 }
 
-void kz_html_figure(const struct kz_html *paper, const char *tag, uint64_t number)
+void kz_html_figure(const struct kz_html *html, const char *tag, uint64_t number)
 {
     char text[KZ_PHRASE_SIZE];
-    kz_html_number(paper, number, text);
-    kz_html_put(paper, tag, text);
+    kz_html_number(html, number, text);
+    kz_html_put(html, tag, text);
 }
 
-void kz_html_fill(const struct kz_html *paper, const char *tag, const char *name,
+void kz_html_fill(const struct kz_html *html, const char *tag, const char *name,
                   const struct kz_filling *fillings, size_t count)
 {
     char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(paper->catalogue, "report", name, fillings, count, text, sizeof text);
-    kz_html_put(paper, tag, text);
+    kz_catalogue_say(html->catalogue, "report", name, fillings, count, text, sizeof text);
+    kz_html_put(html, tag, text);
 }
 
-void kz_html_say(const struct kz_html *paper, const char *tag, const char *name)
+void kz_html_say(const struct kz_html *html, const char *tag, const char *name)
 {
-    kz_html_fill(paper, tag, name, NULL, 0);
+    kz_html_fill(html, tag, name, NULL, 0);
 }
 
-void kz_html_count(const struct kz_html *paper, const char *tag, const char *name, uint64_t number)
+void kz_html_count(const struct kz_html *html, const char *tag, const char *name, uint64_t number)
 {
     char text[KZ_PHRASE_SIZE];
-    kz_html_number(paper, number, text);
+    kz_html_number(html, number, text);
     const struct kz_filling filling = {"n", text};
-    kz_html_fill(paper, tag, name, &filling, 1);
+    kz_html_fill(html, tag, name, &filling, 1);
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the flow of places from the entries that report, give, return and retract them. */
 #include "client/replay/report/place_flow.h"
 
 #include "statemachine/base/assert.h"
@@ -7,8 +8,9 @@
 
 /* ---- Territories and kindergartens ---- */
 
-/* Makes room for one more of COUNT items of SIZE bytes; there is room up to each power of two.
- * Returns: the list; NULL without memory, and the old one is still there. */
+/* Ensures that LIST, which has COUNT items of SIZE bytes, has capacity for one more. The capacity
+ * is always a power of two. Returns the list, or NULL if memory runs out, in which case LIST stays
+ * valid. */
 static void *extend(void *list, uint32_t count, size_t size)
 {
     if ((count & (count - 1)) != 0) return list;
@@ -17,92 +19,94 @@ static void *extend(void *list, uint32_t count, size_t size)
 
 struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number)
 {
-    uint32_t *place = kz_count_map_at(&places->town_of, number);
-    if (place == NULL) return NULL;
-    if (*place == 0) {
+    uint32_t *ordinal = kz_count_map_at(&places->town_of, number);
+    if (ordinal == NULL) return NULL;
+    if (*ordinal == 0) {
         struct kz_town *towns = extend(places->towns, places->town_count, sizeof *towns);
         if (towns == NULL) return NULL;
         places->towns = towns;
         towns[places->town_count++] = (struct kz_town){.number = number};
-        *place = places->town_count;
+        *ordinal = places->town_count;
     }
-    return &places->towns[*place - 1];
+    return &places->towns[*ordinal - 1];
 }
 
-/* Takes a `kindergarten` entry. Closing takes back all free places (R13). */
-static bool take_home(struct kz_place_flow *places, const struct kz_kindergarten_fields *fields)
+/* Counts a `kindergarten` entry. Closing a kindergarten retracts all its free places (R13). */
+static bool count_kindergarten(struct kz_place_flow *places,
+                               const struct kz_kindergarten_fields *fields)
 {
-    struct kz_town *town = kz_place_flow_town(places, fields->territory);
-    uint32_t *place = kz_count_map_at(&places->home_of, fields->kindergarten);
-    if (town == NULL || place == NULL) return false;
-    if (*place == 0) {
-        struct kz_place_flow_kindergarten *homes =
-            extend(places->homes, places->home_count, sizeof *homes);
-        if (homes == NULL) return false;
-        places->homes = homes;
-        homes[places->home_count++] =
-            (struct kz_place_flow_kindergarten){.town = (uint32_t)(town - places->towns)};
-        *place = places->home_count;
+    struct kz_town *territory = kz_place_flow_town(places, fields->territory);
+    uint32_t *ordinal = kz_count_map_at(&places->home_of, fields->kindergarten);
+    if (territory == NULL || ordinal == NULL) return false;
+    if (*ordinal == 0) {
+        struct kz_place_flow_kindergarten *kindergartens =
+            extend(places->homes, places->home_count, sizeof *kindergartens);
+        if (kindergartens == NULL) return false;
+        places->homes = kindergartens;
+        kindergartens[places->home_count++] =
+            (struct kz_place_flow_kindergarten){.town = (uint32_t)(territory - places->towns)};
+        *ordinal = places->home_count;
     }
-    struct kz_place_flow_kindergarten *home = &places->homes[*place - 1];
-    home->is_open = fields->open;
-    if (!home->is_open) {
-        town->flow.free -= home->free;
-        town->flow.returned += home->free;
-        home->free = 0;
+    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*ordinal - 1];
+    kindergarten->is_open = fields->open;
+    if (!kindergarten->is_open) {
+        territory->flow.free -= kindergarten->free;
+        territory->flow.returned += kindergarten->free;
+        kindergarten->free = 0;
     }
     return true;
 }
 
 /* ---- Places ---- */
 
-/* Takes a `vacancy` or a `retract`. */
-static bool take_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
-                        bool is_retract)
+/* Counts a `vacancy` or `retract` entry. */
+static bool count_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
+                         bool is_retract)
 {
-    const uint32_t *place = kz_count_map_at(&places->home_of, fields->kindergarten);
-    if (place == NULL) return false;
-    KZ_ASSERT(*place != 0 && fields->places > 0);
+    const uint32_t *ordinal = kz_count_map_at(&places->home_of, fields->kindergarten);
+    if (ordinal == NULL) return false;
+    KZ_ASSERT(*ordinal != 0 && fields->places > 0);
 
-    struct kz_place_flow_kindergarten *home = &places->homes[*place - 1];
-    struct kz_flow *flow = &places->towns[home->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*ordinal - 1];
+    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
     uint64_t count = (uint64_t)fields->places;
     if (is_retract) {
-        home->free -= count;
+        kindergarten->free -= count;
         flow->free -= count;
         flow->returned += count;
     } else {
-        home->free += count;
+        kindergarten->free += count;
         flow->free += count;
         flow->reported += count;
     }
     return true;
 }
 
-/* A claim takes a place, and so does a call of somebody who has wishes. */
+/* Counts the referral of APPLICATION, if it has just got one. A referral results from a claim, or
+ * from the call of an application that has wishes. */
 static bool refer(struct kz_place_flow *places, const struct kz_machine *machine,
                   uint64_t application)
 {
     struct kz_application_view view;
     if (!kz_machine_application(machine, application, &view) || view.state != KZ_REFERRED)
         return true;
-    const uint32_t *place = kz_count_map_at(&places->home_of, view.kindergarten);
-    if (place == NULL) return false;
-    uint32_t number = *place;
+    const uint32_t *ordinal = kz_count_map_at(&places->home_of, view.kindergarten);
+    if (ordinal == NULL) return false;
+    uint32_t number = *ordinal;
     uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
     if (referral == NULL) return false;
 
-    struct kz_place_flow_kindergarten *home = &places->homes[number - 1];
-    struct kz_flow *flow = &places->towns[home->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->homes[number - 1];
+    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
     *referral = number;
-    home->free--;
+    kindergarten->free--;
     flow->free--;
     flow->referred++;
     return true;
 }
 
-/* A referral ends: the child is enrolled, or the place goes back (R24), unless it never was
- * (R37). */
+/* Counts the end of a referral. Either the child is enrolled or the place becomes free again (R24),
+ * unless the place did not exist (R37) or its kindergarten is closed. */
 static bool end_referral(struct kz_place_flow *places, uint64_t application, bool is_enrolled,
                          bool is_revoked)
 {
@@ -110,14 +114,14 @@ static bool end_referral(struct kz_place_flow *places, uint64_t application, boo
     if (referral == NULL) return false;
     KZ_ASSERT(*referral != 0);
 
-    struct kz_place_flow_kindergarten *home = &places->homes[*referral - 1];
-    struct kz_flow *flow = &places->towns[home->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*referral - 1];
+    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
     *referral = 0;
     flow->referred--;
     if (is_enrolled) {
         flow->enrolled++;
-    } else if (home->is_open && !is_revoked) {
-        home->free++;
+    } else if (kindergarten->is_open && !is_revoked) {
+        kindergarten->free++;
         flow->free++;
     } else {
         flow->returned++;
@@ -145,9 +149,9 @@ bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *m
 {
     switch (entry->type) {
     case KZ_TERRITORY: return kz_place_flow_town(places, entry->territory.territory) != NULL;
-    case KZ_KINDERGARTEN: return take_home(places, &entry->kindergarten);
-    case KZ_VACANCY: return take_report(places, &entry->places, false);
-    case KZ_RETRACT: return take_report(places, &entry->places, true);
+    case KZ_KINDERGARTEN: return count_kindergarten(places, &entry->kindergarten);
+    case KZ_VACANCY: return count_report(places, &entry->places, false);
+    case KZ_RETRACT: return count_report(places, &entry->places, true);
     case KZ_CLAIM:
     case KZ_GRANT: return refer(places, machine, kz_record_application(entry));
     default: return end_referrals(places, machine, entry->type);

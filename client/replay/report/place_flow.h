@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The flow of places: every place that a kindergarten reported is free, given by a referral, used
- * by an enrolled child, or taken back. It is counted from the entries alone, so that the machine's
- * own free places can be compared with it. */
+/* The flow of places. Every place that a kindergarten reported is free, held by a referral, used by
+ * an enrolled child, or retracted. The counts are derived from the entries, independently of the
+ * state machine's own count of free places, so that the two can be compared. */
 #ifndef KZ_REPORT_PLACE_FLOW_H
 #define KZ_REPORT_PLACE_FLOW_H
 
@@ -11,47 +11,52 @@
 #include <stdbool.h>
 
 struct kz_flow {
-    uint64_t before; /* free or referred when the period began */
+    uint64_t before; /* The places that were free or referred when the period began. */
     uint64_t reported;
     uint64_t enrolled;
-    uint64_t returned; /* taken back by a kindergarten, or by its closing */
-    uint64_t referred; /* now */
-    uint64_t free;     /* now */
+    /* The places that were retracted, revoked, or lost because their kindergarten closed. */
+    uint64_t returned;
+    uint64_t referred; /* The places that referrals hold now. */
+    uint64_t free;     /* The places that are free now. */
 };
 
-/* A territory. */
+/* The flow of places in one territory. */
 struct kz_town {
     uint32_t number;
     struct kz_flow flow;
-    int32_t last_morning; /* its date; 0: none yet */
+    int32_t last_morning; /* The date of the last `morning` entry, or 0 if there was none. */
 };
 
 struct kz_place_flow_kindergarten {
-    uint32_t town; /* its place in the list */
+    uint32_t town; /* The index of the kindergarten's territory in `towns`. */
     bool is_open;
     uint64_t free;
 };
 
-/* Zero is the state before the first entry. */
+/* The flow of places in all territories. A zeroed struct is the initial state. */
 struct kz_place_flow {
-    struct kz_town *towns; /* in the order in which they came */
+    struct kz_town *towns; /* The territories, in order of creation. */
     uint32_t town_count;
-    struct kz_place_flow_kindergarten *homes; /* kindergartens, in the same order */
+    struct kz_place_flow_kindergarten *homes; /* The kindergartens, in order of creation. */
     uint32_t home_count;
-    struct kz_count_map town_of; /* number → place in the list, from 1 */
-    struct kz_count_map home_of; /* the same for kindergartens */
-    struct kz_count_map
-        referral; /* application → its kindergarten's place, from 1; 0: not referred */
+    struct kz_count_map town_of; /* Maps a territory's number to its index in `towns`, plus 1. */
+    /* Maps a kindergarten's number to its index in `homes`, plus 1. */
+    struct kz_count_map home_of;
+    /* Maps an application to its kindergarten's index in `homes`, plus 1, or to 0 if the
+     * application has no referral. */
+    struct kz_count_map referral;
 };
 
-/* Takes an accepted ENTRY, the last that MACHINE applied. Returns: false without memory. */
+/* Counts the accepted ENTRY, which is the last entry that MACHINE applied. Returns false if memory
+ * runs out. */
 bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
                         const struct kz_entry *entry);
 
-/* Returns: the territory NUMBER, which there is; NULL without memory. */
+/* Returns the territory with this NUMBER, which must exist in the ledger, after adding it to the
+ * list if necessary. Returns NULL if memory runs out. */
 struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number);
 
-/* Begins a period: what is free or referred now was there before it. */
+/* Starts a new period. The places that are free or referred now are counted as `before`. */
 void kz_place_flow_begin(struct kz_place_flow *places);
 
 void kz_place_flow_finish(struct kz_place_flow *places);

@@ -1,37 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The sections of a report, in the order in which they stand. */
+/* The sections of the HTML report, in the order in which they appear on the page. */
 #ifndef KZ_REPORT_SECTIONS_H
 #define KZ_REPORT_SECTIONS_H
 
 #include "client/replay/report/html_report.h"
 
-/* What became of the places. */
-void kz_section_places(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on what happened to the reported places. */
+void kz_section_places(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Who was called and enrolled, and whether the ratio was kept. */
-void kz_section_turns(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on calls and enrolments by category, and on whether the ratio was kept. */
+void kz_section_turns(const struct kz_html *html, const struct kz_report_data *data);
 
-/* How long the enrolled had waited. */
-void kz_section_waits(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on how long the enrolled children had waited. */
+void kz_section_waits(const struct kz_html *html, const struct kz_report_data *data);
 
-/* The mornings that were late. */
-void kz_section_mornings(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on late mornings. */
+void kz_section_mornings(const struct kz_html *html, const struct kz_report_data *data);
 
-/* The calls that nobody used. */
-void kz_section_unused(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on unused calls. */
+void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data);
 
-/* What became of the places of each territory, if there are several. */
-void kz_section_towns(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the flow of places for each territory, if there is more than one. */
+void kz_section_towns(const struct kz_html *html, const struct kz_report_data *data);
 
-/* What an auditor should look at. */
-void kz_section_looks(const struct kz_html *paper, const struct kz_report_data *findings);
+/* Writes the section on findings. */
+void kz_section_looks(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Returns: the flow of all territories together; its free places are those of the machine. What is
- * missing there goes to OUT_LOST. */
-struct kz_flow kz_section_flow(const struct kz_report_data *findings, uint64_t *out_lost);
+/* Returns the flow of places summed over all territories, with the state machine's count of free
+ * places. OUT_LOST receives the number of places by which that count differs from the count derived
+ * from the entries. */
+struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost);
 
-/* Writes the name of a territory. */
-void kz_section_town(const struct kz_html *paper, const struct kz_report_data *findings,
+/* Writes the name of TERRITORY. */
+void kz_section_town(const struct kz_html *html, const struct kz_report_data *data,
                      uint32_t territory);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Collects the statistics of a report: calls, enrolments, waiting times and late mornings. */
 #include "client/replay/report/statistics.h"
 
 #include <string.h>
@@ -16,8 +17,8 @@ static int32_t offset_of(const struct kz_machine *machine, uint32_t territory)
                                                                       : 0;
 }
 
-/* Returns: the month of DATE, counted from January of KZ_FIRST_YEAR; the nearest one that counts.
- */
+/* Returns the month of DATE, counted from January of KZ_FIRST_YEAR and clamped to the range of
+ * KZ_MONTHS. */
 static uint32_t month_of(int32_t date)
 {
     int year = 0;
@@ -29,7 +30,7 @@ static uint32_t month_of(int32_t date)
     return months < KZ_MONTHS ? (uint32_t)months : KZ_MONTHS - 1;
 }
 
-/* Returns: the whole months between two dates, at most KZ_WAITS − 1. */
+/* Returns the number of whole months between two dates, at most KZ_WAITS − 1. */
 static uint32_t months_between(int32_t from, int32_t to)
 {
     int year[2];
@@ -44,8 +45,8 @@ static uint32_t months_between(int32_t from, int32_t to)
 
 /* ---- Applications ---- */
 
-/* A call ends: by a choice, or by a morning that finds it unused (R23 c). What ends otherwise, by a
- * withdrawal, say, is neither. */
+/* Counts the end of a call. The call was used if it led to a referral, and unused if a `morning`
+ * entry ended it (R23 c). A call that ends in another way, such as a withdrawal, is not counted. */
 static void end_call(struct kz_period *period, const struct kz_machine_change *change,
                      enum kz_entry_type type, int32_t date)
 {
@@ -54,21 +55,22 @@ static void end_call(struct kz_period *period, const struct kz_machine_change *c
     if (type == KZ_MORNING) month->unused++;
 }
 
-static void take_change(struct kz_statistics *figures, const struct kz_machine *machine,
-                        const struct kz_entry *entry, const struct kz_machine_change *change)
+static void count_change(struct kz_statistics *statistics, const struct kz_machine *machine,
+                         const struct kz_entry *entry, const struct kz_machine_change *change)
 {
     const struct kz_machine_standing *before = &change->before;
     const struct kz_machine_standing *after = &change->after;
     bool is_new = before->queue.territory == 0;
-    if (!is_new && before->state == KZ_WAITING) figures->waiting[before->category]--;
-    if (after->state == KZ_WAITING) figures->waiting[after->category]++;
+    if (!is_new && before->state == KZ_WAITING) statistics->waiting[before->category]--;
+    if (after->state == KZ_WAITING) statistics->waiting[after->category]++;
     if (is_new || before->state == after->state) return;
 
-    struct kz_period *period = &figures->period;
+    struct kz_period *period = &statistics->period;
     int32_t offset = offset_of(machine, after->queue.territory);
     int32_t minutes = 0;
     int32_t date = kz_date_at(entry->time, offset, &minutes);
-    bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED; /* by its wishes */
+    /* A grant can give a place directly, from the application's wishes. */
+    bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED;
     if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
     if (after->state == KZ_ENROLLED) {
         uint32_t months = months_between(kz_date_at(change->applied_at, offset, &minutes), date);
@@ -77,9 +79,9 @@ static void take_change(struct kz_statistics *figures, const struct kz_machine *
     }
 }
 
-/* Counts a call, and whether the ratio decided it: nobody went before the two categories (R6), and
- * both waited. */
-static void take_call(struct kz_period *period, const struct kz_machine *machine)
+/* Counts a call, and records whether the ratio decided it. That is the case if no application took
+ * precedence over first_priority and general (R6), and both categories were waiting. */
+static void count_call(struct kz_period *period, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
@@ -90,7 +92,7 @@ static void take_call(struct kz_period *period, const struct kz_machine *machine
     period->called[category]++;
     if (change.before.owed || category == KZ_OUT_OF_TURN) return;
     if (!kz_machine_calling(machine, change.before.queue, &calling)) return;
-    calling.waiting[category]++; /* as before the call */
+    calling.waiting[category]++; /* Restore the count from before the call. */
     if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
 
     period->in_turn++;
@@ -101,7 +103,7 @@ static void take_call(struct kz_period *period, const struct kz_machine *machine
 
 /* ---- Mornings ---- */
 
-static void take_late(struct kz_period *period, int32_t date, int32_t minutes)
+static void count_late(struct kz_period *period, int32_t date, int32_t minutes)
 {
     struct kz_late_date *late = &period->late_dates[date - KZ_DATE_MIN];
     if (late->minutes < minutes) late->minutes = minutes;
@@ -109,52 +111,53 @@ static void take_late(struct kz_period *period, int32_t date, int32_t minutes)
     period->late++;
 }
 
-/* A territory's first morning is never late: its territory may be made in the middle of a day. */
-static bool take_morning(struct kz_statistics *figures, const struct kz_machine *machine,
-                         const struct kz_entry *entry)
+/* Counts a `morning` entry. A territory's first morning is never late, because the territory may
+ * have been created in the middle of a day. */
+static bool count_morning(struct kz_statistics *statistics, const struct kz_machine *machine,
+                          const struct kz_entry *entry)
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    struct kz_town *town = kz_place_flow_town(&figures->places, entry->clock.territory);
-    if (town == NULL) return false;
-    if (!kz_machine_territory(machine, town->number, &territory, &policy)) return true;
+    struct kz_town *counts = kz_place_flow_town(&statistics->places, entry->clock.territory);
+    if (counts == NULL) return false;
+    if (!kz_machine_territory(machine, counts->number, &territory, &policy)) return true;
 
-    struct kz_period *period = &figures->period;
+    struct kz_period *period = &statistics->period;
     int32_t date = entry->clock.date;
     int64_t due = date * DAY_MS + (policy.morning - territory.utc_offset_minutes) * MINUTE_MS;
     int32_t minutes = (int32_t)((entry->time - due) / MINUTE_MS);
     period->mornings++;
-    if (town->last_morning != 0) {
-        period->missed += (uint64_t)(date - town->last_morning - 1);
-        if (minutes >= KZ_LATE_MINUTES) take_late(period, date, minutes);
+    if (counts->last_morning != 0) {
+        period->missed += (uint64_t)(date - counts->last_morning - 1);
+        if (minutes >= KZ_LATE_MINUTES) count_late(period, date, minutes);
     }
-    town->last_morning = date;
+    counts->last_morning = date;
     return true;
 }
 
-/* ---- All ---- */
+/* ---- Public functions ---- */
 
-bool kz_statistics_take(struct kz_statistics *figures, const struct kz_machine *machine,
+bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machine *machine,
                         const struct kz_entry *entry, enum kz_result result)
 {
-    figures->last_index = kz_machine_applied(machine);
-    figures->last_time = entry->time;
-    if (figures->period.first_time == 0) figures->period.first_time = entry->time;
+    statistics->last_index = kz_machine_applied(machine);
+    statistics->last_time = entry->time;
+    if (statistics->period.first_time == 0) statistics->period.first_time = entry->time;
     if (result != KZ_RESULT_OK) return true;
 
     uint32_t cursor = 0;
     struct kz_machine_change change;
     while (kz_machine_next_change(machine, &cursor, &change))
-        take_change(figures, machine, entry, &change);
-    if (entry->type == KZ_GRANT) take_call(&figures->period, machine);
-    if (entry->type == KZ_MORNING && !take_morning(figures, machine, entry)) return false;
-    return kz_place_flow_take(&figures->places, machine, entry);
+        count_change(statistics, machine, entry, &change);
+    if (entry->type == KZ_GRANT) count_call(&statistics->period, machine);
+    if (entry->type == KZ_MORNING && !count_morning(statistics, machine, entry)) return false;
+    return kz_place_flow_take(&statistics->places, machine, entry);
 }
 
-void kz_statistics_begin(struct kz_statistics *figures)
+void kz_statistics_begin(struct kz_statistics *statistics)
 {
-    memset(&figures->period, 0, sizeof figures->period);
-    kz_place_flow_begin(&figures->places);
+    memset(&statistics->period, 0, sizeof statistics->period);
+    kz_place_flow_begin(&statistics->places);
 }
 
 uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths)
@@ -169,7 +172,7 @@ uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tent
     return months;
 }
 
-void kz_statistics_finish(struct kz_statistics *figures)
+void kz_statistics_finish(struct kz_statistics *statistics)
 {
-    kz_place_flow_finish(&figures->places);
+    kz_place_flow_finish(&statistics->places);
 }

@@ -1,44 +1,53 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All figures of a report, counted while the entries pass by. The memory follows the territories,
- * kindergartens, months and living referrals, not the ledger's length. */
+/* The statistics of a report, collected in a single pass over the entries. The memory use depends
+ * on the number of territories, kindergartens, months and open referrals, and not on the length of
+ * the ledger. */
 #ifndef KZ_REPORT_STATISTICS_H
 #define KZ_REPORT_STATISTICS_H
 
 #include "client/replay/report/place_flow.h"
 #include "statemachine/record/date.h"
 
-#define KZ_FIRST_YEAR   2000 /* of the rules' dates */
-#define KZ_MONTHS       2400 /* up to 2199 */
-#define KZ_WAITS        600  /* months; who waited longer counts as the last */
-#define KZ_DATES        (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* all that the rules allow */
-#define KZ_LATE_MINUTES 1                               /* from here on a morning is late */
+#define KZ_FIRST_YEAR 2000 /* The first year that the rules allow in a date. */
+#define KZ_MONTHS     2400 /* The number of months from 2000 to 2199. */
+/* The number of buckets for waiting times, one for each month. Longer waits are counted in the last
+ * bucket. */
+#define KZ_WAITS        600
+#define KZ_DATES        (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* The number of valid dates. */
+#define KZ_LATE_MINUTES 1 /* The delay from which a morning counts as late. */
 #define KZ_SHARE_WHOLE  1000000
-#define KZ_WAITS_ENOUGH 10 /* children; of fewer, a waiting time could be one child's */
+/* The minimum number of children for a waiting time to be reported. With fewer, it could reveal the
+ * waiting time of one child. */
+#define KZ_WAITS_ENOUGH 10
 
-/* What became of the calls that ended in a month. */
+/* The outcomes of the calls that ended in one month. */
 struct kz_month {
     uint64_t used;
     uint64_t unused;
 };
 
-/* The mornings of a date that were late. */
+/* The late mornings of one date. */
 struct kz_late_date {
-    int32_t minutes; /* of the latest */
-    uint32_t towns;  /* how many were late */
+    int32_t minutes; /* The longest delay, in minutes. */
+    uint32_t towns;  /* The number of territories whose morning was late. */
 };
 
-/* What happened from the period's first entry on. */
+/* The counts for the reporting period. */
 struct kz_period {
-    int64_t first_time; /* of the first entry with a time; founders' entries have none */
+    /* The time of the period's first entry that has one. Bootstrap entries have no time. */
+    int64_t first_time;
 
     uint64_t called[KZ_CATEGORY_END];
     uint64_t enrolled[KZ_CATEGORY_END];
-    uint64_t waits[KZ_CATEGORY_END][KZ_WAITS]; /* of the enrolled, by whole months */
+    /* The number of enrolled children, by category and by whole months of waiting. */
+    uint64_t waits[KZ_CATEGORY_END][KZ_WAITS];
 
-    /* Calls in turn while both first_priority and general waited. */
+    /* The number of calls that the ratio decided: both first_priority and general applications were
+     * waiting, and no other application took precedence. */
     uint64_t in_turn;
-    uint64_t in_turn_first;   /* of these, first_priority */
-    uint64_t in_turn_by_rule; /* what the ratio gives to first_priority, in KZ_SHARE_WHOLE-ths */
+    uint64_t in_turn_first; /* How many of those calls went to first_priority. */
+    /* How many of those calls the ratio allots to first_priority, multiplied by KZ_SHARE_WHOLE. */
+    uint64_t in_turn_by_rule;
 
     struct kz_month months[KZ_MONTHS];
 
@@ -51,23 +60,25 @@ struct kz_period {
 struct kz_statistics {
     uint64_t last_index;
     int64_t last_time;
-    uint64_t waiting[KZ_CATEGORY_END]; /* now */
+    uint64_t waiting[KZ_CATEGORY_END]; /* The number of applications that are waiting now. */
     struct kz_place_flow places;
     struct kz_period period;
 };
 
-/* Takes ENTRY, the last that MACHINE applied, and its RESULT. The figures are zero before the first
- * entry. Returns: false without memory. */
-bool kz_statistics_take(struct kz_statistics *figures, const struct kz_machine *machine,
+/* Counts ENTRY, which is the last entry that MACHINE applied and had this RESULT. STATISTICS must
+ * be zeroed before the first entry. Returns false if memory runs out. */
+bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machine *machine,
                         const struct kz_entry *entry, enum kz_result result);
 
-/* Begins the period with the next entry: forgets what was counted, but not how things stand. */
-void kz_statistics_begin(struct kz_statistics *figures);
+/* Starts a new period with the next entry. It resets the period's counts, but keeps the current
+ * state, such as the number of waiting applications. */
+void kz_statistics_begin(struct kz_statistics *statistics);
 
-/* Returns: the months that TENTHS of the children waited less than, where WAITS are theirs by
- * months; 0: there are too few. */
+/* Returns a quantile of WAITS, a histogram by months: TENTHS tenths of the children waited for less
+ * than the returned number of months. Returns 0 if there are fewer than KZ_WAITS_ENOUGH
+ * children. */
 uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths);
 
-void kz_statistics_finish(struct kz_statistics *figures);
+void kz_statistics_finish(struct kz_statistics *statistics);
 
 #endif

@@ -296,7 +296,7 @@ class Checkpoints(audit.Case):
         line = self.lines[self.first]
         signatures = [dict(one) for one in line["signatures"]]
         signatures[1]["signature"] = signatures[0]["signature"]
-        self.assert_bad(f"entry {self.first + 1} is bad: the signature of node 2 is not that of this checkpoint",
+        self.assert_bad(f"entry {self.first + 1} is bad: the signature of node 2 does not match this checkpoint",
                         self.changed(self.first + 1, signatures=signatures))
 
     def test_a_signature_alone_is_no_majority(self):
@@ -306,8 +306,8 @@ class Checkpoints(audit.Case):
 
     def test_another_clusters_checkpoint_is_named(self):
         line = second.signed_by(OTHER, self.lines[self.first], self.signers[:2])
-        self.assert_bad(f"entry {self.first + 1} is bad: the signature of node 1 is not that of this checkpoint of this "
-                        "cluster", self.changed(self.first + 1, signatures=line["signatures"]))
+        self.assert_bad(f"entry {self.first + 1} is bad: the signature of node 1 does not match this checkpoint and "
+                        "this cluster", self.changed(self.first + 1, signatures=line["signatures"]))
 
     def test_a_strangers_key_is_named(self):
         line = second.signed_by(CLUSTER, self.lines[self.first], [self.signers[0], self.signers[3]])
@@ -315,11 +315,12 @@ class Checkpoints(audit.Case):
                         self.changed(self.first + 1, signatures=line["signatures"]))
 
     def test_what_the_rules_do_not_give_is_named(self):
-        for name, value, says in (("state", "ab" * 16, "another state"), ("results", "ab" * 32, "another results"),
-                                  ("positions", "ab" * 32, "other positions")):
+        for name, value, says in (("state", "ab" * 16, "disagrees on the state"),
+                                  ("results", "ab" * 32, "disagrees on the results"),
+                                  ("positions", "ab" * 32, "gives other positions")):
             line = second.signed_by(CLUSTER, self.lines[self.first] | {name: value}, self.signers[:3])
             with self.subTest(name):
-                self.assert_bad(f"entry {self.first + 1} is bad: the replay gives {says}",
+                self.assert_bad(f"entry {self.first + 1} is bad: the replay {says}",
                                 self.changed(self.first + 1, **{name: value, "signatures": line["signatures"]}))
 
     def test_a_ledger_that_was_signed_anew_by_others_is_refused(self):
@@ -367,7 +368,7 @@ class Checkpoints(audit.Case):
         self.assert_bad(f"two checkpoints disagree about the first {self.first} entries", self.lines,
                         "--checkpoint", kept)
         self.add({"time": self.lines[-1]["time"]} | {key: value for key, value in other.items() if key != "time"})
-        self.assert_bad(f"the checkpoints in the entries {self.second + 1} and {len(self.lines)} disagree", self.lines)
+        self.assert_bad(f"the checkpoints in entries {self.second + 1} and {len(self.lines)} disagree", self.lines)
 
     # ---- Proofs ----
 
@@ -414,14 +415,14 @@ class Checkpoints(audit.Case):
         text = self.expect(0, "proof", "--data", self.build(self.lines), "--application", 4).out
         other = self.place / "other.kezek"
         second.write(other, second.cluster_file(OTHER, self.signers[:3]))
-        self.assertIn(f"the checkpoint is of the cluster {CLUSTER}", self.check(7, text, other).error)
+        self.assertIn(f"the checkpoint belongs to cluster {CLUSTER}", self.check(7, text, other).error)
         second.write(other, second.cluster_file(CLUSTER, self.signers[2:5]))
-        self.assertIn("keys that the cluster file does not name", self.check(7, text, other).error)
+        self.assertIn("keys that are not in the cluster file", self.check(7, text, other).error)
         second.write(other, second.cluster_file(CLUSTER, self.signers[2:5], [(one, 3) for one in self.signers[:2]]))
         self.assertIn("was retired after entry 3", self.check(7, text, other).error)
-        self.assertIn("the proof is not whole", self.check(7, text[:100]).error)
+        self.assertIn("the proof is incomplete", self.check(7, text[:100]).error)
         self.assertIn("is not in the checkpoint", self.check(7, text.replace("\n4 ", "\n5 ", 1)).error)
-        self.assertIn("it is no proof of kezek", self.check(7, "Dear Sir or Madam,\n").error)
+        self.assertIn("this is not a Kezek proof", self.check(7, "Dear Sir or Madam,\n").error)
         self.assertIn("cannot open", self.expect(2, "check", "nothing", "--cluster-file", self.cluster_file).error)
         self.expect(2, "check", "--cluster-file", self.cluster_file)
         self.expect(2, "check", self.place / "proof", "--cluster-file", self.place / "proof")

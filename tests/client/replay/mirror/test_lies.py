@@ -104,7 +104,7 @@ class Lies(Case):
         node = self.node(*ENTRIES, digest | {"state": "ab" * 16})
         follower.cluster = ["--endpoints", node.address]
         self.assertEqual(follower.start().wait(), 7, follower.log())
-        self.assertIn("another state", follower.log())
+        self.assertIn("disagrees on the state", follower.log())
         self.check_difference(follower, 7, f'"state":"{"ab" * 16}"', f'"state":"{state}"')
 
     def test_wrong_positions_that_the_nodes_signed(self):

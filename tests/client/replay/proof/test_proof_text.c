@@ -144,16 +144,16 @@ static void it_is_said_why_the_signers_do_not_count(void **state)
     (void)state;
 
     known.id[0] ^= 1;
-    expect(&known, "entry-8", KZ_MISMATCH, "of the cluster 6b657a656b0000000000000000000001, and");
+    expect(&known, "entry-8", KZ_MISMATCH, "to cluster 6b657a656b0000000000000000000001, but");
     known = cluster;
     known.nodes[3].until = 20; /* one before the checkpoint's entry */
     expect(&known, "entry-8", KZ_CORRUPT,
-           "signed by 1 of 3 nodes, which is no majority; the key that node 3 signed with was "
+           "signed by 1 of 3 nodes, which is not a majority; the key that node 3 signed with was "
            "retired after entry 20");
     known.nodes[3].until = 21;
     expect(&known, "entry-8", KZ_OK, "");
     known.count = 3;
-    expect(&known, "entry-8", KZ_CORRUPT, "1 signed with keys that the cluster file does not name");
+    expect(&known, "entry-8", KZ_CORRUPT, "1 signed with keys that are not in the cluster file");
     expect(&known, "checkpoint", KZ_OK, "");
     known.nodes[0].until = known.nodes[1].until = known.nodes[2].until = 99;
     expect(&known, "checkpoint", KZ_CORRUPT, "2 of 0 nodes");
@@ -164,12 +164,12 @@ static void what_is_no_proof_is_said(void **state)
     static const struct {
         const char *text, *says;
     } cases[] = {
-        {"", "it is no proof of kezek"},
-        {"go.sum database tree\n1\n", "it is no proof of kezek"},
-        {"c2sp.org/tlog-proof@v1\nindex 7\n\nexample.com/log\n", "line 2 is not one of"},
-        {"kezek position v1\n17 ", "not whole: it ends in line 2"},
-        {"kezek position v2\n17 1\n", "it is no proof of kezek"},
-        {"kezek position v1\n017 1\n", "line 2 is not one of"},
+        {"", "this is not a Kezek proof"},
+        {"go.sum database tree\n1\n", "this is not a Kezek proof"},
+        {"c2sp.org/tlog-proof@v1\nindex 7\n\nexample.com/log\n", "line 2 is not valid in"},
+        {"kezek position v1\n17 ", "incomplete: it ends in line 2"},
+        {"kezek position v2\n17 1\n", "this is not a Kezek proof"},
+        {"kezek position v1\n017 1\n", "line 2 is not valid in"},
     };
     (void)state;
     for (size_t i = 0; i < COUNT_OF(cases); i++) {
