@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the subcommands of `kezek` share. */
+/* Types and functions that the subcommands of `kezek` share.
+ *
+ * In these comments, to "report" an error means to print it on standard error.
+ */
 #ifndef KZ_CLI_CLI_H
 #define KZ_CLI_CLI_H
 
@@ -10,7 +13,7 @@
 #include <kezek/kezek_client.h>
 #include <stdbool.h>
 
-/* The interface's exit codes (`kezek --help` tells them). */
+/* The program's exit codes, as listed by `kezek --help`. Scripts depend on these values. */
 enum exit_code {
     EXIT_OK = 0,
     EXIT_REFUSED = 1,
@@ -25,22 +28,23 @@ enum exit_code {
 enum output_format { FORMAT_TABLE, FORMAT_SIMPLE, FORMAT_JSON, FORMAT_JSONL };
 
 #define PARAMETERS_MAX 32
-#define NAME_SIZE      32 /* of a parameter's name */
+#define NAME_SIZE      32 /* The buffer size for a parameter's name. */
 #define VALUE_SIZE     KZ_ALLOWED_SIZE
 
-/* A value with a name: the option "--birth-year 2021", or a word in the place of one. */
+/* A named value from the command line. It comes from an option such as "--birth-year 2021", or from
+ * a positional argument. */
 struct parameter {
-    char name[NAME_SIZE]; /* "birth_year" */
+    char name[NAME_SIZE]; /* The name, with underscores: "birth_year". */
     const char *value;
 };
 
-/* A command line, read. */
+/* A parsed command line. */
 struct cli {
-    const char *endpoints;    /* NULL: those of the cluster file */
-    const char *cluster_file; /* NULL: none */
-    const char *key_file;     /* NULL: the library knows */
+    const char *endpoints;    /* The nodes' addresses, or NULL to use those in the cluster file. */
+    const char *cluster_file; /* The path of the cluster file, or NULL if none was given. */
+    const char *key_file;     /* The path of the private key, or NULL for libkezek's default. */
     enum output_format format;
-    uint32_t timeout_ms; /* 0: not given */
+    uint32_t timeout_ms; /* The value of --timeout, or 0 if it was not given. */
     uint32_t actor;
     uint8_t request[16];
     bool local;
@@ -48,93 +52,110 @@ struct cli {
     bool version;
     struct parameter parameters[PARAMETERS_MAX];
     int parameter_count;
-    const char *const *words; /* what is no option: first the subcommand's name */
+    /* The positional arguments. Until kz_cli_bind() is called, they begin with the subcommand's
+     * name. */
+    const char *const *words;
     int word_count;
-    /* Connects to something else than nodes; NULL: to the nodes. `kezek-audit` asks the past so. */
+    /* A function that replaces the connection to the cluster, or NULL to connect to the nodes.
+     * `kezek-audit` uses it to run point-in-time queries on a local ledger. */
     struct kezek_connection *(*connect)(void *data);
     void *data_of_connect;
-    /* Told where the connection to the nodes stands; NULL: nobody wants to know. */
+    /* An optional callback that receives changes in the state of the connection to the nodes. */
     void (*on_state)(void *data, const struct kezek_state *state);
     void *data_of_state;
 };
 
-/* A subcommand. Its parameters are options, and words may stand for the first of them. */
+/* The definition of a subcommand. Each of its parameters can be given as an option, and the first
+ * ones also as positional arguments. */
 struct subcommand {
-    const char *name;  /* "apply", "endpoint status" */
-    const char *usage; /* what stands behind the name */
-    const char *help;  /* one line */
+    const char *name;  /* The name, which has one or two words: "apply", "endpoint status". */
+    const char *usage; /* The text that follows the name in the usage line. */
+    const char *help;  /* A one-line description. */
     int (*run)(const struct cli *cli, const struct subcommand *self);
-    const char *words;      /* names of the parameters that words fill, in order; "…" at the end:
-                               the last one takes all words that are left */
-    const char *options;    /* names of further parameters */
-    const char *entry_type; /* of a command that appends; its fields are parameters too */
+    /* The space-separated names of the positional parameters, in order. A final "…" means that the
+     * last one takes all remaining arguments. */
+    const char *words;
+    /* The space-separated names of the parameters that can only be given as options. */
+    const char *options;
+    /* The type of the entry that the subcommand appends, or NULL if it appends none. The entry's
+     * fields are also parameters. */
+    const char *entry_type;
 };
 
-/* subcommands.c */
+/* The table of all subcommands, defined in subcommands.c. */
 extern const struct subcommand kz_subcommands[];
 extern const int kz_subcommand_count;
 
-/* Finds the subcommand whose name WORDS begin with, which has OUT_USED of them. Returns: NULL when
- * there is none. */
-const struct subcommand *kz_cli_find(const char *const *words, int count, int *out_used);
+/* Returns the subcommand whose name is at the start of ARGUMENTS, or NULL if there is none.
+ * OUT_USED receives the number of arguments that the name occupies. */
+const struct subcommand *kz_cli_find(const char *const *arguments, int count, int *out_used);
 
-/* An option that every command has. */
+/* A global option, which every subcommand accepts. */
 struct common_option {
-    const char *name;  /* "timeout"; one letter: with one dash */
-    const char *value; /* what its value is like: "true|false", "FILE …"; NULL: it is a flag */
+    /* The name without dashes. A one-letter name is written with a single dash. */
+    const char *name;
+    /* The placeholder for the value in the help text, such as "FILE" or "true|false", or NULL if
+     * the option is a flag. */
+    const char *value;
     const char *help;
-    /* Takes the value; NULL of a flag. Returns: false after it has said what is wrong. */
+    /* Stores the option's value TEXT, which is NULL for a flag. Reports an error and returns false
+     * if the value is invalid. */
     bool (*read)(struct cli *cli, const char *text);
 };
 
-/* arguments/global_options.c */
+/* The table of global options, defined in arguments/global_options.c. */
 extern const struct common_option kz_common_options[];
 extern const int kz_common_option_count;
 
-/* ---- arguments/parameters.c: what a subcommand's parameters are ---- */
+/* ---- arguments/parameters.c: descriptions of the subcommands' parameters ---- */
 
-struct described {
-    char option[NAME_SIZE]; /* "birth-year" */
-    char value[VALUE_SIZE]; /* "YEAR", "ordinary|correctional" */
-    const char *help;       /* may be empty */
+struct parameter_description {
+    char option[NAME_SIZE]; /* The option's name without the leading dashes: "birth-year". */
+    char value[VALUE_SIZE]; /* The placeholder for the value: "YEAR", "ordinary|correctional". */
+    const char *help;       /* The help text, which may be empty. */
 };
 
-/* Describes parameter NUMBER, from 0, of a subcommand; those that words may stand for come first,
- * in the words' order. Returns: false behind the last one. */
-bool kz_cli_describe(const struct subcommand *subcommand, int number, struct described *out);
+/* Describes the subcommand's parameter with the given NUMBER, counted from 0. The positional
+ * parameters come first, in their order. Returns false if there is no such parameter. */
+bool kz_cli_describe(const struct subcommand *subcommand, int number,
+                     struct parameter_description *out);
 
-/* Takes the next of the names with spaces between them at *NEXT. Returns: false at the end. */
+/* Copies the next name from the space-separated list at *NEXT, and advances *NEXT. Returns false at
+ * the end of the list. */
 bool kz_cli_next_name(const char **next, char out[static NAME_SIZE]);
 
-/* Writes the option of a parameter: "birth-year" of "birth_year". */
+/* Converts a parameter's name into its option's name, for example "birth_year" into
+ * "birth-year". */
 void kz_cli_option_name(const char *name, char out[static NAME_SIZE]);
 
-/* Returns: the fields of the subcommand's entry; NULL when it appends none. */
+/* Returns the schema of the entry that the subcommand appends, or NULL if it appends none. */
 const struct kz_schema *kz_cli_schema(const struct subcommand *subcommand);
 
-/* ---- arguments/values.c: what was given ---- */
+/* ---- arguments/values.c: the values given on the command line ---- */
 
-/* Returns: the value of a parameter, NULL when it was not given. */
+/* Returns the value of the parameter NAME, or NULL if it was not given. */
 const char *kz_cli_value(const struct cli *cli, const char *name);
 
-/* Reads a number from MIN to MAX. Returns: false after it has said that the option of parameter
- * NAME is none. */
+/* Parses TEXT as a decimal number between MIN and MAX. If TEXT is invalid, reports an error that
+ * names the option for the parameter NAME, and returns false. */
 bool kz_cli_number(const char *text, const char *name, uint64_t min, uint64_t max,
                    uint64_t *out_number);
 
-/* Reads a parameter's number (kz_cli_number). OUT_NUMBER keeps its value when it was not given. */
+/* Parses the value of the parameter NAME with kz_cli_number(). If the parameter was not given,
+ * returns true and leaves OUT_NUMBER unchanged. */
 bool kz_cli_number_value(const struct cli *cli, const char *name, uint64_t min, uint64_t max,
                          uint64_t *out_number);
 
-/* ---- arguments/parser.c: the command line ---- */
+/* ---- arguments/parser.c: parsing the command line ---- */
 
-/* Reads the options of COUNT words, which it sorts: what is no option comes first. Returns: false
- * after it has said what is wrong. */
-bool kz_cli_read(struct cli *cli, int count, char **words);
+/* Parses the options among the COUNT ARGUMENTS, and moves the positional arguments to the front of
+ * the array. Reports an error and returns false if an option is invalid. */
+bool kz_cli_read(struct cli *cli, int count, char **arguments);
 
-/* Checks the options that the subcommand has, and lets words stand for parameters; CLI's words
- * become those that are left for "…". USED words are the subcommand's name. Returns: false after it
- * has said what is wrong. */
+/* Checks that SUBCOMMAND accepts all the given options, and assigns the positional arguments to its
+ * parameters. The first USED arguments are the subcommand's name. Afterwards, CLI lists only the
+ * arguments that remain for a final "…". Reports an error and returns false if the command line is
+ * invalid. */
 bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used);
 
 /* ---- arguments/help.c ---- */
@@ -142,90 +163,100 @@ bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used)
 void kz_cli_print_help(FILE *out);
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand);
 
-/* Says that there is no such command, and which one is nearest. Returns: EXIT_USAGE. */
-int kz_cli_unknown_command(const char *const *words, int count);
+/* Reports that the command is unknown, and suggests a similar one. Returns EXIT_USAGE. */
+int kz_cli_unknown_command(const char *const *arguments, int count);
 
 /* ---- arguments/completion.c ---- */
 
-/* Prints what may stand in the place of the last of WORDS. Returns: EXIT_OK. */
-int kz_cli_complete(const char *const *words, int count);
+/* Prints the shell completions for the last of ARGUMENTS. Returns EXIT_OK. */
+int kz_cli_complete(const char *const *arguments, int count);
 
 /* ---- arguments/suggest.c ---- */
 
-/* Returns: the one of COUNT names that is nearest to TEXT; "" when none is near. */
+/* Returns the one of the COUNT NAMES that is most similar to TEXT, or "" if none is similar. */
 const char *kz_cli_nearest(const char *text, const char *const *names, int count);
 
 /* ---- connect.c ---- */
 
-/* Says "kezek: …" on standard error. Returns: CODE, for `return kz_cli_fail(EXIT_USAGE, …)`. */
+/* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can write `return
+ * kz_cli_fail(EXIT_USAGE, …)`. Warnings use the code EXIT_OK. */
 int kz_cli_fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* Says how a subcommand is used. Returns: EXIT_USAGE. */
+/* Prints the subcommand's usage line on standard error. Returns EXIT_USAGE. */
 int kz_cli_fail_usage(const struct subcommand *subcommand);
 
-/* Connects as the command line says, with a timeout of DEFAULT_TIMEOUT_MS unless one was given, to
- * the leader unless ANY_NODE; NULL after it has said why not. */
+/* Connects to the cluster that the command line names: to any node if ANY_NODE is true, and
+ * otherwise to the leader. DEFAULT_TIMEOUT_MS applies unless --timeout was given. Reports an error
+ * and returns NULL on failure. */
 struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
                                         uint32_t default_timeout_ms);
 
-/* The exit code for a library's code and the rules' word (NULL: none). */
+/* Returns the exit code for a libkezek CODE and the name of the rules' RESULT, which is NULL if
+ * there is no result. */
 int kz_cli_exit_code(enum kezek_code code, const char *result);
 
-/* Says why ANSWER is none. Returns: the exit code for that. */
+/* Reports the error in a failed ANSWER, and returns the matching exit code. */
 int kz_cli_fail_answer(const struct kezek_answer *answer);
 
-/* Returns: how fresh an answer has to be: of any age with --local. */
+/* Returns the consistency level for queries: local with --local, and otherwise linearizable. */
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
-/* What the rules' word means for an entry of TYPE; the same for an OUTCOME, which may say more: who
- * asked and why that was wrong, or which field is out of its range. Valid until the next call. */
+/* kz_cli_explain() returns an explanation of the rules' RESULT for an entry of the given TYPE.
+ * kz_cli_why() does the same for an OUTCOME, and can be more specific: it may say why the principal
+ * was refused, or which field is out of range. The text is valid until the next call. */
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_why(const struct kezek_outcome *outcome, const char *type);
 
 /* ---- commands/territory.c ---- */
 
-/* Asks for a territory as it is now. Returns: the library's code, with ERROR when it is not OK. */
+/* Queries the current state of a territory. Returns the libkezek code, and fills ERROR unless that
+ * is KEZEK_OK. */
 enum kezek_code kz_cli_ask_territory(struct kezek_connection *connection, const struct cli *cli,
                                      uint32_t number, struct kezek_territory *out_territory,
                                      struct kezek_error *error);
 
-/* Says so when COMMAND, accepted at TIME (0: not known), changed the clock of TERRITORY, as it was
- * before, between a morning and its evening. */
+/* Prints a warning if the accepted COMMAND changed a territory's UTC offset between the morning and
+ * the evening. TERRITORY is the state before the command. TIME is the entry's time, or 0 if it is
+ * unknown. */
 void kz_cli_warn_of_clock(const struct kezek_command *command,
                           const struct kezek_territory *territory, int64_t time);
 
 /* ---- commands/application.c ---- */
 
-/* Says so when COMMAND, accepted, let a child go with a twin that does not go with it (R35). */
+/* Prints a warning if the accepted COMMAND linked a child to a twin that has no link of its own yet
+ * (R35). */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/kindergarten.c ---- */
 
-/* Looks for a kindergarten, as it is now, in all territories. Returns: the library's code, with
- * ERROR when it is neither OK nor KEZEK_NOT_FOUND. */
+/* Searches all territories for a kindergarten, and fetches its current state. Returns the libkezek
+ * code, and fills ERROR unless that is KEZEK_OK or KEZEK_NOT_FOUND. */
 enum kezek_code kz_cli_ask_kindergarten(struct kezek_connection *connection, uint32_t number,
                                         struct kezek_kindergarten *out_kindergarten,
                                         struct kezek_error *error);
 
 /* ---- commands/actor.c ---- */
 
-/* Returns: EXIT_OK when COMMAND makes an actor, or changes one person's role or key. Else the exit
- * code, after it has said whose number it is. */
+/* Guards against reusing another person's actor number by mistake. Returns EXIT_OK if COMMAND
+ * creates or revokes an actor, or changes either its role or its key. If COMMAND changes both,
+ * reports that the number is in use and returns EXIT_CONFLICT. */
 int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/last_administrator.c ---- */
 
-/* Says on standard error when the administrators of all territories have one key in all. */
+/* Prints a warning if there is only one key among all the administrators of all territories. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
 
 /* ---- commands/close_register.c ---- */
 
-/* Asks whoever sits at a terminal before COMMAND closes the register of TERRITORY. Returns: EXIT_OK
- * to go on; else the exit code, after it has said that nothing was changed. */
+/* Asks for confirmation if COMMAND would close the register of TERRITORY and the program runs on a
+ * terminal. Returns EXIT_OK to proceed. Otherwise, reports that nothing was changed and returns the
+ * exit code. */
 int kz_cli_ask_before_closing(const struct kezek_command *command,
                               const struct kezek_territory *territory);
 
-/* Says that COMMAND closed the register of TERRITORY, as it was before. */
+/* Prints a note if the accepted COMMAND closed the register. TERRITORY is the state before the
+ * command. */
 void kz_cli_tell_closed(const struct kezek_command *command,
                         const struct kezek_territory *territory);
 
@@ -233,8 +264,8 @@ void kz_cli_tell_closed(const struct kezek_command *command,
 
 #define REFUSAL_TEXT_SIZE 160
 
-/* Writes why COMMAND had RESULT, from what is there now. Returns: false when that tells no more
- * than kz_cli_explain(). */
+/* Queries the current state to explain why COMMAND was refused with RESULT. Returns false if it
+ * cannot add anything to the text of kz_cli_explain(). */
 bool kz_cli_explain_refusal(struct kezek_connection *connection,
                             const struct kezek_command *command, const char *result,
                             char out[static REFUSAL_TEXT_SIZE]);
@@ -243,28 +274,29 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
 
 #define ENTRY_LINE_SIZE 8192
 
-#define WAY_BACK                                                                                  \
-    "If more than half of the voting nodes are lost for good, see FAILURES.md in the operator's " \
-    "guide."
+#define QUORUM_LOST_HINT \
+    "If a majority of the voters is permanently lost, see docs/operating/backup-and-recovery.md."
 
-#define WATCH_REFUSED                                                                              \
-    "not_allowed: the ledger's entries are for operators, auditors and portals; an administrator " \
-    "makes your key one of these: kezek help actor set"
+#define WATCH_REFUSED                                                                           \
+    "not_allowed: reading the ledger's entries requires the role operator, auditor or portal; " \
+    "ask an administrator to give your key such a role: kezek help actor set"
 
-/* Writes an applied entry's export line. Returns: false when this program does not know its format.
- */
+/* Formats an applied entry as a line of the export format. Returns false if this program does not
+ * support the entry's format. */
 bool kz_cli_entry_line(const struct kezek_entry *entry, char out[static ENTRY_LINE_SIZE]);
 
-/* Writes what was sent and its result as a line; what OUTCOME does not tell is left out (the term;
- * the time of a repeated one). Returns: false when nothing was sent. */
+/* Formats a submitted command and its result as a line of the export format. The line omits what
+ * OUTCOME does not contain: the term, and the time of a duplicate request. Returns false if nothing
+ * was sent. */
 bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static ENTRY_LINE_SIZE]);
 
-/* Reads the export line of entry INDEX from the ledger. Returns: false when it did not come. */
+/* Fetches entry INDEX from the cluster and formats it as a line of the export format. Returns false
+ * if the entry did not arrive. */
 bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
                        char out[static ENTRY_LINE_SIZE]);
 
-/* Asks where the applied entries end, which tells too whether a node is there at all. Returns: an
- * exit code; after it has said what is wrong. */
+/* Queries the index of the last applied entry, which also shows that a node is reachable. Reports
+ * any error, and returns an exit code. */
 int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection,
                     uint64_t *out_index);
 
@@ -272,70 +304,81 @@ int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection,
 
 bool kz_cli_is_json(const struct cli *cli);
 
-/* Prints ROWS, an array of flat objects with equal keys, and drops the reference. ONE: rows is a
- * single thing, shown as name and value, and as one object in JSON. Returns: EXIT_OK. */
+/* Prints ROWS, an array of flat objects with the same keys, and releases the reference to it. If
+ * ONE is true, ROWS holds a single object, which is printed as name and value pairs or as one JSON
+ * object. Returns EXIT_OK. */
 int kz_cli_print(const struct cli *cli, json_t *rows, bool one);
 
-/* Prints a single object in the same way, and drops the reference. Returns: EXIT_OK. */
+/* Prints a single object as kz_cli_print() does, and releases the reference to it. Returns
+ * EXIT_OK. */
 int kz_cli_print_one(const struct cli *cli, json_t *object);
 
-/* Returns: a time of milliseconds: the number for machines, local time at OFFSET_MINUTES for
- * people; hex digits; null for 0. */
+/* These functions create JSON values for output. A time is a number of milliseconds in the JSON
+ * formats, and otherwise the local time at OFFSET_MINUTES from UTC. Bytes become hex digits.
+ * kz_cli_number_or_null() returns null for 0. */
 json_t *kz_cli_time(const struct cli *cli, int64_t time_ms, int32_t offset_minutes);
 json_t *kz_cli_hex(const uint8_t *bytes, size_t size);
 json_t *kz_cli_number_or_null(uint64_t number);
 
-/* Adds a member to an object and takes the value over. */
+/* Adds a member to OBJECT, and takes ownership of VALUE. */
 void kz_cli_add(json_t *object, const char *key, json_t *value);
 
-/* ---- result_json.c: what answers tell ---- */
+/* ---- result_json.c: query results as JSON ---- */
 
-/* Adds the fields of THING, which is libkezek's struct for ITEM, to an object: those in NAMES, with
- * spaces between. "number:application" is the field `number`, shown as `application`. After "…"
- * come all others but those with a minus, so a new field is shown without being named. Times are
- * local at OFFSET_MINUTES for people. */
-void kz_cli_add_fields(const struct cli *cli, json_t *object, enum kz_item item, const void *thing,
+/* Adds fields of SOURCE, which is libkezek's struct for ITEM, to OBJECT. NAMES is a space-separated
+ * list of the fields:
+ * - "number:application" adds the field `number` under the key `application`.
+ * - "-extended" omits the field `extended`.
+ * - A final "…" adds all the fields that are not listed, so that new fields appear automatically.
+ *
+ * Except in the JSON formats, times are shown as local times at OFFSET_MINUTES from UTC.
+ */
+void kz_cli_add_fields(const struct cli *cli, json_t *object, enum kz_item item, const void *source,
                        const char *names, int32_t offset_minutes);
 
-/* Writes the value of THING's field NAME as kezek_command_set() takes it. Returns: false when there
- * is no such field, or no value. */
-bool kz_cli_field_value(enum kz_item item, const void *thing, const char *name,
+/* Formats the field NAME of SOURCE as text that kezek_command_set() accepts. Returns false if there
+ * is no such field or it has no value. */
+bool kz_cli_field_value(enum kz_item item, const void *source, const char *name,
                         char out[static KZ_TEXT_SIZE_MAX]);
 
 /* ---- query.c ---- */
 
-#define KZ_CLI_PAGE 1024 /* things of a list that are asked for at once */
+#define KZ_CLI_PAGE 1024 /* The number of list items that one query requests. */
 
-/* What a question's rows are made with. */
-struct asked {
+/* The state that is used to build output rows from the results of a query. */
+struct row_builder {
     const struct cli *cli;
-    const uint64_t *numbers; /* positions: what was asked */
-    unsigned unknown;        /* positions: of no application */
-    bool by_number;          /* the rows are to be sorted by their first value, a number */
-    const char *none;        /* said when there is no row */
+    const uint64_t *numbers; /* For `kezek position`: the requested application numbers. */
+    /* For `kezek position`: the number of requested applications that do not exist. */
+    unsigned unknown;
+    /* True to sort the rows by their first value, which must be a number. */
+    bool by_number;
+    const char *none; /* The message to print if there are no rows, or NULL. */
     json_t *rows;
 };
 
-/* Connects, asks QUESTION, page by page until there is no next one, and prints the rows that ADD
- * has added to ASKED. WHAT names what was not found: "territory 9". Returns: the exit code. */
+/* Connects, runs QUESTION until all its pages have been read, and prints the rows that ADD has
+ * added to BUILDER. WHAT names the object in a "not found" error, for example "territory 9".
+ * Returns the exit code. */
 int kz_cli_ask(const struct cli *cli, struct kezek_question *question,
-               void (*add)(struct asked *asked, const struct kezek_answer *answer),
-               struct asked *asked, bool one, const char *what);
+               void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
+               struct row_builder *builder, bool one, const char *what);
 
-/* The same for a question about the territory that the command line names. */
+/* Runs kz_cli_ask() for a query about the territory that the command line names. */
 int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self,
                             enum kezek_question_what what,
-                            void (*add)(struct asked *asked, const struct kezek_answer *answer),
-                            struct asked *asked, bool one);
+                            void (*add)(struct row_builder *builder,
+                                        const struct kezek_answer *answer),
+                            struct row_builder *builder, bool one);
 
 /* ---- commands/snapshot.c ---- */
 
 struct kz_error;
 
-/* Says what is wrong with a ledger on disk. Returns: the exit code for that. */
+/* Reports an ERROR about a ledger on disk, and returns the matching exit code. */
 int kz_cli_fail_ledger(const struct kz_error *error);
 
-/* ---- The subcommands, each in the file of its noun ---- */
+/* ---- The subcommands, which are implemented in commands/ ---- */
 
 int kz_cli_entry(const struct cli *cli, const struct subcommand *self);
 int kz_cli_load(const struct cli *cli, const struct subcommand *self);

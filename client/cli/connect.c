@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connecting, and what codes and the rules' words mean to the person at the terminal. */
+/* Connection setup and error reporting. This file also maps libkezek's codes and the rules' results
+ * to exit codes and explanations. */
 #include "client/cli/cli.h"
 
 #include "client/common/protocol/messages.h"
@@ -30,7 +31,8 @@ int kz_cli_fail_usage(const struct subcommand *subcommand)
                        subcommand->name, subcommand->usage);
 }
 
-/* Returns: the file that was named for the key and is not there, so it will be made; else NULL. */
+/* Returns the path of the key file if the user named one that does not exist yet, and otherwise
+ * NULL. libkezek creates a missing key. */
 static const char *find_new_key(const struct cli *cli)
 {
     const char *named = cli->key_file != NULL ? cli->key_file : getenv("KEZEK_KEY");
@@ -56,8 +58,9 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     if (cli->connect != NULL) return cli->connect(cli->data_of_connect);
     if (cli->cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
         (void)kz_cli_fail(
-            EXIT_USAGE, "no endpoint: give --cluster-file FILE or --endpoints HOST:PORT,…, or set "
-                        "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS");
+            EXIT_USAGE,
+            "no endpoint: specify --cluster-file FILE or --endpoints HOST:PORT,…, or set "
+            "KEZEK_CLUSTER_FILE or KEZEK_ENDPOINTS");
         return NULL;
     }
     const char *new_key = find_new_key(cli);
@@ -65,7 +68,8 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
     if (connection == NULL) {
         (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
     } else if (new_key != NULL) {
-        (void)kz_cli_fail(EXIT_OK, "there was no key %s, so a new one was made", new_key);
+        (void)kz_cli_fail(EXIT_OK, "the key file %s did not exist, so a new key was created",
+                          new_key);
     }
     return connection;
 }
@@ -85,7 +89,7 @@ int kz_cli_exit_code(enum kezek_code code, const char *result)
     case KEZEK_REFUSED: break;
     default: return EXIT_REFUSED;
     }
-    if (result == NULL) return EXIT_NOT_ALLOWED; /* a question, because of who asks */
+    if (result == NULL) return EXIT_NOT_ALLOWED; /* The principal may not run this query. */
     if (strncmp(result, "unknown_", 8) == 0) return EXIT_NOT_FOUND;
     if (strcmp(result, "conflict") == 0 || strcmp(result, "duplicate") == 0) return EXIT_CONFLICT;
     if (strcmp(result, "not_allowed") == 0) return EXIT_NOT_ALLOWED;
@@ -102,22 +106,24 @@ enum kezek_freshness kz_cli_freshness(const struct cli *cli)
     return cli->local ? KEZEK_LOCAL : KEZEK_LINEARIZABLE;
 }
 
-/* What makes an entry of TYPE `invalid` though each value is in its range. */
+/* Returns the reasons why an entry of the given TYPE can be `invalid` although every field is in
+ * range. */
 static const char *explain_invalid(const char *type)
 {
     static const struct {
         const char *type, *text;
     } texts[] = {
-        {"policy", "the evening is later in the day than the morning, and a closed register stays "
-                   "closed"},
-        {"actor", "the first actor is an administrator of all territories (0), and a kindergarten "
-                  "goes with the role of that name alone"},
-        {"application", "the date of applying (applied_at) is later than now"},
-        {"wish", "name each kindergarten once, and leave out none between two"},
-        {"twin", "they have to be two children of one queue: territory, birth year and kind"},
+        {"policy", "the evening must be later in the day than the morning, and a closed register "
+                   "cannot be reopened"},
+        {"actor", "the first actor must be an administrator of all territories (0), and a "
+                  "kindergarten must be given for the role kindergarten and for no other role"},
+        {"application", "the application date (applied_at) is in the future"},
+        {"wish", "list each kindergarten only once, and leave no gap in the list"},
+        {"twin",
+         "twins must be two different children with the same territory, birth year and kind"},
         {"extend", "the last day can be at most 30 days from today"},
-        {"redate", "give a date of the past, in the child's birth year or later, and evidence "
-                   "that is not all zeros"},
+        {"redate", "the date must be in the past but not before the child's birth year, and the "
+                   "evidence must not be all zeros"},
     };
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(texts[i].type, type) == 0) return texts[i].text;
@@ -137,7 +143,8 @@ const char *kz_cli_explain(const char *result, const char *type)
     return kz_result_text(number);
 }
 
-/* Writes which field of what was sent is out of its range. Returns: false when none is. */
+/* Describes the first field of the submitted command that is out of range. Returns false if all
+ * fields are in range. */
 static bool explain_range(const struct kezek_outcome *outcome, char out[static RANGE_TEXT_SIZE])
 {
     struct kz_entry entry;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The buffered line reader. Before each read, it moves the unread bytes to the start of the
+ * buffer. */
 #include "client/cli/line_input.h"
 
 #include "client/common/json/json_lines.h"
@@ -9,7 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
-static_assert(INPUT_SIZE > 2 * KZ_LINE_INPUT_SIZE_MAX, "the longest line fits beside another one");
+static_assert(INPUT_SIZE > 2 * KZ_LINE_INPUT_SIZE_MAX,
+              "the buffer must hold two of the longest lines");
 
 bool kz_input_take(struct input *input, const char **out_text, size_t *out_size)
 {
@@ -17,7 +20,7 @@ bool kz_input_take(struct input *input, const char **out_text, size_t *out_size)
     size_t left = input->end - input->start;
     const char *newline = memchr(first, '\n', left);
     size_t size = newline == NULL ? left : (size_t)(newline - first) + 1;
-    bool is_complete = input->ended && input->error == 0; /* a failed read may have cut a line */
+    bool is_complete = input->ended && input->error == 0; /* An error may truncate a line. */
 
     if (newline == NULL && !is_complete && left <= KZ_LINE_INPUT_SIZE_MAX) return false;
     if (size == 0) return false;

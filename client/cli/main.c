@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek: the command line of the kindergarten queue's ledger. */
+/* The entry point of `kezek`, the command-line client. It parses the arguments and runs a
+ * subcommand. */
 #include "client/cli/cli.h"
 
 #include "log/files/standard_streams.h"
@@ -7,15 +8,15 @@
 #include <stdio.h>
 #include <string.h>
 
-static int help(const char *const *words, int count)
+static int help(const char *const *arguments, int count)
 {
     int used;
     if (count == 0) {
         kz_cli_print_help(stdout);
         return EXIT_OK;
     }
-    const struct subcommand *subcommand = kz_cli_find(words, count, &used);
-    if (subcommand == NULL) return kz_cli_unknown_command(words, count);
+    const struct subcommand *subcommand = kz_cli_find(arguments, count, &used);
+    if (subcommand == NULL) return kz_cli_unknown_command(arguments, count);
 
     kz_cli_print_subcommand_help(subcommand);
     return EXIT_OK;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers as rows of JSON objects, printed in the four forms. */
+/* Output formatting. Results are rows of JSON objects, which are printed in the format `table`,
+ * `simple`, `json` or `jsonl`. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/hex.h"
@@ -62,7 +63,7 @@ json_t *kz_cli_number_or_null(uint64_t number)
 
 /* ---- Cells ---- */
 
-/* Writes a text without what would move a terminal's cursor. */
+/* Copies TEXT, and replaces control characters with "?" so that they cannot affect the terminal. */
 static void write_printable(const char *text, char *out)
 {
     size_t size = 0;
@@ -75,7 +76,7 @@ static void write_printable(const char *text, char *out)
     out[size] = '\0';
 }
 
-/* Writes numbers with commas between them. */
+/* Formats an array of numbers as a comma-separated list. */
 static void write_numbers(const json_t *numbers, char out[static CELL_SIZE])
 {
     size_t size = 0;
@@ -91,7 +92,7 @@ static void write_numbers(const json_t *numbers, char out[static CELL_SIZE])
     }
 }
 
-/* Writes a value as people read it: no quotes, "-" for nothing. */
+/* Formats a value as plain text, without quotes. A null or empty value becomes "-". */
 static void write_cell(const json_t *value, char out[static CELL_SIZE])
 {
     if (json_is_array(value)) {
@@ -108,7 +109,7 @@ static void write_cell(const json_t *value, char out[static CELL_SIZE])
     if (out[0] == '\0') (void)snprintf(out, CELL_SIZE, "-");
 }
 
-/* Returns: how many characters the UTF-8 TEXT shows. */
+/* Returns the number of characters in the UTF-8 string TEXT. */
 static int shown_width(const char *text)
 {
     int width = 0;
@@ -128,7 +129,7 @@ static void print_cell(const char *text, int width, bool last)
         (void)fputc(' ', stdout);
 }
 
-/* ---- Forms ---- */
+/* ---- Tables ---- */
 
 static void print_one_table(json_t *object)
 {
@@ -185,7 +186,8 @@ static void print_row(json_t *row, const int *widths, bool header)
     }
 }
 
-/* Returns: whether columns of such WIDTHS fit the terminal; true without one. */
+/* Returns true if columns with these WIDTHS fit in the terminal, or if the output is not a
+ * terminal. */
 static bool fits(const int widths[static COLUMNS_MAX])
 {
     struct winsize size;
@@ -197,7 +199,8 @@ static bool fits(const int widths[static COLUMNS_MAX])
     return width <= size.ws_col;
 }
 
-/* A row that is wider than the terminal stands as a block, one value a line. */
+/* Prints ROWS as a table. If the table is wider than the terminal, each row is printed as a block
+ * with one value per line. */
 static void print_table(json_t *rows)
 {
     int widths[COLUMNS_MAX] = {0};
@@ -218,7 +221,7 @@ static void print_table(json_t *rows)
     }
 }
 
-/* ---- For scripts: tabs between, which no value has ---- */
+/* ---- Output for scripts ---- */
 
 static void print_tabbed(json_t *row, bool header)
 {
@@ -236,7 +239,8 @@ static void print_tabbed(json_t *row, bool header)
     (void)fputc('\n', stdout);
 }
 
-/* One line a row, below the names of the columns; of one thing, a line a value with its name. */
+/* Prints tab-separated values, which never contain a tab themselves. A list has a header line and
+ * one line per row. A single object (ONE) has one line per member, with its name and value. */
 static void print_simple(json_t *rows, bool one)
 {
     size_t i;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A question from beginning to end. */
+/* The common part of the query subcommands. It connects, fetches every page of a result, and prints
+ * the rows. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
@@ -23,7 +24,7 @@ static void sort(json_t *rows)
 {
     size_t count = json_array_size(rows);
     json_t **sorted = calloc(count + 1, sizeof(json_t *));
-    if (sorted == NULL) return; /* they stay as they are */
+    if (sorted == NULL) return; /* Leave the rows unsorted. */
 
     for (size_t i = 0; i < count; i++)
         sorted[i] = json_incref(json_array_get(rows, i));
@@ -33,52 +34,53 @@ static void sort(json_t *rows)
     free(sorted);
 }
 
-static int print(struct asked *asked, bool one)
+static int print(struct row_builder *builder, bool one)
 {
-    bool any = json_array_size(asked->rows) > 0;
-    if (asked->by_number) sort(asked->rows);
-    int code = kz_cli_print(asked->cli, json_incref(asked->rows), one);
-    if (!any && asked->none != NULL && !kz_cli_is_json(asked->cli)) {
-        (void)fprintf(stderr, "%s\n", asked->none);
+    bool any = json_array_size(builder->rows) > 0;
+    if (builder->by_number) sort(builder->rows);
+    int code = kz_cli_print(builder->cli, json_incref(builder->rows), one);
+    if (!any && builder->none != NULL && !kz_cli_is_json(builder->cli)) {
+        (void)fprintf(stderr, "%s\n", builder->none);
     }
     return code;
 }
 
 int kz_cli_ask(const struct cli *cli, struct kezek_question *question,
-               void (*add)(struct asked *asked, const struct kezek_answer *answer),
-               struct asked *asked, bool one, const char *what)
+               void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
+               struct row_builder *builder, bool one, const char *what)
 {
     struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
 
-    asked->cli = cli;
-    asked->rows = json_array();
+    builder->cli = cli;
+    builder->rows = json_array();
     question->freshness = kz_cli_freshness(cli);
     const struct kezek_answer *answer;
     do {
         answer = kezek_ask(connection, question);
         if (answer->code != KEZEK_OK) break;
-        add(asked, answer);
+        add(builder, answer);
         question->first = answer->next;
     } while (answer->next != 0);
 
     int code;
     if (answer->code == KEZEK_OK) {
-        code = print(asked, one);
+        code = print(builder, one);
     } else if (answer->code == KEZEK_NOT_FOUND) {
         code = kz_cli_fail(EXIT_NOT_FOUND, "there is no %s", what);
     } else {
         code = kz_cli_fail_answer(answer);
     }
-    json_decref(asked->rows);
+    json_decref(builder->rows);
     kezek_disconnect(connection);
     return code;
 }
 
 int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self,
                             enum kezek_question_what what,
-                            void (*add)(struct asked *asked, const struct kezek_answer *answer),
-                            struct asked *asked, bool one)
+                            void (*add)(struct row_builder *builder,
+                                        const struct kezek_answer *answer),
+                            struct row_builder *builder, bool one)
 {
     struct kezek_question question = {sizeof question, .what = what, .first = 1,
                                       .count = KZ_CLI_PAGE};
@@ -89,5 +91,5 @@ int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self
     if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &number)) return EXIT_USAGE;
     question.territory = (uint32_t)number;
     (void)snprintf(name, sizeof name, "territory %u", question.territory);
-    return kz_cli_ask(cli, &question, add, asked, one, name);
+    return kz_cli_ask(cli, &question, add, builder, one, name);
 }

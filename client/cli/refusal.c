@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why the rules refused a command, from what is there now. Their word alone would send people to
- * look for themselves: `no_place` is also that of places which can be seen and not taken yet. */
+/* Detailed explanations of refused commands, based on queries of the current state. The name of a
+ * result is often not enough. For example, `no_place` is also the result for places that are
+ * visible but cannot be claimed yet. */
 #include "client/cli/cli.h"
 
 #include "statemachine/record/date.h"
@@ -8,12 +9,12 @@
 #include <stdio.h>
 #include <string.h>
 
-/* What the kindergarten has for the child. */
+/* The places that a kindergarten has for the child's birth year and kind. */
 struct offer {
     bool reported;
-    uint64_t bulletin; /* 0: none */
+    uint64_t bulletin; /* The bulletin that lists the places, or 0 if there is none. */
     bool in_priority;
-    int32_t last_day; /* in priority */
+    int32_t last_day; /* The last day of the bulletin's priority period. */
 };
 
 static const struct kezek_answer *ask(struct kezek_connection *connection,
@@ -30,25 +31,25 @@ static bool find_offer(struct kezek_connection *connection, const struct kezek_a
     struct offer offer = {.reported = false};
     const struct kezek_answer *answer = ask(connection, KEZEK_ASK_PLACES, child->territory);
     for (uint32_t i = 0; i < answer->count; i++) {
-        const struct kezek_places *it = &answer->places[i];
-        if (it->kindergarten != kindergarten || it->birth_year != child->birth_year) continue;
-        if (strcmp(it->kind, child->kind) != 0) continue;
-        if (it->bulletin != 0) offer.bulletin = it->bulletin;
-        offer.reported |= strcmp(it->state, "reported") == 0;
+        const struct kezek_places *item = &answer->places[i];
+        if (item->kindergarten != kindergarten || item->birth_year != child->birth_year) continue;
+        if (strcmp(item->kind, child->kind) != 0) continue;
+        if (item->bulletin != 0) offer.bulletin = item->bulletin;
+        offer.reported |= strcmp(item->state, "reported") == 0;
     }
     answer = ask(connection, KEZEK_ASK_BULLETINS, child->territory);
     for (uint32_t i = 0; i < answer->count; i++) {
-        const struct kezek_bulletin *it = &answer->bulletins[i];
-        if (it->index != offer.bulletin || it->birth_year != child->birth_year) continue;
-        if (strcmp(it->kind, child->kind) != 0) continue;
-        offer.in_priority = it->in_priority;
-        offer.last_day = it->last_day;
+        const struct kezek_bulletin *item = &answer->bulletins[i];
+        if (item->index != offer.bulletin || item->birth_year != child->birth_year) continue;
+        if (strcmp(item->kind, child->kind) != 0) continue;
+        offer.in_priority = item->in_priority;
+        offer.last_day = item->last_day;
     }
     *out_offer = offer;
     return offer.bulletin != 0 || offer.reported;
 }
 
-/* Writes when the kindergarten's places can be taken. */
+/* Describes when the kindergarten's places can be claimed. */
 static void write_offer(const struct offer *offer, const struct kezek_territory *territory,
                         char out[static REFUSAL_TEXT_SIZE])
 {
@@ -61,20 +62,21 @@ static void write_offer(const struct offer *offer, const struct kezek_territory 
     if (offer->in_priority) {
         kz_date_format(offer->last_day, last_day);
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "its places are for those who were called, until %s; what is left opens to "
-                       "all at %s on the day after",
+                       "the places are reserved for the called families until %s; any that remain "
+                       "open to everybody at %s on the next day",
                        last_day, morning);
     } else if (offer->bulletin != 0) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "its places are published; they can be taken from %s on", morning);
+                       "the places have been published, and can be claimed from %s", morning);
     } else {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "its places are published at %s, and can be taken from %s on", evening,
+                       "the places will be published at %s, and can be claimed from %s", evening,
                        morning);
     }
 }
 
-/* Writes what the actor is. A person with several keys sees here if the wrong one was used. */
+/* Describes the actor's role and scope, so that a person with several keys can see whether the
+ * wrong one was used. */
 static void write_actor(const struct kezek_actor *actor, char out[static REFUSAL_TEXT_SIZE])
 {
     char where[48] = "";
@@ -84,17 +86,19 @@ static void write_actor(const struct kezek_actor *actor, char out[static REFUSAL
     } else if (actor->territory != 0) {
         (void)snprintf(where, sizeof where, ", in territory %u", actor->territory);
     }
-    (void)snprintf(out, REFUSAL_TEXT_SIZE, "actor %u may not do that here: its role is %s%s",
-                   actor->number, actor->role, where);
+    (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                   "actor %u does not have permission for this: its role is %s%s", actor->number,
+                   actor->role, where);
 }
 
-/* Returns: whether it is an administrator of all territories. */
-static bool is_chief(const struct kezek_actor *actor)
+/* Returns true if ACTOR is an administrator of all territories. */
+static bool is_global_administrator(const struct kezek_actor *actor)
 {
     return strcmp(actor->role, "administrator") == 0 && actor->territory == 0;
 }
 
-/* Finds actor NUMBER, and how many administrators of all territories there are beside it. */
+/* Finds the actor NUMBER, and counts the other administrators of all territories in OUT_OTHERS.
+ * Returns false if the actor is not found or a query fails. */
 static bool find_actor(struct kezek_connection *connection, uint32_t number,
                        struct kezek_actor *out_actor, uint32_t *out_others)
 {
@@ -109,7 +113,7 @@ static bool find_actor(struct kezek_connection *connection, uint32_t number,
         for (uint32_t i = 0; i < answer->count; i++) {
             const struct kezek_actor *actor = &answer->actors[i];
             if (actor->number != number) {
-                *out_others += is_chief(actor);
+                *out_others += is_global_administrator(actor);
                 continue;
             }
             *out_actor = *actor;
@@ -131,36 +135,40 @@ static bool explain_actor(struct kezek_connection *connection, uint32_t number,
     return true;
 }
 
-/* R30: somebody has to be able to give rights. */
+/* Explains that the last administrator of all territories must keep that role, because nobody else
+ * could grant permissions (R30). */
 static bool explain_last_administrator(struct kezek_connection *connection, uint32_t number,
                                        char out[static REFUSAL_TEXT_SIZE])
 {
     struct kezek_actor actor;
     uint32_t others;
 
-    if (!find_actor(connection, number, &actor, &others) || !is_chief(&actor) || others > 0) {
+    if (!find_actor(connection, number, &actor, &others) || !is_global_administrator(&actor) ||
+        others > 0) {
         return false;
     }
-    (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                   "actor %u is the last administrator of all territories; make another one first: "
-                   "kezek help actor set",
-                   number);
+    (void)snprintf(
+        out, REFUSAL_TEXT_SIZE,
+        "actor %u is the last administrator of all territories; create another one first: "
+        "kezek help actor set",
+        number);
     return true;
 }
 
-/* R11: a closed register stays closed. */
+/* Explains that a closed register cannot be reopened (R11). */
 static bool explain_policy(struct kezek_connection *connection, const struct kezek_command *command,
                            char out[static REFUSAL_TEXT_SIZE])
 {
     if (strcmp(command->type, "policy") != 0 || command->register_closed) return false;
     const struct kezek_answer *answer = ask(connection, KEZEK_ASK_TERRITORY, command->territory);
     if (answer->code != KEZEK_OK || !answer->territory->register_closed) return false;
-    (void)snprintf(out, REFUSAL_TEXT_SIZE, "the older register of %.60s was closed for ever",
+    (void)snprintf(out, REFUSAL_TEXT_SIZE,
+                   "the register of %.60s is closed, and cannot be reopened",
                    answer->territory->name);
     return true;
 }
 
-/* R14: after an older register was closed, nobody brings in earlier dates. */
+/* Explains that an application cannot have an earlier date once the register is closed (R14). */
 static bool explain_closed_register(struct kezek_connection *connection,
                                     const struct kezek_command *command,
                                     char out[static REFUSAL_TEXT_SIZE])
@@ -168,14 +176,14 @@ static bool explain_closed_register(struct kezek_connection *connection,
     if (strcmp(command->type, "application") != 0 || command->applied_at == 0) return false;
     const struct kezek_answer *answer = ask(connection, KEZEK_ASK_TERRITORY, command->territory);
     if (answer->code != KEZEK_OK || !answer->territory->register_closed) return false;
-    (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                   "the older register of %.60s is closed, for everybody and for ever; leave out "
-                   "--applied-at",
-                   answer->territory->name);
+    (void)snprintf(
+        out, REFUSAL_TEXT_SIZE,
+        "the register of %.60s is closed, so nobody can set an earlier date; omit --applied-at",
+        answer->territory->name);
     return true;
 }
 
-/* An application's state, or why it is not enough. */
+/* Explains the result `wrong_state`, usually by naming the application's state. */
 static void write_state(const struct kezek_command *command, const struct kezek_application *child,
                         char out[static REFUSAL_TEXT_SIZE])
 {
@@ -185,7 +193,7 @@ static void write_state(const struct kezek_command *command, const struct kezek_
     bool is_referred = strcmp(child->state, "referred") == 0;
     if (is_referred && strcmp(command->type, "reclassify") == 0) {
         (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                       "application %llu is referred; first give the place back "
+                       "application %llu is referred; first return the place "
                        "(kezek decline %llu), then change the category",
                        number, number);
         return;
@@ -194,10 +202,11 @@ static void write_state(const struct kezek_command *command, const struct kezek_
         (void)snprintf(out, REFUSAL_TEXT_SIZE, "application %llu is %s", number, child->state);
         return;
     }
-    kz_date_format(child->last_day, last_day); /* R36 */
+    kz_date_format(child->last_day, last_day); /* See R36. */
     (void)snprintf(out, REFUSAL_TEXT_SIZE,
-                   child->extended ? "application %llu got more time once already, until %s"
-                                   : "application %llu has time until %s already; give a later day",
+                   child->extended
+                       ? "application %llu has already been extended once, until %s"
+                       : "application %llu already has time until %s; specify a later date",
                    number, last_day);
 }
 

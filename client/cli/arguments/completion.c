@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a shell offers for an unfinished command line. The scripts of completion/ ask the program
- * itself, so they never know less than it does:
+/* Shell completion. The scripts in client/cli/completion get their candidates from the program
+ * itself, so they cannot become outdated:
  *
- *     kezek complete -- queue 1 2021 ord      prints      ordinary
+ *       kezek complete -- queue 1 2021 ord      prints      ordinary
  *
- * A line is a word, and behind a tab what it means. The line ":files" leaves it to the shell to
- * offer files. */
+ * Each output line has a candidate, optionally followed by a tab and a description. The line
+ * ":files" asks the shell to complete file names.
+ */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
 #include <string.h>
 
-static void offer(const char *begun, const char *word, const char *meaning)
+static void offer(const char *prefix, const char *word, const char *description)
 {
-    if (strncmp(word, begun, strlen(begun)) != 0) return;
-    (void)printf("%s%s%s\n", word, meaning[0] == '\0' ? "" : "\t", meaning);
+    if (strncmp(word, prefix, strlen(prefix)) != 0) return;
+    (void)printf("%s%s%s\n", word, description[0] == '\0' ? "" : "\t", description);
 }
 
-/* Offers what VALUE names: "true|false", a file; nothing for a number. */
-static void offer_value(const char *begun, const char *value)
+/* Offers the values that the placeholder VALUE allows: each alternative of a list such as
+ * "true|false", or file names. Nothing is offered for a number. */
+static void offer_value(const char *prefix, const char *value)
 {
     char word[VALUE_SIZE];
 
@@ -26,16 +28,17 @@ static void offer_value(const char *begun, const char *value)
     for (const char *next = value; strchr(value, '|') != NULL && *next != '\0';) {
         size_t size = strcspn(next, "|");
         (void)snprintf(word, sizeof word, "%.*s", (int)size, next);
-        offer(begun, word, "");
+        offer(prefix, word, "");
         next += size + (next[size] == '|');
     }
 }
 
-/* Finds the value that the option OPTION ("--kind") takes. Returns: false when it takes none. */
+/* Finds the placeholder for the value of OPTION, for example of "--kind". Returns false if OPTION
+ * takes no value or is unknown. */
 static bool find_value(const struct subcommand *subcommand, const char *option,
                        char out[static VALUE_SIZE])
 {
-    struct described parameter;
+    struct parameter_description parameter;
     const char *name = option + strspn(option, "-");
 
     if (option[0] != '-') return false;
@@ -53,87 +56,88 @@ static bool find_value(const struct subcommand *subcommand, const char *option,
     return false;
 }
 
-static void offer_options(const struct subcommand *subcommand, const char *begun)
+static void offer_options(const struct subcommand *subcommand, const char *prefix)
 {
-    struct described parameter;
+    struct parameter_description parameter;
     char option[NAME_SIZE + 2];
 
     for (int i = 0; subcommand != NULL && kz_cli_describe(subcommand, i, &parameter); i++) {
         (void)snprintf(option, sizeof option, "--%s", parameter.option);
-        offer(begun, option, parameter.help);
+        offer(prefix, option, parameter.help);
     }
     for (int i = 0; i < kz_common_option_count; i++) {
         const struct common_option *common = &kz_common_options[i];
         (void)snprintf(option, sizeof option, "%s%s", common->name[1] == '\0' ? "-" : "--",
                        common->name);
-        offer(begun, option, common->help);
+        offer(prefix, option, common->help);
     }
 }
 
-/* Offers the commands, or behind FIRST ("member") the second words of those that have two. */
-static void offer_commands(const char *first, const char *begun)
+/* Offers the first words of all commands. If FIRST is not NULL, for example "member", offers the
+ * second words of the commands that begin with it. */
+static void offer_commands(const char *first, const char *prefix)
 {
     const char *last = "";
     for (int i = 0; i < kz_subcommand_count; i++) {
-        const struct subcommand *it = &kz_subcommands[i];
-        size_t size = strcspn(it->name, " ");
+        const struct subcommand *command = &kz_subcommands[i];
+        size_t size = strcspn(command->name, " ");
         char word[NAME_SIZE];
-        (void)snprintf(word, sizeof word, "%.*s", (int)size, it->name);
-        if (first != NULL && strcmp(first, word) == 0 && it->name[size] != '\0') {
-            offer(begun, it->name + size + 1, it->help);
-        } else if (first == NULL && it->name[size] == '\0') {
-            offer(begun, word, it->help);
-        } else if (first == NULL && strncmp(last, it->name, size + 1) != 0) {
-            offer(begun, word, "");
+        (void)snprintf(word, sizeof word, "%.*s", (int)size, command->name);
+        if (first != NULL && strcmp(first, word) == 0 && command->name[size] != '\0') {
+            offer(prefix, command->name + size + 1, command->help);
+        } else if (first == NULL && command->name[size] == '\0') {
+            offer(prefix, word, command->help);
+        } else if (first == NULL && strncmp(last, command->name, size + 1) != 0) {
+            offer(prefix, word, "");
         }
-        last = it->name;
+        last = command->name;
     }
 }
 
-/* Offers values of the parameter that the word behind PLACE others stands for. */
-static void offer_word(const struct subcommand *subcommand, int place, const char *begun)
+/* Offers the values of the positional parameter with the given INDEX, counted from 0. */
+static void offer_positional(const struct subcommand *subcommand, int index, const char *prefix)
 {
-    struct described parameter;
+    struct parameter_description parameter;
     const char *names = subcommand->words;
     char name[NAME_SIZE];
 
     for (int i = 0; kz_cli_next_name(&names, name); i++) {
-        if (i == place && kz_cli_describe(subcommand, i, &parameter)) {
-            offer_value(begun, parameter.value);
+        if (i == index && kz_cli_describe(subcommand, i, &parameter)) {
+            offer_value(prefix, parameter.value);
         }
     }
 }
 
-int kz_cli_complete(const char *const *words, int count)
+int kz_cli_complete(const char *const *arguments, int count)
 {
-    const char *plain[PARAMETERS_MAX]; /* what is neither an option nor its value */
+    const char *positional[PARAMETERS_MAX]; /* The positional arguments. */
     char value[VALUE_SIZE] = "";
     bool is_value = false;
     int used = 0;
-    int place = 0;
-    if (count > 1 && strcmp(words[0], "help") == 0) { /* it is followed by a command too */
-        words++;
+    int index = 0;
+    if (count > 1 && strcmp(arguments[0], "help") == 0) { /* Complete the command after "help". */
+        arguments++;
         count--;
     }
     if (count == 0) return EXIT_OK;
 
-    const char *begun = words[count - 1];
+    const char *prefix = arguments[count - 1];
     const struct subcommand *subcommand = NULL;
     for (int i = 0; i < count - 1; i++) {
-        if (!is_value && words[i][0] != '-' && place < PARAMETERS_MAX) {
-            plain[place++] = words[i];
-            if (subcommand == NULL) subcommand = kz_cli_find(plain, place, &used);
+        if (!is_value && arguments[i][0] != '-' && index < PARAMETERS_MAX) {
+            positional[index++] = arguments[i];
+            if (subcommand == NULL) subcommand = kz_cli_find(positional, index, &used);
         }
-        is_value = !is_value && find_value(subcommand, words[i], value);
+        is_value = !is_value && find_value(subcommand, arguments[i], value);
     }
     if (is_value) {
-        offer_value(begun, value);
-    } else if (begun[0] == '-') {
-        offer_options(subcommand, begun);
+        offer_value(prefix, value);
+    } else if (prefix[0] == '-') {
+        offer_options(subcommand, prefix);
     } else if (subcommand != NULL) {
-        offer_word(subcommand, place - used, begun);
-    } else if (place < 2) {
-        offer_commands(place == 0 ? NULL : plain[0], begun);
+        offer_positional(subcommand, index - used, prefix);
+    } else if (index < 2) {
+        offer_commands(index == 0 ? NULL : positional[0], prefix);
     }
     return EXIT_OK;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The options that every command has. */
+/* The global options, which every subcommand accepts. A description has at most 48 characters, so
+ * that `kezek --help` fits in 80 columns. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/hex.h"
@@ -35,11 +36,11 @@ static bool read_format(struct cli *cli, const char *text)
             return true;
         }
     }
-    (void)kz_cli_fail(EXIT_USAGE, "-o: \"%s\" is none of table, simple, json, jsonl", text);
+    (void)kz_cli_fail(EXIT_USAGE, "-o: \"%s\" is not one of table, simple, json, jsonl", text);
     return false;
 }
 
-/* Reads "5", "5s" or "500ms". */
+/* Parses a timeout in seconds ("5" or "5s") or in milliseconds ("500ms"). */
 static bool read_timeout(struct cli *cli, const char *text)
 {
     char digits[16];
@@ -95,17 +96,17 @@ static bool set_version(struct cli *cli, const char *text)
 }
 
 const struct common_option kz_common_options[] = {
-    {"endpoints", "HOST:PORT,…", "the nodes without their keys; or KEZEK_ENDPOINTS",
-     read_endpoints},
-    {"cluster-file", "FILE", "the nodes and their keys; or KEZEK_CLUSTER_FILE", read_cluster_file},
-    {"key", "FILE", "who you are; or set KEZEK_KEY; made when missing", read_key},
-    {"o", "table|simple|json|jsonl", "table on a terminal, else simple", read_format},
-    {"timeout", "SECONDS", "or 500ms; default 10 (load 120, endpoint 3)", read_timeout},
-    {"actor", "NUMBER", "in whose name; else the first one with your key", read_actor},
-    {"request", "HEX", "the request id, 32 digits; random unless given", read_request},
-    {"local", NULL, "ask any node; its answer may be a little old", set_local},
-    {"help", NULL, "show what a command does, and its options", set_help},
-    {"version", NULL, "show the version", set_version},
+    {"endpoints", "HOST:PORT,…", "Node addresses (default: $KEZEK_ENDPOINTS).", read_endpoints},
+    {"cluster-file", "FILE", "Cluster file (default: $KEZEK_CLUSTER_FILE).", read_cluster_file},
+    {"key", "FILE", "Private key (or $KEZEK_KEY); created if missing.", read_key},
+    {"o", "table|simple|json|jsonl", "Output format (default: table; simple if piped).",
+     read_format},
+    {"timeout", "SECONDS (or 500ms)", "Timeout (default: 10; load 120, endpoint 3).", read_timeout},
+    {"actor", "NUMBER", "Actor to act as (default: first with your key).", read_actor},
+    {"request", "HEX", "Request id of 32 hex digits (default: random).", read_request},
+    {"local", NULL, "Query any node; the result may be out of date.", set_local},
+    {"help", NULL, "Show a command's description and options.", set_help},
+    {"version", NULL, "Show the version.", set_version},
 };
 
 const int kz_common_option_count = (int)(sizeof kz_common_options / sizeof kz_common_options[0]);

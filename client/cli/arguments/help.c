@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What there is, and what was probably meant. */
+/* The help pages, and the error message for an unknown command. ops/cmake/manual and ops/reference
+ * depend on the layout of the help pages. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/assert.h"
@@ -14,12 +15,13 @@
 
 /* ---- Help ---- */
 
-/* Prints "  --name VALUE", and the help behind it or, when that is long, below it. */
+/* Prints "  --name VALUE", followed by the help text. If the name and value are too long, the help
+ * text starts on the next line. */
 static void print_option(FILE *out, const char *name, const char *value, const char *help)
 {
     int used = fprintf(out, "  %s%s%s%s", name[1] == '\0' ? "-" : "--", name,
                        value[0] == '\0' ? "" : " ", value);
-    if (strstr(value, "…") != NULL) used -= 2; /* one column of three bytes */
+    if (strstr(value, "…") != NULL) used -= 2; /* "…" has three bytes but fills one column. */
     if (help[0] != '\0' && used + 2 > HELP_COLUMN) {
         (void)fputc('\n', out);
         used = 0;
@@ -28,14 +30,15 @@ static void print_option(FILE *out, const char *name, const char *value, const c
     (void)fputc('\n', out);
 }
 
-/* Returns: the heading above a command of the list; NULL for most. */
+/* Returns the heading of the group that COMMAND begins in the list, or NULL if it does not begin a
+ * group. */
 static const char *heading_of(const char *command)
 {
     static const struct {
         const char *command, *heading;
     } headings[] = {
-        {"territory set", "the town"},
-        {"apply", "families"},
+        {"territory set", "territories and actors"},
+        {"apply", "applications"},
         {"vacancy", "places"},
         {"request", "the ledger"},
         {"key show", "keys and the cluster"},
@@ -48,63 +51,63 @@ static const char *heading_of(const char *command)
 
 void kz_cli_print_help(FILE *out)
 {
-    (void)fputs("kezek: the ledger of the kindergarten queue\n\n"
-                "usage: kezek COMMAND [WORD…] [--option value…]\n",
+    (void)fputs("kezek: command-line client for the kindergarten queue's ledger\n\n"
+                "usage: kezek COMMAND [ARGUMENT…] [--option value…]\n",
                 out);
     for (int i = 0; i < kz_subcommand_count; i++) {
         const char *heading = heading_of(kz_subcommands[i].name);
         if (heading != NULL) (void)fprintf(out, "\n%s:\n", heading);
         (void)fprintf(out, "  %-17s  %s\n", kz_subcommands[i].name, kz_subcommands[i].help);
     }
-    (void)fputs("\n`kezek help COMMAND` shows a command's options.\n\noptions of every command:\n",
-                out);
+    (void)fputs("\n`kezek help COMMAND` shows a command's options.\n\nglobal options:\n", out);
     for (int i = 0; i < kz_common_option_count; i++) {
         const struct common_option *option = &kz_common_options[i];
         print_option(out, option->name, option->value == NULL ? "" : option->value, option->help);
     }
-    (void)fputs("\nexit codes: 0 ok, 1 refused by the rules or failed, 2 wrong usage,\n"
-                "            3 no answer, or result not known, 4 not found,\n"
+    (void)fputs("\nexit codes: 0 success, 1 refused by the rules or failed, 2 wrong usage,\n"
+                "            3 no response or unknown outcome, 4 not found,\n"
                 "            5 conflict or duplicate, 6 not allowed, 7 verification failed\n",
                 out);
 }
 
-static const char about_lines[] =
-    "\nEach line is one command: its type, the fields of that type, and a request id of\n"
-    "its own, by which the same file may be loaded again. This is a child of an older\n"
-    "register.\n\n"
+static const char load_help[] =
+    "\nEach line is one command, with its type, the fields of that type and a unique\n"
+    "request id. The request ids make it safe to load the same file again. This\n"
+    "example imports a child from a register:\n\n"
     "{\"request\": \"5b2d8e7f1a4c4d3e9f0b6c8a2d1e7f44\", \"type\": \"application\", "
     "\"territory\": 3, \"birth_year\": 2021, \"kind\": \"ordinary\", \"category\": \"general\", "
     "\"child\": \"000000000000000000000000000000c1\", \"applied_at\": 1756666800000}\n\n"
-    "A type's fields are the options of its command (`kezek help apply`), with _ for -.\n"
-    "A child may stand in a file twice: the date of the line that comes first counts. So\n"
-    "sort by date, then by the number in the old register.\n"
-    "When all is in, close the register: kezek policy set N --register-closed true\n"
-    "Until then a clerk can enter any earlier date, which `kezek-audit findings` shows.\n\n"
-    "Times are milliseconds since 1970. docs/reference/ledger-format.md lists all types with their "
-    "fields,\n"
-    "and each command prints its own line with -o json.\n";
+    "The fields of a type are the options of its command (see `kezek help apply`),\n"
+    "with _ in place of -. If a child appears twice, the date on the first line is\n"
+    "used, so sort the lines by date and then by their number in the register.\n\n"
+    "After the import, close the register: kezek policy set N --register-closed true\n"
+    "Until then, clerks can enter any earlier date. `kezek-audit findings` lists such\n"
+    "entries.\n\n"
+    "Times are in milliseconds since 1970. docs/reference/ledger-format.md lists all\n"
+    "types and their fields. With -o json, each command prints its own line.\n";
 
 void kz_cli_print_subcommand_help(const struct subcommand *subcommand)
 {
-    struct described parameter;
+    struct parameter_description parameter;
 
     (void)printf("usage: %s %s%s%s\n\n%s\n", program_invocation_short_name, subcommand->name,
                  subcommand->usage[0] == '\0' ? "" : " ", subcommand->usage, subcommand->help);
-    if (strcmp(subcommand->name, "load") == 0) (void)fputs(about_lines, stdout);
+    if (strcmp(subcommand->name, "load") == 0) (void)fputs(load_help, stdout);
     for (int i = 0; kz_cli_describe(subcommand, i, &parameter); i++) {
         if (i == 0) {
             (void)fputs(subcommand->words == NULL
                             ? "\noptions:\n"
-                            : "\noptions (the words above stand for the first of them):\n",
+                            : "\noptions (positional arguments set the first ones):\n",
                         stdout);
         }
         print_option(stdout, parameter.option, parameter.value, parameter.help);
     }
 }
 
-/* ---- What was meant ---- */
+/* ---- Unknown commands ---- */
 
-/* Lists the commands of two words that begin with WORD. Returns: whether there is one. */
+/* Lists the two-word commands whose first word is WORD on standard error. Returns true if there are
+ * any. */
 static bool list_group(const char *word)
 {
     size_t size = strlen(word);
@@ -113,27 +116,27 @@ static bool list_group(const char *word)
     for (int i = 0; i < kz_subcommand_count; i++) {
         const char *name = kz_subcommands[i].name;
         if (strncmp(name, word, size) != 0 || name[size] != ' ') continue;
-        (void)fprintf(stderr, "%s %s", any ? "," : "; there are:", name);
+        (void)fprintf(stderr, "%s %s", any ? "," : "; available commands:", name);
         any = true;
     }
     return any;
 }
 
-int kz_cli_unknown_command(const char *const *words, int count)
+int kz_cli_unknown_command(const char *const *arguments, int count)
 {
     const char *names[64];
     char given[GIVEN_SIZE_MAX];
 
     KZ_ASSERT(kz_subcommand_count <= (int)(sizeof names / sizeof names[0]));
-    (void)snprintf(given, sizeof given, "%s", words[0]);
-    (void)fprintf(stderr, "kezek: no command \"%s%s%s\"", words[0], count > 1 ? " " : "",
-                  count > 1 ? words[1] : "");
-    if (!list_group(words[0])) {
+    (void)snprintf(given, sizeof given, "%s", arguments[0]);
+    (void)fprintf(stderr, "kezek: unknown command \"%s%s%s\"", arguments[0], count > 1 ? " " : "",
+                  count > 1 ? arguments[1] : "");
+    if (!list_group(arguments[0])) {
         for (int i = 0; i < kz_subcommand_count; i++)
             names[i] = kz_subcommands[i].name;
         const char *nearest = kz_cli_nearest(given, names, kz_subcommand_count);
         if (nearest[0] == '\0' && count > 1) {
-            (void)snprintf(given, sizeof given, "%s %s", words[0], words[1]);
+            (void)snprintf(given, sizeof given, "%s %s", arguments[0], arguments[1]);
             nearest = kz_cli_nearest(given, names, kz_subcommand_count);
         }
         if (nearest[0] != '\0') (void)fprintf(stderr, "; did you mean \"%s\"?", nearest);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What each subcommand's parameters are: for help, the manual page, shells, and wrong options. */
+/* The names and help texts of the subcommands' parameters. They are used for the help pages, the
+ * manual page, shell completion and the validation of options. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* ---- Names in the table of subcommands ---- */
+/* ---- Parameter names ---- */
 
 bool kz_cli_next_name(const char **next, char out[static NAME_SIZE])
 {
@@ -49,15 +50,15 @@ static bool is_among(const char *names, const char *wanted)
     return false;
 }
 
-/* Finds the name of parameter NUMBER: the words come first, then the entry's other fields, then
- * further options. */
+/* Finds the name of the parameter with the given NUMBER. The positional parameters come first, then
+ * the entry's remaining fields, and then the other options. */
 static bool find_name(const struct subcommand *subcommand, int number, char out[static NAME_SIZE])
 {
     const struct kz_schema *schema = kz_cli_schema(subcommand);
-    const char *words = subcommand->words;
+    const char *positional = subcommand->words;
     const char *options = subcommand->options;
 
-    while (kz_cli_next_name(&words, out)) {
+    while (kz_cli_next_name(&positional, out)) {
         if (number-- == 0) return true;
     }
     for (unsigned i = 0; schema != NULL && i < schema->count; i++) {
@@ -72,101 +73,114 @@ static bool find_name(const struct subcommand *subcommand, int number, char out[
     return false;
 }
 
-/* ---- Texts ---- */
+/* ---- Help texts ---- */
 
 struct text {
     const char *name;
     const char *help;
-    const char *value; /* NULL: as the schema has it */
+    const char *value; /* The value's placeholder, or NULL to derive it from the schema. */
 };
 
-/* For one command alone. */
+/* Help texts that apply to only one command. They override the general texts below. */
 static const struct {
     const char *command;
     struct text text;
-} own_texts[] = {
-    {"actor set", {"territory", "where it may act; 0: everywhere", NULL}},
-    {"actor set", {"kindergarten", "of a kindergarten's actor; 0 unless given", NULL}},
-    {"apply", {"code", "a code that was made before; made and shown unless given", "DIGITS"}},
-    {"secret", {"code", "a code that was made before; made and shown unless given", "DIGITS"}},
-    {"kindergarten set", {"open", "whether it takes children", NULL}},
-    {"snapshot save", {"directory", "of the copy", "DIR"}},
-    {"snapshot save", {"data", "of a stopped node or portal, in place of the nodes", "DIR"}},
-    {"snapshot restore", {"directory", "a snapshot, or what a node or a portal left", "DIR"}},
+} command_texts[] = {
+    {"actor set", {"territory", "Territory in which the actor may act, or 0 for all.", NULL}},
+    {"actor set",
+     {"kindergarten", "Kindergarten number, only for the role kindergarten (default: 0).", NULL}},
+    {"apply", {"code", "Family code to use (default: generate and print one).", "DIGITS"}},
+    {"secret", {"code", "Family code to use (default: generate and print one).", "DIGITS"}},
+    {"kindergarten set", {"open", "Whether the kindergarten accepts children.", NULL}},
+    {"snapshot save", {"directory", "New directory for the snapshot.", "DIR"}},
+    {"snapshot save",
+     {"data", "Copy from a stopped node's or gateway's directory instead of the cluster.", "DIR"}},
+    {"snapshot restore", {"directory", "Snapshot, or data directory of a node or gateway.", "DIR"}},
     {"snapshot restore",
-     {"cluster", "who will vote; those of the ledger unless given", "1=HOST:PORT,…"}},
-    {"snapshot restore", {"data", "the node's directory; that of FILE unless given", "DIR"}},
-    {"member add", {"node", "its number, peer address and public key", "ID=HOST:PORT[#KEY]"}},
-    {"wish", {"first", "the kindergarten that it likes best; none: no wishes any more", NULL}},
-    {"twin", {"evidence", "salted hash of what a clerk saw; zeros unless given", NULL}},
-    {"redate", {"applied_at", "2025-09-01T09:30; a day alone: behind all of that day", "WHEN"}},
-    {"redate", {"evidence", "salted hash of the papers", NULL}},
-    {"queue", {"count", "how many; unless given 100 in a table, else all", "NUMBER"}},
+     {"cluster", "Voters of the new cluster (default: those in the ledger).", "1=HOST:PORT,…"}},
+    {"snapshot restore",
+     {"data", "The node's data directory (default: the one in --config).", "DIR"}},
+    {"member add",
+     {"node", "ID, peer address and public key of the new node.", "ID=HOST:PORT[#KEY]"}},
+    {"wish",
+     {"first", "First choice of kindergarten. Omit all choices to remove the wishes.", NULL}},
+    {"twin",
+     {"evidence", "Salted hash of the document that the clerk saw (default: zeros).", NULL}},
+    {"redate",
+     {"applied_at", "Time, such as 2025-09-01T09:30. A date alone means the end of that day.",
+      "WHEN"}},
+    {"redate", {"evidence", "Salted hash of the documents that prove the date.", NULL}},
+    {"queue",
+     {"count", "Number of applications to list (default: 100 in a table, otherwise all).",
+      "NUMBER"}},
 };
 
 static const struct text texts[] = {
-    {"access_days", "how long the called choose alone", NULL},
-    {"access_unit", "which days these are", NULL},
-    {"administrator", "hash of a new one's key, if all keys are lost; 64 digits", "HEX"},
-    {"application", "the number on the receipt", "NUMBER"},
-    {"at", "as it was then: an entry's number, 2024-05-14 or 2024-05-14T07:00", "INDEX"},
-    {"applied_at", "of an older register: 2025-09-01, 2025-09-01T09:30; now unless given", "WHEN"},
-    {"birth_year", "of the child", "YEAR"},
-    {"by_wishes", "whether places go to those who asked for them", NULL},
-    {"category", "who goes first", NULL},
-    {"child", "the child's pseudonym, which the portal makes of its number", NULL},
-    {"client", "its address for clients", "HOST:PORT"},
-    {"cluster", "peer addresses of all nodes", "1=HOST:PORT,…"},
-    {"cluster_id", "of the new cluster; 32 digits; made unless given", "HEX"},
-    {"code", "the family's, 40 digits", "DIGITS"},
-    {"config", "of the node; /etc/kezek/kezekd.conf unless given", "FILE"},
-    {"count", "how many", "NUMBER"},
-    {"data", "the directory of a ledger", "DIR"},
-    {"date", NULL, NULL},
-    {"directory", "of the ledger", "DIR"},
-    {"evening", "when reported places are published", NULL},
-    {"evidence", "salted hash of what a clerk saw; zeros unless given", NULL},
-    {"fifth", NULL, NULL},
-    {"file", "lines of JSON; -: standard input", "FILE"},
-    {"first", "begin at this position; 1 unless given", "NUMBER"},
-    {"first_priority", "so many with priority are called …", NULL},
-    {"fourth", NULL, NULL},
-    {"from", "the first entry; 1: all; unless given only new ones", "INDEX"},
-    {"general", "… then so many without", NULL},
-    {"halted", "whether no places are published for now", NULL},
-    {"id", "the request id; 32 digits", "HEX"},
-    {"key_hash", "64 digits: what `kezek key show` prints to its owner", NULL},
-    {"kind", "of the queue", "ordinary|correctional"},
-    {"kindergarten", "the kindergarten's number", NULL},
-    {"last_day", "at most 30 days from now", NULL},
-    {"morning", "when published places can be chosen", NULL},
-    {"name", "up to 120 Latin or 60 Cyrillic letters", NULL},
-    {"node", "the node's number", "ID"},
-    {"number", "of the actor", NULL},
+    {"access_days", "Days during which only the called families can claim.", NULL},
+    {"access_unit", "Kind of days that --access-days counts.", NULL},
+    {"administrator", "Key hash of a new administrator (64 hex digits), if all keys are lost.",
+     "HEX"},
+    {"application", "Application number, as shown on the receipt.", "NUMBER"},
+    {"at", "Query the state as of an entry index, date or time (2024-05-14T07:00).", "INDEX"},
+    {"applied_at", "Date from a register, such as 2025-09-01 or 2025-09-01T09:30 (default: now).",
+     "WHEN"},
+    {"birth_year", "The child's year of birth.", "YEAR"},
+    {"by_wishes", "Whether places are assigned by families' wishes.", NULL},
+    {"category", "Category, which determines the child's priority.", NULL},
+    {"child", "The child's pseudonym, which the gateway derives from the identity number.", NULL},
+    {"client", "Address at which the node accepts clients.", "HOST:PORT"},
+    {"cluster", "Peer addresses of all nodes.", "1=HOST:PORT,…"},
+    {"cluster_id", "ID of the new cluster, 32 hex digits (default: generated).", "HEX"},
+    {"code", "Family code of 40 digits.", "DIGITS"},
+    {"config", "The node's configuration file (default: /etc/kezek/kezekd.conf).", "FILE"},
+    {"count", "Number of items.", "NUMBER"},
+    {"data", "Directory that contains the ledger.", "DIR"},
+    {"date", "Date to declare.", NULL},
+    {"directory", "Directory that contains the ledger.", "DIR"},
+    {"evening", "Time at which reported places are published.", NULL},
+    {"evidence", "Salted hash of the document that the clerk saw (default: zeros).", NULL},
+    {"fifth", "Fifth choice.", NULL},
+    {"file", "JSON Lines file, or - for standard input.", "FILE"},
+    {"first", "First position to list (default: 1).", "NUMBER"},
+    {"first_priority", "Calls for first_priority children in each cycle.", NULL},
+    {"fourth", "Fourth choice.", NULL},
+    {"from", "First entry to print, or 1 for all (default: only new entries).", "INDEX"},
+    {"general", "Calls for general children in each cycle.", NULL},
+    {"halted", "Whether the publication of places is suspended.", NULL},
+    {"id", "Request id of 32 hex digits.", "HEX"},
+    {"key_hash", "Hash of the actor's key (64 hex digits), as printed by `kezek key show`.", NULL},
+    {"kind", "Kind of queue.", "ordinary|correctional"},
+    {"kindergarten", "Kindergarten number.", NULL},
+    {"last_day", "New last day, at most 30 days from today.", NULL},
+    {"morning", "Time from which published places can be claimed.", NULL},
+    {"name", "Name of up to 120 Latin or 60 Cyrillic letters.", NULL},
+    {"node", "Node ID.", "ID"},
+    {"number", "Actor number.", NULL},
     {"open", NULL, NULL},
-    {"places", "how many", NULL},
-    {"referral_days", "working days to bring the papers", NULL},
-    {"register_closed", "true: no older applications any more; for ever", NULL},
-    {"replaces", "the node whose place it takes", "ID"},
-    {"role", NULL, NULL},
-    {"second", NULL, NULL},
-    {"secret_hash", "of a code that was made elsewhere", NULL},
-    {"stop_list_days", "pause after a referral that was not used", NULL},
-    {"territory", "the territory's number", "NUMBER"},
-    {"third", NULL, NULL},
-    {"to", "the last entry", "INDEX"},
-    {"twin", "the other child's application; 0: none any more", "NUMBER"},
-    {"unused_limit", "unused turns until a family rests; 0: none", NULL},
-    {"utc_offset_minutes", "its clock ahead of UTC; type a change on the evening before", NULL},
-    {"working", "whether it is a working day", NULL},
+    {"places", "Number of places.", NULL},
+    {"referral_days", "Working days that a family has to bring its documents.", NULL},
+    {"register_closed", "Refuse applications with earlier dates. This cannot be undone.", NULL},
+    {"replaces", "ID of the lost node that the new node replaces.", "ID"},
+    {"role", "The actor's role. The role none revokes its access.", NULL},
+    {"second", "Second choice.", NULL},
+    {"secret_hash", "Hash of a family code that was generated elsewhere.", NULL},
+    {"stop_list_days", "Days for which an application is paused after its referral lapses.", NULL},
+    {"territory", "Territory number.", "NUMBER"},
+    {"third", "Third choice.", NULL},
+    {"to", "Last entry to print.", "INDEX"},
+    {"twin", "The twin's application number, or 0 to remove the link.", "NUMBER"},
+    {"unused_limit", "Unused turns after which an application rests, or 0 for no limit.", NULL},
+    {"utc_offset_minutes", "Minutes ahead of UTC. Enter a change on the evening before it applies.",
+     NULL},
+    {"working", "Whether the date is a working day.", NULL},
 };
 
 static const struct text *find_text(const struct subcommand *subcommand, const char *name)
 {
     static const struct text none;
-    for (unsigned i = 0; i < sizeof own_texts / sizeof own_texts[0]; i++) {
-        bool is_own = strcmp(own_texts[i].command, subcommand->name) == 0;
-        if (is_own && strcmp(own_texts[i].text.name, name) == 0) return &own_texts[i].text;
+    for (unsigned i = 0; i < sizeof command_texts / sizeof command_texts[0]; i++) {
+        bool is_own = strcmp(command_texts[i].command, subcommand->name) == 0;
+        if (is_own && strcmp(command_texts[i].text.name, name) == 0) return &command_texts[i].text;
     }
     for (unsigned i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         if (strcmp(texts[i].name, name) == 0) return &texts[i];
@@ -174,14 +188,15 @@ static const struct text *find_text(const struct subcommand *subcommand, const c
     return &none;
 }
 
-bool kz_cli_describe(const struct subcommand *subcommand, int number, struct described *out)
+bool kz_cli_describe(const struct subcommand *subcommand, int number,
+                     struct parameter_description *out)
 {
     char name[NAME_SIZE];
     if (!find_name(subcommand, number, name)) return false;
 
     const struct text *text = find_text(subcommand, name);
     const struct kz_field *field = find_field(kz_cli_schema(subcommand), name);
-    *out = (struct described){.help = text->help == NULL ? "" : text->help};
+    *out = (struct parameter_description){.help = text->help == NULL ? "" : text->help};
     kz_cli_option_name(name, out->option);
     if (text->value != NULL) {
         (void)snprintf(out->value, sizeof out->value, "%s", text->value);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command line. Options may stand anywhere, as "--name value" or "--name=value". All but the
- * common flags have a value, so words and values can be told apart before the subcommand is known.
- */
+/* The command-line parser. Options may appear anywhere, as "--name value" or "--name=value". Every
+ * option except the global flags takes a value, so positional arguments can be distinguished from
+ * values before the subcommand is known. */
 #include "client/cli/cli.h"
 
 #include <errno.h>
@@ -12,14 +12,14 @@
 
 #define CANDIDATES_MAX 48
 
-/* ---- Reading ---- */
+/* ---- Parsing ---- */
 
 static bool add_parameter(struct cli *cli, const char *name, size_t size, const char *value)
 {
     struct parameter *parameter = &cli->parameters[cli->parameter_count];
 
     if (cli->parameter_count == PARAMETERS_MAX || size >= sizeof parameter->name) {
-        (void)kz_cli_fail(EXIT_USAGE, "no command has an option --%.*s", (int)size, name);
+        (void)kz_cli_fail(EXIT_USAGE, "unknown option --%.*s", (int)size, name);
         return false;
     }
     memset(parameter->name, 0, sizeof parameter->name);
@@ -43,10 +43,10 @@ static const struct common_option *find_common(const char *name, size_t size)
     return NULL;
 }
 
-/* Returns: whether any command has a parameter of that option's name. */
+/* Returns true if any subcommand has an option with this NAME. */
 static bool is_known(const char *name, size_t size)
 {
-    struct described parameter;
+    struct parameter_description parameter;
 
     for (int i = 0; i < kz_subcommand_count; i++) {
         for (int j = 0; kz_cli_describe(&kz_subcommands[i], j, &parameter); j++) {
@@ -57,44 +57,45 @@ static bool is_known(const char *name, size_t size)
     return false;
 }
 
-/* Reads the option at WORDS[*I], and leaves *I at the last word that belongs to it. */
-static bool read_option(struct cli *cli, int count, char **words, int *i)
+/* Parses the option at ARGUMENTS[*I], and advances *I to the option's value if that is a separate
+ * argument. */
+static bool read_option(struct cli *cli, int count, char **arguments, int *i)
 {
-    const char *word = words[*i];
-    const char *name = word + 1 + (word[1] == '-');
-    const char *value = word[1] == '-' ? strchr(name, '=') : NULL;
+    const char *argument = arguments[*i];
+    const char *name = argument + 1 + (argument[1] == '-');
+    const char *value = argument[1] == '-' ? strchr(name, '=') : NULL;
     size_t size = value == NULL ? strlen(name) : (size_t)(value - name);
     const struct common_option *option =
-        strcmp(word, "-h") == 0 ? find_common("help", 4) : find_common(name, size);
+        strcmp(argument, "-h") == 0 ? find_common("help", 4) : find_common(name, size);
 
     if (option != NULL && option->value == NULL && value == NULL) return option->read(cli, NULL);
     if (value == NULL && *i + 1 == count) {
         (void)kz_cli_fail(EXIT_USAGE,
-                          option != NULL || is_known(name, size) ? "%s: no value follows"
-                                                                 : "no command has an option %s",
-                          word);
+                          option != NULL || is_known(name, size) ? "%s requires a value"
+                                                                 : "unknown option %s",
+                          argument);
         return false;
     }
-    value = value == NULL ? words[++*i] : value + 1;
+    value = value == NULL ? arguments[++*i] : value + 1;
     return option != NULL && option->value != NULL ? option->read(cli, value)
                                                    : add_parameter(cli, name, size, value);
 }
 
-bool kz_cli_read(struct cli *cli, int count, char **words)
+bool kz_cli_read(struct cli *cli, int count, char **arguments)
 {
     *cli = (struct cli){
         .format = isatty(STDOUT_FILENO) ? FORMAT_TABLE : FORMAT_SIMPLE,
-        .words = (const char *const *)words,
+        .words = (const char *const *)arguments,
     };
     bool options_ended = false;
 
     for (int i = 0; i < count; i++) {
-        char *word = words[i];
-        if (options_ended || word[0] != '-' || word[1] == '\0') {
-            words[cli->word_count++] = word;
-        } else if (strcmp(word, "--") == 0) {
+        char *argument = arguments[i];
+        if (options_ended || argument[0] != '-' || argument[1] == '\0') {
+            arguments[cli->word_count++] = argument;
+        } else if (strcmp(argument, "--") == 0) {
             options_ended = true;
-        } else if (!read_option(cli, count, words, &i)) {
+        } else if (!read_option(cli, count, arguments, &i)) {
             return false;
         }
     }
@@ -106,12 +107,12 @@ bool kz_cli_read(struct cli *cli, int count, char **words)
     return true;
 }
 
-/* ---- Binding ---- */
+/* ---- Binding arguments to a subcommand's parameters ---- */
 
-/* Says that there is no such option, and which one is nearest. */
+/* Reports an unknown option, and suggests a similar one. Returns false. */
 static bool fail_unknown_option(const struct subcommand *subcommand, const char *name)
 {
-    struct described all[CANDIDATES_MAX];
+    struct parameter_description all[CANDIDATES_MAX];
     const char *candidates[CANDIDATES_MAX];
     char given[NAME_SIZE];
     int count = 0;
@@ -130,12 +131,12 @@ static bool fail_unknown_option(const struct subcommand *subcommand, const char 
 
 static bool has_parameter(const struct subcommand *subcommand, const char *name)
 {
-    struct described described;
+    struct parameter_description description;
     char option[NAME_SIZE];
 
     kz_cli_option_name(name, option);
-    for (int i = 0; kz_cli_describe(subcommand, i, &described); i++) {
-        if (strcmp(described.option, option) == 0) return true;
+    for (int i = 0; kz_cli_describe(subcommand, i, &description); i++) {
+        if (strcmp(description.option, option) == 0) return true;
     }
     return false;
 }
@@ -161,7 +162,7 @@ bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used)
     }
     if (takes_more || cli->word_count == 0) return true;
 
-    (void)kz_cli_fail(EXIT_USAGE, "\"%s\" is one word too many; usage: %s %s %s", cli->words[0],
+    (void)kz_cli_fail(EXIT_USAGE, "unexpected argument \"%s\"; usage: %s %s %s", cli->words[0],
                       program_invocation_short_name, subcommand->name, subcommand->usage);
     return false;
 }

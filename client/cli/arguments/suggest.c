@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The name that somebody probably meant. */
+/* Spelling suggestions for mistyped commands and options. */
 #include "client/cli/cli.h"
 
 #include <string.h>
 
 #define NAME_SIZE_MAX 40
 
-static unsigned least(unsigned a, unsigned b, unsigned c)
+static unsigned minimum(unsigned a, unsigned b, unsigned c)
 {
     unsigned smaller = a < b ? a : b;
     return smaller < c ? smaller : c;
 }
 
-/* Levenshtein's distance, row by row; names that are too long are far from everything. */
+/* Returns the Levenshtein distance between A and B, computed row by row. If either is too long,
+ * returns a large distance. */
 static unsigned distance(const char *a, const char *b)
 {
     unsigned row[NAME_SIZE_MAX + 1];
@@ -26,7 +27,7 @@ static unsigned distance(const char *a, const char *b)
         row[0] = i;
         for (unsigned j = 1; j <= width; j++) {
             unsigned above = row[j];
-            row[j] = least(above + 1, row[j - 1] + 1, diagonal + (a[i - 1] != b[j - 1]));
+            row[j] = minimum(above + 1, row[j - 1] + 1, diagonal + (a[i - 1] != b[j - 1]));
             diagonal = above;
         }
     }
@@ -36,7 +37,7 @@ static unsigned distance(const char *a, const char *b)
 const char *kz_cli_nearest(const char *text, const char *const *names, int count)
 {
     const char *nearest = "";
-    unsigned shortest = (unsigned)strlen(text) / 2 + 1; /* half of it, at most, may be wrong */
+    unsigned shortest = (unsigned)strlen(text) / 2 + 1; /* Allow edits to half of TEXT. */
 
     for (int i = 0; i < count; i++) {
         unsigned found = distance(text, names[i]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The values that were given on the command line. */
+/* Lookup and parsing of the parameter values that were given on the command line. */
 #include "client/cli/cli.h"
 
 #include <errno.h>
@@ -21,11 +21,11 @@ bool kz_cli_number(const char *text, const char *name, uint64_t min, uint64_t ma
     char *end;
     errno = 0;
     unsigned long long number = strtoull(text, &end, 10);
-    bool whole = errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
-    if (!whole || number < min || number > max) {
+    bool is_number = errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
+    if (!is_number || number < min || number > max) {
         kz_cli_option_name(name, option);
-        (void)kz_cli_fail(EXIT_USAGE, "--%s: \"%s\" is no number from %llu to %llu", option, text,
-                          (unsigned long long)min, (unsigned long long)max);
+        (void)kz_cli_fail(EXIT_USAGE, "--%s: \"%s\" is not a number from %llu to %llu", option,
+                          text, (unsigned long long)min, (unsigned long long)max);
         return false;
     }
     *out_number = number;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The parser for WHEN values, which are numbers, dates, or times with an optional UTC offset. */
 #include "client/cli/arguments/when_option.h"
 
 #include "statemachine/record/date.h"
@@ -10,8 +11,8 @@
 
 #define MINUTE_MS INT64_C(60000)
 #define DAY_MS    (1440 * MINUTE_MS)
-#define DATE_SIZE 10 /* of "2024-05-14" */
-#define HOUR_SIZE 5  /* of "07:00" */
+#define DATE_SIZE 10 /* The length of "2024-05-14". */
+#define HOUR_SIZE 5  /* The length of "07:00". */
 
 static bool parse_index(const char *text, struct kz_point *out_point)
 {
@@ -36,7 +37,7 @@ static bool parse_offset(const char *text, struct kz_point *point)
     return true;
 }
 
-/* Reads what follows the date: "T07:00", "T07:00:30", each with or without an offset. */
+/* Parses the time that follows a date: "T07:00" or "T07:00:30", with an optional UTC offset. */
 static bool parse_time(const char *text, struct kz_point *point)
 {
     int32_t minutes = 0;
@@ -54,7 +55,7 @@ static bool parse_time(const char *text, struct kz_point *point)
     return parse_offset(text, point);
 }
 
-/* Reads "2024-05-14", or "14.05.2024", as people here write it. With dots the day is first. */
+/* Parses "2024-05-14", or the local form "14.05.2024", in which the day comes first. */
 static bool parse_date(const char *text, int32_t *out_date)
 {
     char date[DATE_SIZE + 1];

@@ -1,30 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an option's WHEN names: a number, or a date, a minute or a second. These are by the local
- * time of whatever the command is about, unless an offset was given. */
+/* The parser for WHEN values in options. A WHEN is a number, or a time with the precision of a day,
+ * a minute or a second. Unless it has a UTC offset, a time is in the local time of the territory
+ * that the command refers to. */
 #ifndef KZ_ARGUMENTS_WHEN_OPTION_H
 #define KZ_ARGUMENTS_WHEN_OPTION_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define KZ_POINT_FORMS \
-    "an index, a date or an instant of the calendar (2024-05-14, 14.05.2024, 2024-05-14T07:00)"
+#define KZ_POINT_FORMS "an index, a date or a time (2024-05-14, 14.05.2024, 2024-05-14T07:00)"
 
-/* All zero: the option was not given. */
+/* A parsed WHEN. All members are zero if the option was not given. */
 struct kz_point {
-    uint64_t index; /* the number; 0: by time, or not given */
+    uint64_t index; /* The number, or 0 if the WHEN is a time or was not given. */
     bool is_time;
-    int64_t begin; /* local milliseconds since 1970 */
-    int64_t end;   /* the first one after it */
+    int64_t begin; /* The start of the period, in milliseconds since 1970 in local time. */
+    int64_t end;   /* The first millisecond after the period. */
     bool has_offset;
     int32_t utc_offset_minutes;
 };
 
-/* Reads "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30"; a time may
- * be followed by "Z" or an offset, "+05:00". Returns: whether TEXT is one of these. */
+/* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30". A time of
+ * day may be followed by "Z" or by an offset such as "+05:00". Returns true if TEXT has one of
+ * these forms. */
 bool kz_point_parse(const char *text, struct kz_point *out_point);
 
-/* Returns: whether POINT is a whole day. */
+/* Returns true if POINT is a date without a time of day. */
 bool kz_point_is_day(const struct kz_point *point);
 
 #endif

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* actor list; whether actor set would give one person's number to another. */
+/* The command `actor list`, and the check that keeps `actor set` from giving one person's number to
+ * another. */
 #include "client/cli/cli.h"
 
 #include <string.h>
 
-#define DIGITS_SHOWN 16 /* of a key's hash, in a table */
+#define DIGITS_SHOWN 16 /* The number of digits of a key hash that a table shows. */
 
-static void add_actors(struct asked *asked, const struct kezek_answer *answer)
+static void add_actors(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
         json_t *row = json_object();
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_ACTOR, &answer->actors[i], "…", 0);
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_ACTOR, &answer->actors[i], "…", 0);
         const char *hash = json_string_value(json_object_get(row, "key_hash"));
-        if (asked->cli->format == FORMAT_TABLE)
+        if (builder->cli->format == FORMAT_TABLE)
             kz_cli_add(row, "key_hash", json_sprintf("%.*s…", DIGITS_SHOWN, hash));
-        (void)json_array_append_new(asked->rows, row);
+        (void)json_array_append_new(builder->rows, row);
     }
 }
 
@@ -32,21 +33,22 @@ int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_c
         memcmp(present->key_hash, command->key_hash, sizeof present->key_hash) != 0;
     if (!is_taken || !has_other_key || strcmp(present->role, command->role) == 0) return EXIT_OK;
     return kz_cli_fail(EXIT_CONFLICT,
-                       "actor %u is somebody else, with the role %s: take a number that `kezek "
-                       "actor list` does not show. To give this one to another person, first "
-                       "type: kezek actor set %u --role none --territory 0",
+                       "actor %u already exists, with another key and the role %s. Choose a number "
+                       "that `kezek actor list` does not show. To reassign this number, first run: "
+                       "kezek actor set %u --role none --territory 0",
                        present->number, present->role, present->number);
 }
 
 int kz_cli_actor_list(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.by_number = true,
-                          .none = "there are no actors yet: until the first one, an administrator, "
-                                  "whoever is on the leader's own machine may write"};
+    struct row_builder builder = {.by_number = true,
+                                  .none =
+                                      "there are no actors yet; until the first administrator is "
+                                      "registered, any client on the leader's machine may write"};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_ACTORS, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;
-    int code = kz_cli_ask(cli, &question, add_actors, &asked, false, "actor");
+    int code = kz_cli_ask(cli, &question, add_actors, &builder, false, "actor");
     if (code == EXIT_OK) kz_cli_warn_of_one_administrator(cli);
     return code;
 }

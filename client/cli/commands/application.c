@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* show, position; what is said after twin. */
+/* The commands `show` and `position`, and the warning that follows `twin`. */
 #include "client/cli/cli.h"
 
 #include <inttypes.h>
@@ -35,7 +35,7 @@ static int show(const struct cli *cli, struct kezek_connection *connection, uint
     }
     struct kezek_application application = *answer->application;
     uint64_t as_of = answer->applied;
-    if (!kz_cli_is_json(cli)) { /* for its offset; without it the time is in UTC */
+    if (!kz_cli_is_json(cli)) { /* Get the UTC offset. On failure, times are shown in UTC. */
         (void)kz_cli_ask_territory(connection, cli, application.territory, &territory, &error);
     }
     json_t *row = json_object();
@@ -69,31 +69,31 @@ void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     if (answer->code != KEZEK_OK || answer->application->twin != 0) return;
     (void)kz_cli_fail(EXIT_OK,
-                      "%" PRIu64 " goes with %" PRIu64 " now, and not yet the other way; type: "
-                      "kezek twin %" PRIu64 " %" PRIu64,
+                      "%" PRIu64 " is now linked to %" PRIu64
+                      ", but there is no link back yet; run: kezek twin %" PRIu64 " %" PRIu64,
                       command->application, command->twin, command->twin, command->application);
 }
 
 /* ---- position ---- */
 
-static void add_positions(struct asked *asked, const struct kezek_answer *answer)
+static void add_positions(struct row_builder *builder, const struct kezek_answer *answer)
 {
     const struct kezek_position *positions = answer->positions;
 
     for (uint32_t i = 0; i < answer->count; i++) {
         json_t *row = json_object();
-        kz_cli_add(row, "application", json_integer((json_int_t)asked->numbers[i]));
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_POSITION, &positions[i], "…", 0);
+        kz_cli_add(row, "application", json_integer((json_int_t)builder->numbers[i]));
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_POSITION, &positions[i], "…", 0);
         kz_cli_add(row, "as_of", json_integer((json_int_t)answer->applied));
-        (void)json_array_append_new(asked->rows, row);
-        asked->unknown += positions[i].state == NULL;
+        (void)json_array_append_new(builder->rows, row);
+        builder->unknown += positions[i].state == NULL;
     }
 }
 
 int kz_cli_position(const struct cli *cli, const struct subcommand *self)
 {
     static uint64_t numbers[POSITIONS_MAX];
-    struct asked asked = {.numbers = numbers};
+    struct row_builder builder = {.numbers = numbers};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_POSITIONS,
                                       .numbers = numbers};
     const char *option = kz_cli_value(cli, "application");
@@ -103,7 +103,8 @@ int kz_cli_position(const struct cli *cli, const struct subcommand *self)
         question.count = 1;
     }
     if ((uint32_t)cli->word_count + question.count > POSITIONS_MAX) {
-        return kz_cli_fail(EXIT_USAGE, "at most %d applications at a time", POSITIONS_MAX);
+        return kz_cli_fail(EXIT_USAGE, "at most %d applications can be queried at a time",
+                           POSITIONS_MAX);
     }
     for (int i = 0; i < cli->word_count; i++) {
         if (!kz_cli_number(cli->words[i], "application", 1, UINT32_MAX,
@@ -113,10 +114,10 @@ int kz_cli_position(const struct cli *cli, const struct subcommand *self)
     }
     if (question.count == 0) return kz_cli_fail_usage(self);
     int code =
-        kz_cli_ask(cli, &question, add_positions, &asked, question.count == 1, "application");
-    if (code != EXIT_OK || asked.unknown == 0) return code;
+        kz_cli_ask(cli, &question, add_positions, &builder, question.count == 1, "application");
+    if (code != EXIT_OK || builder.unknown == 0) return code;
     if (question.count == 1)
         return kz_cli_fail(EXIT_NOT_FOUND, "there is no application %" PRIu64, numbers[0]);
-    return kz_cli_fail(EXIT_NOT_FOUND, "%u of these %u applications do not exist", asked.unknown,
+    return kz_cli_fail(EXIT_NOT_FOUND, "%u of these %u applications do not exist", builder.unknown,
                        question.count);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* checkpoint: the newest one, as the nodes signed it. It is one of the ledger's last entries. */
+/* The command `checkpoint`, which prints the latest signed checkpoint. It searches ever larger
+ * ranges at the end of the ledger until it finds one. */
 #include "client/cli/cli.h"
 
 #include "client/replay/proof/signed_checkpoint.h"
@@ -9,16 +10,17 @@
 #include <stdio.h>
 #include <string.h>
 
-#define TIMEOUT_MS 10000
-#define TURN_MS    1000
-#define FIRST_SPAN 1024 /* entries that are looked through first; each time so often more: */
-#define WIDER      64
+#define TIMEOUT_MS  10000
+#define TURN_MS     1000
+#define FIRST_SPAN  1024 /* The number of entries in the first search. */
+#define SPAN_FACTOR 64
 
 struct search {
     uint64_t to;
     bool ended;
     bool is_refused;
-    struct kz_checkpoint_fields found; /* the last one; at 0: none */
+    /* The latest checkpoint found. Its `at` is 0 if there is none. */
+    struct kz_checkpoint_fields found;
 };
 
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
@@ -36,10 +38,10 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     }
 }
 
-/* Looks through the last SPAN entries. OUT_CODE is that of a failure, after it has said why.
- * Returns: whether it is worth while to look through more. */
-static bool look(const struct cli *cli, uint64_t span, struct search *search,
-                 uint8_t out_cluster[static KZ_ID_SIZE], int *out_code)
+/* Searches the last SPAN entries for a checkpoint. Reports any error, and stores the exit code in
+ * OUT_CODE. Returns true if the caller should search a larger span. */
+static bool search_span(const struct cli *cli, uint64_t span, struct search *search,
+                        uint8_t out_cluster[static KZ_ID_SIZE], int *out_code)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = kz_cli_freshness(cli)};
@@ -72,12 +74,12 @@ int kz_cli_checkpoint(const struct cli *cli, const struct subcommand *self)
     int code;
     (void)self;
 
-    for (uint64_t span = FIRST_SPAN; look(cli, span, &search, cluster, &code);)
-        span *= WIDER;
+    for (uint64_t span = FIRST_SPAN; search_span(cli, span, &search, cluster, &code);)
+        span *= SPAN_FACTOR;
     if (code != EXIT_OK) return code;
     if (search.found.at == 0) {
-        return kz_cli_fail(EXIT_NOT_FOUND, "the nodes have signed no checkpoint yet: they sign the "
-                                           "first one when all members run this version");
+        return kz_cli_fail(EXIT_NOT_FOUND, "the nodes have not signed a checkpoint yet; they sign "
+                                           "the first one when all members run this version");
     }
     (void)kz_signed_checkpoint_format(cluster, &search.found, text);
     (void)fputs(text, stdout);

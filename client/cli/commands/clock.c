@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* clock show, clock accept. */
+/* The commands `clock show` and `clock accept`. */
 #include "client/cli/commands/member_common.h"
 
 #include <stdio.h>
 
-#define APART_MS     5000
+#define SKEW_MAX_MS  5000
 #define SPAN_SIZE    32
-#define TROUBLE_SIZE 1024
+#define PROBLEM_SIZE 1024
 
-/* A node's clock as people read it. */
+/* Returns a node's time and synchronization status as readable text. */
 static json_t *clock_text(const struct cli *cli, const struct kezek_member *member)
 {
     if (member->clock_ms == 0) return json_string("not connected");
@@ -29,8 +29,8 @@ static json_t *clock_object(const struct kezek_member *member)
     return object;
 }
 
-/* Writes how long MS is, in one unit. */
-static const char *write_span(int64_t ms, char out[static SPAN_SIZE])
+/* Formats the duration MS, rounded to a single unit. Returns OUT. */
+static const char *format_duration(int64_t ms, char out[static SPAN_SIZE])
 {
     static const struct {
         int64_t ms;
@@ -45,9 +45,8 @@ static const char *write_span(int64_t ms, char out[static SPAN_SIZE])
     return out;
 }
 
-/* Returns: what the clocks of most nodes show: the middle one of those that are known; 0: none is.
- */
-static int64_t find_most(const struct kezek_members *members)
+/* Returns the median of the known node clocks, or 0 if none is known. */
+static int64_t median_clock(const struct kezek_members *members)
 {
     int64_t sorted[MEMBERS_MAX];
     unsigned known = 0;
@@ -55,7 +54,7 @@ static int64_t find_most(const struct kezek_members *members)
     for (uint32_t i = 0; i < members->count && known < MEMBERS_MAX; i++) {
         int64_t clock_ms = members->members[i].clock_ms;
         unsigned at = known;
-        if (clock_ms == 0) continue; /* not connected */
+        if (clock_ms == 0) continue; /* The node is not connected. */
         for (known++; at > 0 && sorted[at - 1] > clock_ms; at--)
             sorted[at] = sorted[at - 1];
         sorted[at] = clock_ms;
@@ -63,60 +62,62 @@ static int64_t find_most(const struct kezek_members *members)
     return known == 0 ? 0 : sorted[known / 2];
 }
 
-/* Names the nodes whose clocks differ from most: they stop nothing until one of them leads, or most
- * of the others are the wrong ones. */
-static void name_wrong(const struct kezek_members *members, int64_t most_ms, FILE *out)
+/* Describes the nodes whose clocks differ from the median. Such a clock does not block writes
+ * unless its node becomes the leader, or unless it is the majority's clocks that are wrong. */
+static void describe_skewed_clocks(const struct kezek_members *members, int64_t median_ms,
+                                   FILE *out)
 {
     bool is_first = true;
 
     for (uint32_t i = 0; i < members->count; i++) {
         const struct kezek_member *member = &members->members[i];
-        int64_t ahead_ms = member->clock_ms - most_ms;
-        int64_t apart_ms = ahead_ms < 0 ? -ahead_ms : ahead_ms;
+        int64_t ahead_ms = member->clock_ms - median_ms;
+        int64_t skew_ms = ahead_ms < 0 ? -ahead_ms : ahead_ms;
         char span[SPAN_SIZE];
-        if (member->clock_ms == 0 || apart_ms <= APART_MS) continue;
-        fprintf(out, "%snode %llu's clock is %s %s most", is_first ? "" : ", ",
-                (unsigned long long)member->id, write_span(apart_ms, span),
+        if (member->clock_ms == 0 || skew_ms <= SKEW_MAX_MS) continue;
+        fprintf(out, "%snode %llu's clock is %s %s the majority", is_first ? "" : ", ",
+                (unsigned long long)member->id, format_duration(skew_ms, span),
                 ahead_ms > 0 ? "ahead of" : "behind");
         is_first = false;
     }
-    if (!is_first) fputs(": see which clocks are right, and set the others", out);
+    if (!is_first) fputs("; check which clocks are correct, and fix the others", out);
 }
 
-/* The time of a ledger never goes back, so a ledger that went ahead waits for the clocks. */
-static void tell_ahead(int64_t ahead_ms, FILE *out)
+/* Describes a last entry whose time is AHEAD_MS ahead of the clocks. Entry times never decrease, so
+ * the ledger's time stops until the clocks catch up. */
+static void describe_ledger_ahead(int64_t ahead_ms, FILE *out)
 {
     char span[SPAN_SIZE];
 
-    if (ahead_ms <= APART_MS) return;
+    if (ahead_ms <= SKEW_MAX_MS) return;
     if (ftell(out) > 0) fputs("; ", out);
-    write_span(ahead_ms, span);
-    fprintf(
-        out,
-        "the last entry is %s ahead of the clocks: if these are right, wait %s; until then each "
-        "new entry gets the same time, and no evening or morning comes",
-        span, span);
+    format_duration(ahead_ms, span);
+    fprintf(out,
+            "the last entry is %s ahead of the clocks. If the clocks are correct, wait %s; until "
+            "then, every new entry gets the same time, and no evening or morning becomes due",
+            span, span);
 }
 
-/* Returns: what is wrong with the clocks, or with the ledger beside them; null: nothing. */
-static json_t *find_trouble(const struct kezek_answer *answer)
+/* Returns a description of any problem with the clocks or with the ledger's time, or JSON null if
+ * there is none. */
+static json_t *describe_problem(const struct kezek_answer *answer)
 {
     const struct kezek_members *members = answer->members;
-    int64_t most_ms = find_most(members);
-    char text[TROUBLE_SIZE] = "";
+    int64_t median_ms = median_clock(members);
+    char text[PROBLEM_SIZE] = "";
     FILE *out = fmemopen(text, sizeof text, "w");
 
     if (out == NULL) return json_null();
     if (members->clock_trouble != NULL)
         fputs(members->clock_trouble, out);
-    else if (most_ms != 0)
-        name_wrong(members, most_ms, out);
-    if (most_ms != 0) tell_ahead(answer->time - most_ms, out);
+    else if (median_ms != 0)
+        describe_skewed_clocks(members, median_ms, out);
+    if (median_ms != 0) describe_ledger_ahead(answer->time - median_ms, out);
     fclose(out);
     return text[0] == '\0' ? json_null() : json_string(text);
 }
 
-/* Returns: one row. */
+/* Returns the output of `clock show` as one JSON object. */
 static json_t *row_of(const struct cli *cli, const struct kezek_answer *answer)
 {
     const struct kezek_members *members = answer->members;
@@ -134,11 +135,11 @@ static json_t *row_of(const struct cli *cli, const struct kezek_answer *answer)
     }
     if (kz_cli_is_json(cli)) kz_cli_add(row, "members", json_incref(nodes));
     json_decref(nodes);
-    kz_cli_add(row, "trouble", find_trouble(answer));
+    kz_cli_add(row, "trouble", describe_problem(answer));
     return row;
 }
 
-/* Any node answers, also while nobody leads. */
+/* Uses a local query, so that any node can answer even when there is no leader. */
 int kz_cli_clock_show(const struct cli *cli, const struct subcommand *self)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,

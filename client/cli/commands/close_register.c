@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* policy set --register-closed true: nobody can undo it, so people are asked. */
+/* The confirmation prompt for `policy set --register-closed true`, which cannot be undone. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
@@ -19,9 +19,9 @@ int kz_cli_ask_before_closing(const struct kezek_command *command,
     if (!closes(command) || territory->register_closed) return EXIT_OK;
     if (isatty(STDIN_FILENO) == 0 || isatty(STDERR_FILENO) == 0) return EXIT_OK;
     (void)fprintf(stderr,
-                  "This closes the older register of %s for ever: nobody can enter an application "
-                  "with an earlier date any more, and nobody can open it again.\n"
-                  "Is all of it in, and looked at? Type yes: ",
+                  "This closes the register of %s permanently. Nobody will be able to enter an "
+                  "application with an earlier date, or to reopen the register.\n"
+                  "Has the whole register been imported and checked? Type yes: ",
                   territory->name);
     if (fgets(answer, sizeof answer, stdin) != NULL && strcmp(answer, "yes\n") == 0) return EXIT_OK;
     return kz_cli_fail(EXIT_REFUSED, "nothing was changed");
@@ -32,7 +32,7 @@ void kz_cli_tell_closed(const struct kezek_command *command,
 {
     if (closes(command) && !territory->register_closed)
         (void)kz_cli_fail(EXIT_OK,
-                          "the older register of %s is closed now, for ever: every new application "
-                          "has the date of its day",
+                          "the register of %s is now closed permanently; every new application "
+                          "gets the current date",
                           territory->name);
 }

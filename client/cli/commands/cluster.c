@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* key show, cluster describe: who one is, and whom one knows. */
+/* The commands `key show` and `cluster describe`, which print the identities of the user and of the
+ * nodes. */
 #include "client/cli/cli.h"
 
 #include <kezek/kezek_client.h>
 #include <stdio.h>
 
-#define TEXT_SIZE (64 * 1024) /* no cluster file is as long */
+#define TEXT_SIZE (64 * 1024) /* More than the size of any cluster file. */
 
 int kz_cli_key_show(const struct cli *cli, const struct subcommand *self)
 {
-    /* Making a client also makes a missing key. This client never connects. */
+    /* Creating a client also creates the key if it is missing. This client never connects. */
     const struct kezek_options options = {sizeof options, .endpoints = "localhost:1",
                                           .key_file = cli->key_file};
     struct kezek_error error;
@@ -33,7 +34,7 @@ int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self
     (void)self;
     if (connection == NULL) return EXIT_USAGE;
 
-    /* Whoever may ask this has been told all members' keys before. */
+    /* A client that may run this query receives the keys of all members before the answer. */
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     int code = EXIT_OK;
     if (answer->code != KEZEK_OK) {

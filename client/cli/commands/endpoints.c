@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* endpoint health and status: each endpoint is asked by itself, whoever leads. Health is what the
- * node says at /readyz too, and is waited for. */
+/* The commands `endpoint health` and `endpoint status`. They query each endpoint separately,
+ * whichever node is the leader. The health is the same as the node reports at /readyz, and
+ * `endpoint health` waits until the timeout for a node to become healthy. */
 #include "client/cli/cli.h"
 #include "client/lib/trust/cluster_file.h"
 
@@ -9,8 +10,8 @@
 #include <time.h>
 
 #define TIMEOUT_MS   3000
-#define LOOK_MS      100 /* between two questions to a node that is not healthy */
-#define DIGITS_SHOWN 8   /* of a digest, in a table */
+#define POLL_MS      100 /* The interval between queries to an unhealthy node. */
+#define DIGITS_SHOWN 8   /* The number of digits of a digest that a table shows. */
 #define LIST_SIZE    (KZ_TRUSTED_NODES_MAX * (KZ_ADDRESS_SIZE_MAX + 1) + 1)
 
 struct probe {
@@ -34,24 +35,27 @@ static void ask(struct kezek_connection *connection, enum kezek_freshness freshn
     (void)snprintf(probe->trouble, sizeof probe->trouble, "%s", trouble == NULL ? "" : trouble);
 }
 
-/* A node that is too old to say how it is has to prove that it is in touch with a majority. */
+/* Polls a node until it is healthy or TIMEOUT_MS has passed. A node of an older version does not
+ * report its health. It counts as healthy if it answers a linearizable query, which proves that it
+ * can reach a quorum. */
 static void await_health(struct kezek_connection *connection, uint32_t timeout_ms,
                          struct probe *probe)
 {
-    const struct timespec pause = {.tv_nsec = LOOK_MS * 1000000L};
+    const struct timespec pause = {.tv_nsec = POLL_MS * 1000000L};
     uint64_t deadline_ms = kezek_now_ms() + timeout_ms;
 
     for (;;) {
         ask(connection, KEZEK_LOCAL, probe);
-        bool says = probe->answered && probe->status.health != NULL;
-        if (probe->answered && !says) ask(connection, KEZEK_LINEARIZABLE, probe);
-        probe->healthy = says ? probe->status.ready : probe->answered;
-        if (!says || probe->healthy || kezek_now_ms() >= deadline_ms) return;
+        bool reports_health = probe->answered && probe->status.health != NULL;
+        if (probe->answered && !reports_health) ask(connection, KEZEK_LINEARIZABLE, probe);
+        probe->healthy = reports_health ? probe->status.ready : probe->answered;
+        if (!reports_health || probe->healthy || kezek_now_ms() >= deadline_ms) return;
         (void)nanosleep(&pause, NULL);
     }
 }
 
-/* Returns: false after it has said that ENDPOINT is no address. */
+/* Queries the status or health of ENDPOINT. Reports an error and returns false if the connection
+ * cannot be set up, for example because the address is invalid. */
 static bool ask_endpoint(const struct cli *cli, const char *endpoint, bool for_health,
                          struct probe *probe)
 {
@@ -70,17 +74,18 @@ static bool ask_endpoint(const struct cli *cli, const char *endpoint, bool for_h
         (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
         return false;
     }
-    uint64_t begun = kezek_now_ms();
+    uint64_t start_ms = kezek_now_ms();
     if (for_health)
         await_health(connection, options.timeout_ms, probe);
     else
         ask(connection, KEZEK_LOCAL, probe);
-    probe->took_ms = kezek_now_ms() - begun;
+    probe->took_ms = kezek_now_ms() - start_ms;
     kezek_disconnect(connection);
     return true;
 }
 
-/* A table has 80 columns, so it leaves out what can be seen from the other rows. */
+/* Shortens a row so that the table fits in 80 columns. It mostly removes values that can be
+ * inferred from the rest of the table. */
 static void shorten(json_t *row)
 {
     static const char *const left_out[] = {"leader", "last_index", "commit_index", "bytes"};
@@ -124,9 +129,9 @@ static json_t *health_row(const struct cli *cli, const char *endpoint, const str
     return row;
 }
 
-/* Writes the addresses of the cluster file's present nodes. Returns: false after it has said what
- * is wrong with the file. */
-static bool list_known(const struct cli *cli, char out[static LIST_SIZE])
+/* Lists the client addresses of the current nodes in the cluster file, separated by commas. Reports
+ * an error and returns false if the file cannot be read. */
+static bool list_from_cluster_file(const struct cli *cli, char out[static LIST_SIZE])
 {
     struct kz_trusted_cluster cluster;
     struct kz_error error;
@@ -143,8 +148,9 @@ static bool list_known(const struct cli *cli, char out[static LIST_SIZE])
     return true;
 }
 
-/* The cluster file may be older than the members, so the cluster is asked first. The library learns
- * their keys meanwhile. Returns: false when no list came. */
+/* Lists the client addresses of the current members, as reported by the cluster. This list is
+ * preferred because the cluster file may be outdated. The query also lets libkezek learn the
+ * members' keys. Returns false if no complete list is available. */
 static bool list_members(struct kezek_connection *connection, char out[static LIST_SIZE])
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS};
@@ -153,7 +159,7 @@ static bool list_members(struct kezek_connection *connection, char out[static LI
 
     for (unsigned i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
         const char *address = answer->members->members[i].client;
-        if (address[0] == '\0') return false; /* never heard from */
+        if (address[0] == '\0') return false; /* The member has never connected. */
         size += (size_t)sprintf(out + size, "%s%s", size == 0 ? "" : ",", address);
     }
     return size > 0;
@@ -163,17 +169,18 @@ static int each_endpoint(const struct cli *cli, bool for_health,
                          json_t *(*make_row)(const struct cli *cli, const char *endpoint,
                                              const struct probe *probe))
 {
-    char known[LIST_SIZE] = "";
+    char addresses[LIST_SIZE] = "";
     struct kezek_connection *connection = kz_cli_connect(cli, true, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
-    bool is_listed = cli->cluster_file != NULL && list_members(connection, known);
+    bool is_listed = cli->cluster_file != NULL && list_members(connection, addresses);
     kezek_disconnect(connection);
 
-    if (cli->endpoints == NULL && !is_listed && !list_known(cli, known)) return EXIT_USAGE;
+    if (cli->endpoints == NULL && !is_listed && !list_from_cluster_file(cli, addresses))
+        return EXIT_USAGE;
     json_t *rows = json_array();
     bool all = true;
     bool lacks_leader = false;
-    for (const char *next = cli->endpoints == NULL ? known : cli->endpoints; *next != '\0';) {
+    for (const char *next = cli->endpoints == NULL ? addresses : cli->endpoints; *next != '\0';) {
         char endpoint[KEZEK_ADDRESS_SIZE];
         struct probe probe;
         size_t size = strcspn(next, ",");
@@ -188,7 +195,7 @@ static int each_endpoint(const struct cli *cli, bool for_health,
         next += size + (next[size] == ',');
     }
     (void)kz_cli_print(cli, rows, false);
-    if (lacks_leader) (void)fputs(WAY_BACK "\n", stderr);
+    if (lacks_leader) (void)fputs(QUORUM_LOST_HINT "\n", stderr);
     return all ? EXIT_OK : EXIT_UNAVAILABLE;
 }
 

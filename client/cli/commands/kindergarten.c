@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kindergarten list, and a kindergarten's present values for whoever changes some of them. */
+/* The command `kindergarten list`, and the lookup of a kindergarten's current values for
+ * `kindergarten set`. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* ---- One kindergarten ---- */
+/* ---- Looking up one kindergarten ---- */
 
 static enum kezek_code fail_as(const struct kezek_answer *answer, struct kezek_error *error)
 {
@@ -37,7 +38,7 @@ enum kezek_code kz_cli_ask_kindergarten(struct kezek_connection *connection, uin
                                         struct kezek_kindergarten *out_kindergarten,
                                         struct kezek_error *error)
 {
-    uint32_t territories[KZ_CLI_PAGE]; /* the next question takes the answer's place */
+    uint32_t territories[KZ_CLI_PAGE]; /* A copy, because the next query overwrites the answer. */
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
                                       .count = KZ_CLI_PAGE};
 
@@ -59,19 +60,20 @@ enum kezek_code kz_cli_ask_kindergarten(struct kezek_connection *connection, uin
 
 /* ---- kindergarten list ---- */
 
-static void add_kindergartens(struct asked *asked, const struct kezek_answer *answer)
+static void add_kindergartens(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
         json_t *row = json_object();
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_KINDERGARTEN, &answer->kindergartens[i],
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_KINDERGARTEN, &answer->kindergartens[i],
                           "kindergarten name open -territory …", 0);
-        (void)json_array_append_new(asked->rows, row);
+        (void)json_array_append_new(builder->rows, row);
     }
 }
 
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.by_number = true, .none = "this territory has no kindergartens yet"};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &asked,
+    struct row_builder builder = {.by_number = true,
+                                  .none = "this territory has no kindergartens yet"};
+    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &builder,
                                    false);
 }

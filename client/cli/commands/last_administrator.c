@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Nobody can give an administrator's rights back when the only key is lost. */
+/* The warning that the cluster has only one administrator key. If that key is lost, nobody can
+ * register another administrator. */
 #include "client/cli/cli.h"
 
 #include <string.h>
 
 #define TIMEOUT_MS 10000
 
-/* The keys of the administrators of all territories. */
+/* The keys of the actors that are administrators of all territories. */
 struct keys {
     uint8_t first[32];
-    unsigned count; /* different ones, up to 2 */
+    unsigned count; /* The number of distinct keys, counted up to 2. */
 };
 
 static void add(struct keys *keys, const struct kezek_actor *actor)
@@ -40,7 +41,8 @@ static struct keys count_keys(struct kezek_connection *connection)
     return keys;
 }
 
-/* Notes whether somebody asks who can not make administrators. */
+/* Records whether the principal has a role other than `administrator`, and therefore cannot act on
+ * the warning. */
 static void note_role(void *data, const struct kezek_state *state)
 {
     bool *is_other = data;
@@ -50,18 +52,18 @@ static void note_role(void *data, const struct kezek_state *state)
 void kz_cli_warn_of_one_administrator(const struct cli *cli)
 {
     bool is_other = false;
-    struct cli asking = *cli;
-    if (cli->connect != NULL) return; /* nothing can be done about the past */
-    asking.on_state = note_role;
-    asking.data_of_state = &is_other;
-    struct kezek_connection *connection = kz_cli_connect(&asking, cli->local, TIMEOUT_MS);
+    struct cli query_cli = *cli;
+    if (cli->connect != NULL) return; /* The warning does not apply to point-in-time queries. */
+    query_cli.on_state = note_role;
+    query_cli.data_of_state = &is_other;
+    struct kezek_connection *connection = kz_cli_connect(&query_cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return;
 
     struct keys keys = count_keys(connection);
     kezek_disconnect(connection);
     if (keys.count != 1 || is_other) return;
-    (void)fputs("kezek: there is one administrator's key. If it is lost, nobody can ever make "
-                "another. Make a second one for the safe:\n"
+    (void)fputs("kezek: there is only one administrator key. If it is lost, nobody can register "
+                "another. Create a spare key, and keep it in a safe:\n"
                 "  kezek actor set NUMBER --role administrator --territory 0 \\\n"
                 "      --key-hash \"$(kezek --key safe.key key show)\"\n",
                 stderr);

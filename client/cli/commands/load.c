@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* load: appends the commands of a file of JSON lines, in the file's order, with many in flight.
+/* The command `load`, which submits the commands in a JSON Lines file. It keeps the file's order,
+ * and has many commands in flight at once.
  *
- * A file is checked first: nothing is sent of one with a line that is no command. Of standard input
- * all before such a line was sent. It stops too when the cluster does not answer. Lines that the
- * rules refuse are reported, and it goes on.
+ * A regular file is validated first, and nothing is sent if any line is not a valid command. From a
+ * pipe, all lines before the invalid one have already been sent. The load also stops when the
+ * cluster does not respond. Commands that the rules refuse are reported, and the load continues.
  *
- * A file whose lines have request ids may be loaded again: what is in the ledger comes back as
- * repeated. Lines without one would count twice, and a load that stops early says so. */
+ * A file whose lines have request ids can safely be loaded again, because commands that are already
+ * in the ledger are answered as `repeated`. Lines without a request id would be applied twice, so a
+ * load that stops early warns about them.
+ */
 #include "client/cli/commands/load.h"
 
 #include "client/cli/line_input.h"
@@ -21,13 +24,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Less than a node takes from one connection. So it never refuses a part of a frame as too busy,
- * and the ledger keeps the file's order. */
+/* The limit on commands in flight. It is below a node's limit for one connection, so the node never
+ * refuses part of a frame as busy, and the ledger keeps the file's order. */
 #define IN_FLIGHT_MAX 4096
-#define TIMEOUT_MS    120000 /* longer than an actor's budget of refusals is spent for */
-#define LINES_A_TURN  256
-#define TURN_MS       20
-#define PROGRESS_MS   200
+#define TIMEOUT_MS \
+    120000 /* Longer than an actor can be blocked for exceeding its budget of refusals. */
+#define LINES_PER_TURN 256
+#define TURN_MS        20
+#define PROGRESS_MS    200
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
@@ -36,14 +40,14 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     free(line);
 }
 
-/* Reads a line's record into OUT, and whether its request id was drawn. Returns: its size, 0 after
- * it has said what is wrong. */
+/* Parses a line and encodes its record into OUT. OUT_GENERATED is set if the request id had to be
+ * generated. Returns the record's size, or reports an error and returns 0. */
 static size_t read_record(struct load *load, const char *text, size_t size,
-                          uint8_t out[static KZ_RECORD_SIZE_MAX], bool *out_drawn)
+                          uint8_t out[static KZ_RECORD_SIZE_MAX], bool *out_generated)
 {
     static struct kz_line line;
     struct kz_error why;
-    char sentence[128];
+    char message[128];
 
     if (kz_line_parse(text, size, KZ_LINE_COMMAND, &line, &why) != KZ_OK ||
         kz_date_check_entry(&line.entry, &why) != KZ_OK) {
@@ -51,30 +55,32 @@ static size_t read_record(struct load *load, const char *text, size_t size,
         return 0;
     }
     if (kz_type_is_clock(line.entry.type) || kz_type_is_cluster(line.entry.type)) {
-        (void)snprintf(sentence, sizeof sentence, "a \"%s\" is written by the cluster alone",
+        (void)snprintf(message, sizeof message, "only the cluster can write a \"%s\" entry",
                        kz_enum_name(&kz_entry_type_words, line.entry.type));
-        kz_load_report_malformed(load, sentence);
+        kz_load_report_malformed(load, message);
         return 0;
     }
     if (line.entry.type == KZ_ACTOR && kz_actor_lacks_key(&line.entry.actor_entry)) {
-        kz_load_report_malformed(load, "missing: \"key_hash\"; every role but none needs a key");
+        kz_load_report_malformed(load, "missing: \"key_hash\"; every role except none needs a key");
         return 0;
     }
     if (line.entry.type == KZ_APPLICATION && load->territory == 0)
         load->territory = line.entry.application.territory;
     line.entry.time = 0;
-    line.entry.signature.key_size = 0; /* of an exported line: whoever loads it asks anew */
+    /* Drop an exported signature; the loader is the new author. */
+    line.entry.signature.key_size = 0;
     if (load->cli->actor != 0) line.entry.actor = load->cli->actor;
-    *out_drawn = !kz_has_request(line.entry.request);
+    *out_generated = !kz_has_request(line.entry.request);
     struct kezek_error error;
-    if (*out_drawn && kezek_draw_request(line.entry.request, &error) != KEZEK_OK) {
+    if (*out_generated && kezek_draw_request(line.entry.request, &error) != KEZEK_OK) {
         kz_load_report_malformed(load, error.text);
         return 0;
     }
     return kz_record_encode(&line.entry, out, KZ_RECORD_SIZE_MAX);
 }
 
-/* Waits for more of a pipe; a file is always ready. Commands in flight go on meanwhile. */
+/* Waits for more input from a pipe, and meanwhile services the commands in flight. A regular file
+ * is always ready. */
 static void wait_for_input(struct load *load, const struct input *input)
 {
     while (!kz_input_ready(input, 0)) {
@@ -85,8 +91,8 @@ static void wait_for_input(struct load *load, const struct input *input)
     }
 }
 
-/* Takes the next line that is not blank. Returns: false at the end, and after it has said that the
- * next one can not be read. */
+/* Takes the next line that is not blank. Returns false at the end of the input, or after reporting
+ * a read error. */
 static bool next_line(struct load *load, struct input *input, const char **out_text,
                       size_t *out_size)
 {
@@ -94,7 +100,7 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
         if (kz_input_take(input, out_text, out_size)) {
             load->lines++;
             load->bytes += *out_size;
-            bool is_part = *out_size > KZ_LINE_INPUT_SIZE_MAX; /* of a line that is too long */
+            bool is_part = *out_size > KZ_LINE_INPUT_SIZE_MAX; /* The line is too long. */
             if (is_part || !kz_line_is_blank(*out_text, *out_size)) return true;
         } else if (!input->ended) {
             wait_for_input(load, input);
@@ -104,23 +110,23 @@ static bool next_line(struct load *load, struct input *input, const char **out_t
         }
     }
     if (input->error != 0) {
-        load->lines++; /* the one that could not be read */
+        load->lines++; /* Count the line that could not be read. */
         kz_load_report_malformed(load, strerror(input->error));
     }
     return false;
 }
 
-/* Reads all lines of a file, and begins anew. Returns: false after it has said which one is no
- * command. */
+/* Validates every line of a regular file, and rewinds the file. Reports an error and returns false
+ * at the first invalid line. */
 static bool check_file(struct load *load, struct input *input)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     const char *text;
     size_t size;
-    bool drawn;
+    bool generated;
 
     while (!load->malformed && next_line(load, input, &text, &size))
-        (void)read_record(load, text, size, record, &drawn);
+        (void)read_record(load, text, size, record, &generated);
     load->lines = load->bytes = 0;
     input->start = input->end = 0;
     input->ended = false;
@@ -130,17 +136,17 @@ static bool check_file(struct load *load, struct input *input)
     return false;
 }
 
-/* Reads one line and sends it, or says what is wrong. */
+/* Parses one line and submits its command, or reports why it cannot. */
 static void send_line(struct load *load, const char *text, size_t text_size)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     struct kezek_error error = {.text = "out of memory"};
-    bool drawn = false;
+    bool generated = false;
 
-    size_t size = read_record(load, text, text_size, record, &drawn);
+    size_t size = read_record(load, text, text_size, record, &generated);
     if (size == 0) return;
     struct loaded_line *line = malloc(sizeof *line);
-    if (line != NULL) *line = (struct loaded_line){load, load->lines, drawn};
+    if (line != NULL) *line = (struct loaded_line){load, load->lines, generated};
     if (line == NULL ||
         kezek_client_submit_record(kezek_connection_client(load->connection), record, size,
                                    on_outcome, line, &error) != KEZEK_OK) {
@@ -149,10 +155,11 @@ static void send_line(struct load *load, const char *text, size_t text_size)
     }
 }
 
-/* Sends and receives between lines, and waits while too much is in flight. */
-static void keep_pace(struct load *load)
+/* Services the connection every LINES_PER_TURN lines, and waits while too many commands are in
+ * flight. */
+static void apply_backpressure(struct load *load)
 {
-    if (load->lines % LINES_A_TURN != 0) return;
+    if (load->lines % LINES_PER_TURN != 0) return;
 
     kezek_connection_turn(load->connection, 0);
     (void)kezek_connection_run(load->connection, IN_FLIGHT_MAX, 0);
@@ -166,15 +173,15 @@ static void send_all(struct load *load, struct input *input)
 
     while (!load->malformed && load->unanswered == 0 && next_line(load, input, &text, &size)) {
         send_line(load, text, size);
-        keep_pace(load);
+        apply_backpressure(load);
     }
     while (kezek_connection_run(load->connection, 0, PROGRESS_MS) > 0)
         kz_load_report_progress(load, false);
     kz_load_report_progress(load, true);
 }
 
-/* Asks for the clock by which the file's dates are told. */
-static void ask_clock(struct load *load)
+/* Fetches the territory's UTC offset, which is used to print the file's dates in messages. */
+static void fetch_utc_offset(struct load *load)
 {
     struct kezek_error error;
     struct kezek_territory territory;
@@ -217,7 +224,7 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
     }
     load.connection = kz_cli_connect(cli, false, TIMEOUT_MS);
     if (load.connection != NULL) {
-        ask_clock(&load);
+        fetch_utc_offset(&load);
         send_all(&load, &input);
         kz_load_report_summary(&load);
         kz_load_forget_children(&load);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A load under way: what load.c reads and sends, load_report.c tells. */
+/* The state of a running `kezek load`. load.c reads and submits the commands, load_report.c prints
+ * the outcomes, and load_duplicates.c explains duplicate children. */
 #ifndef KZ_COMMANDS_LOAD_H
 #define KZ_COMMANDS_LOAD_H
 
@@ -7,52 +8,55 @@
 
 struct load {
     const struct cli *cli;
-    const char *path; /* as it is named in messages */
+    const char *path; /* The name of the input, as used in messages. */
     struct kezek_connection *connection;
-    uint64_t lines; /* read so far */
+    uint64_t lines; /* The number of lines read so far. */
     uint64_t bytes;
-    uint64_t bytes_in_all; /* 0: not known */
+    uint64_t bytes_in_all; /* The size of the input, or 0 if it is unknown. */
     uint64_t answered;
     uint64_t refused;
     uint64_t repeated;
-    uint64_t unanswered; /* without a result */
-    uint64_t twice;      /* in the ledger, or perhaps, by request ids that were drawn for them */
-    bool malformed;      /* a line was no command */
+    uint64_t unanswered; /* The number of commands that completed without a result. */
+    /* The number of commands with a generated request id that are, or may be, in the ledger.
+     * Loading the file again would apply them twice. */
+    uint64_t twice;
+    bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
-    void *children;             /* that came in (load_duplicates.c) */
-    uint32_t territory;         /* of the first application of a file; 0: not known */
-    int32_t utc_offset_minutes; /* its clock */
-    bool progress;              /* show a bar */
+    void *children; /* The search tree of imported children (see load_duplicates.c). */
+    /* The territory of the file's first application, or 0 if it is unknown. */
+    uint32_t territory;
+    int32_t utc_offset_minutes; /* The UTC offset of that territory. */
+    bool progress;              /* True to show a progress bar. */
     uint64_t begun_ms;
     uint64_t shown_ms;
 };
 
-/* A line under way. */
+/* A line whose command is in flight. */
 struct loaded_line {
     struct load *load;
     uint64_t number;
-    bool drawn; /* its request id */
+    bool drawn; /* True if the request id was generated because the line had none. */
 };
 
-/* Notes what became of a line, and tells it. */
+/* Counts the outcome of a line's command, and prints it if it failed or if the output is JSON. */
 void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome);
 
 #define LOAD_REASON_SIZE 320
 
-/* Notes that a line was accepted, if it is a child of an older register. */
+/* Records an accepted command if it is an application from a register, which has its own date. */
 void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_outcome *outcome);
 
-/* Writes why OUTCOME is a duplicate, with both dates if the other one came with this load. Returns:
- * false for a child without a date of its own. */
+/* Explains why OUTCOME is `duplicate`. If the child's other application came from this load, the
+ * text includes both dates. Returns false if the application has no date of its own. */
 bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outcome *outcome,
                                char out[static LOAD_REASON_SIZE]);
 
 void kz_load_forget_children(struct load *load);
 
-/* Says what is wrong with the line that was read last. */
+/* Reports that the line that was read last is invalid, and stops the load. */
 void kz_load_report_malformed(struct load *load, const char *why);
 
-/* Shows the bar, at most five times a second unless LAST. */
+/* Updates the progress bar, at most five times a second unless LAST is true. */
 void kz_load_report_progress(struct load *load, bool last);
 
 void kz_load_report_summary(const struct load *load);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The children that a load brought in: a child that comes again is refused, and the two dates are
- * told. The earlier one is often right, and only an open register can take it. */
+/* Explanations of duplicate children in `kezek load`. The load remembers the children that it
+ * imported, so that it can print both dates when a child appears again. The earlier date is often
+ * the correct one, and it can be imported only while the register is open. */
 #include "client/cli/commands/load.h"
 
 #include "statemachine/record/date.h"
@@ -11,7 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What R14 looks for, and where it came from. */
+/* An imported child. The first three members are the key by which R14 detects duplicates, and the
+ * others describe the application. */
 struct loaded_child {
     uint8_t child[KZ_ID_SIZE];
     uint32_t territory;
@@ -31,7 +33,8 @@ static int compare(const void *a, const void *b)
     return first->kind - second->kind;
 }
 
-/* Returns: whether OUTCOME is that of an older register's application. */
+/* Extracts the child from OUTCOME. Returns false unless the command is an application from a
+ * register, which has its own date. */
 static bool read_child(const struct kezek_outcome *outcome, struct loaded_child *out)
 {
     struct kz_entry entry;
@@ -51,11 +54,11 @@ void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_out
     struct loaded_child child;
     if (!read_child(outcome, &child)) return;
     child.line = line;
-    struct loaded_child *kept = malloc(sizeof *kept);
-    if (kept == NULL) return; /* the load goes on: a reason may be shorter */
-    *kept = child;
-    void *const *found = tsearch(kept, &load->children, compare);
-    if (found == NULL || *found != kept) free(kept);
+    struct loaded_child *copy = malloc(sizeof *copy);
+    if (copy == NULL) return; /* Continue; a later message will have less detail. */
+    *copy = child;
+    void *const *found = tsearch(copy, &load->children, compare);
+    if (found == NULL || *found != copy) free(copy);
 }
 
 static const char *date_of(const struct load *load, int64_t time,
@@ -75,22 +78,21 @@ bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outco
     if (!read_child(outcome, &child)) return false;
     void *const *found = tfind(&child, &load->children, compare);
     if (found == NULL) {
-        (void)snprintf(
-            out, LOAD_REASON_SIZE,
-            "the child has a live application of this kind in the territory, and here its "
-            "date is %s. To compare, find the child's pseudonym in what `kezek-audit "
-            "table` writes",
-            date_of(load, child.applied_at, now));
+        (void)snprintf(out, LOAD_REASON_SIZE,
+                       "the child already has a live application of this kind in the territory. "
+                       "The date on this line is %s. To compare the dates, find the child's "
+                       "pseudonym in the output of `kezek-audit table`",
+                       date_of(load, child.applied_at, now));
         return true;
     }
     const struct loaded_child *first = *found;
     int size = snprintf(
         out, LOAD_REASON_SIZE,
-        "line %" PRIu64 " brought in this child with the date %s, and here it is %s", first->line,
+        "line %" PRIu64 " imported this child with the date %s, but this line has %s", first->line,
         date_of(load, first->applied_at, before), date_of(load, child.applied_at, now));
     if (child.applied_at < first->applied_at)
         (void)snprintf(out + size, LOAD_REASON_SIZE - (size_t)size,
-                       ". If the earlier date is right, type `kezek withdraw %" PRIu64
+                       ". If the earlier date is correct, run `kezek withdraw %" PRIu64
                        "` and load this line again, before the register is closed",
                        first->application);
     return true;

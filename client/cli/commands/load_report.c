@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a load prints: refused lines, a progress bar, a summary. */
+/* The output of `kezek load`: errors for individual lines, a progress bar and a summary. */
 #include "client/cli/commands/load.h"
 
 #include <inttypes.h>
@@ -9,14 +9,14 @@
 #define PROGRESS_MS 200
 #define BAR_WIDTH   40
 
-/* Clears the bar's line, which the next progress draws again. */
+/* Erases the progress bar. The next progress update redraws it. */
 static void clear_bar(struct load *load)
 {
     if (load->progress && load->shown_ms > 0) (void)fputs("\r\033[K", stderr);
     load->shown_ms = 0;
 }
 
-/* ---- Lines ---- */
+/* ---- Individual lines ---- */
 
 static void note_result(const struct loaded_line *line, const struct kezek_outcome *outcome)
 {
@@ -52,7 +52,8 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
     }
     load->refused += outcome->result != NULL;
     load->unanswered += outcome->result == NULL;
-    if (outcome->result == NULL && load->unanswered > 1) return; /* the first one says why */
+    /* Report only the first such failure. */
+    if (outcome->result == NULL && load->unanswered > 1) return;
     clear_bar(load);
     if (outcome->result != NULL) {
         char reason[LOAD_REASON_SIZE];
@@ -69,11 +70,11 @@ void kz_load_report_malformed(struct load *load, const char *why)
 {
     clear_bar(load);
     (void)fprintf(stderr, "%s:%" PRIu64 ": %s; nothing %swas sent\n", load->path, load->lines, why,
-                  load->connection == NULL ? "" : "behind it ");
+                  load->connection == NULL ? "" : "after it ");
     load->malformed = true;
 }
 
-/* ---- The bar ---- */
+/* ---- The progress bar ---- */
 
 void kz_load_report_progress(struct load *load, bool last)
 {
@@ -97,17 +98,19 @@ void kz_load_report_progress(struct load *load, bool last)
 
 /* ---- The summary ---- */
 
-/* Of a load that stopped before its end. */
-static void tell_how_to_go_on(const struct load *load)
+/* Explains how to resume a load that stopped early. */
+static void print_resume_hint(const struct load *load)
 {
     if (load->twice > 0) {
         (void)fprintf(stderr,
-                      "do not load it again as it is: %" PRIu64 " lines without a \"request\" are "
-                      "in the ledger, or may be, and would be acted on twice; leave out those that "
-                      "were answered (-o jsonl tells them), and give each line a request id\n",
+                      "do not load this file again unchanged: %" PRIu64
+                      " lines without a \"request\" are or may be in the ledger, and would be "
+                      "applied twice. Remove the lines that were answered (-o jsonl prints them), "
+                      "and give each line a request id\n",
                       load->twice);
     } else if (load->unanswered > 0) {
-        (void)fputs("load it again: lines that are there already change nothing\n", stderr);
+        (void)fputs("load the file again; lines that are already in the ledger have no effect\n",
+                    stderr);
     }
 }
 
@@ -130,5 +133,5 @@ void kz_load_report_summary(const struct load *load)
         (void)fprintf(out, ", %" PRIu64 " without an answer", load->unanswered);
     }
     (void)fprintf(out, ", in %" PRIu64 ".%" PRIu64 " s\n", took_ms / 1000, took_ms / 100 % 10);
-    if (load->unanswered > 0 || load->malformed) tell_how_to_go_on(load);
+    if (load->unanswered > 0 || load->malformed) print_resume_hint(load);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* member list, add, update, promote, remove; leader move. */
+/* The commands `member list`, `member add`, `member update`, `member promote`, `member remove` and
+ * `leader move`. */
 #include "client/cli/commands/member_common.h"
 
 #include "statemachine/base/hex.h"
@@ -7,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define MEET_TIMES 12
-#define MEET_MS    250
+#define CONNECT_ATTEMPTS 12
+#define CONNECT_POLL_MS  250
 
 /* ---- list ---- */
 
@@ -30,7 +31,7 @@ static json_t *member_row(const struct kezek_members *members, const struct keze
     kz_cli_add(row, "role", json_string(member->role));
     kz_cli_add(row, "leader", json_boolean(member->id == members->leader));
     kz_cli_add(row, "connected", json_boolean(member->connected));
-    if (!is_table) { /* which has 80 columns */
+    if (!is_table) { /* A table must fit in 80 columns. */
         kz_cli_add(row, "match",
                    leader_answers ? json_integer((json_int_t)member->match) : json_null());
     }
@@ -38,9 +39,9 @@ static json_t *member_row(const struct kezek_members *members, const struct keze
     kz_cli_add(row, "peer", json_string(member->peer));
     kz_cli_add(row, "client", json_string(member->client));
     if (!is_table) kz_cli_add(row, "key", key_of(member));
-    bool is_near = member->round_trip_ms > 0;
+    bool has_round_trip = member->round_trip_ms > 0;
     kz_cli_add(row, "rtt_ms",
-               is_near ? json_integer((json_int_t)member->round_trip_ms) : json_null());
+               has_round_trip ? json_integer((json_int_t)member->round_trip_ms) : json_null());
     return row;
 }
 
@@ -63,8 +64,8 @@ int kz_cli_member_list(const struct cli *cli, const struct subcommand *self)
 
 /* ---- promote, remove ---- */
 
-/* A node takes the removal of a number that is no member for one that was done before. Returns:
- * EXIT_OK when ID is a member; else an exit code, after it has said what is wrong. */
+/* Checks that ID is a member. This is needed before a removal, because a node treats the removal of
+ * an unknown ID as already done. Reports any error, and returns an exit code. */
 static int check_member(struct kezek_connection *connection, const struct cli *cli, uint64_t id)
 {
     struct member_list list;
@@ -73,7 +74,8 @@ static int check_member(struct kezek_connection *connection, const struct cli *c
     return kz_cli_fail(EXIT_NOT_FOUND, "the cluster has no member %llu", (unsigned long long)id);
 }
 
-/* An even number of voters survives the loss of no more than the odd one below it. */
+/* Prints a warning if the number of voters is even. Such a cluster tolerates no more failures than
+ * one with one voter fewer. */
 static void warn_of_even_voters(struct kezek_connection *connection, const struct cli *cli)
 {
     struct member_list list;
@@ -83,8 +85,8 @@ static void warn_of_even_voters(struct kezek_connection *connection, const struc
         voters += strcmp(list.items[i].role, "voter") == 0;
     if (voters == 0 || voters % 2 == 1) return;
     (void)fprintf(stderr,
-                  "%u nodes vote now, and %u of them may be lost, as with %u. An odd number is "
-                  "better: promote one more, or remove one\n",
+                  "the cluster now has %u voters and tolerates the loss of %u, the same as with "
+                  "%u. An odd number is better: promote another node, or remove one\n",
                   voters, voters / 2 - 1, voters - 1);
 }
 
@@ -120,11 +122,11 @@ int kz_cli_member_remove(const struct cli *cli, const struct subcommand *self)
 
 /* ---- add, update ---- */
 
-/* Reads "4=127.0.0.1:7004" or "4=127.0.0.1:7004#KEY", and --client. The peer address is kept in
- * PEER. Returns: false after it has said what is wrong. */
-static bool read_place(const struct cli *cli, const struct subcommand *self,
-                       enum kezek_change_what what, struct kezek_change *out,
-                       char peer[static KEZEK_ADDRESS_SIZE])
+/* Parses "4=127.0.0.1:7004" or "4=127.0.0.1:7004#KEY", and --client, into OUT. PEER is the buffer
+ * for the peer address. Reports an error and returns false if the arguments are invalid. */
+static bool parse_addresses(const struct cli *cli, const struct subcommand *self,
+                            enum kezek_change_what what, struct kezek_change *out,
+                            char peer[static KEZEK_ADDRESS_SIZE])
 {
     char number[24];
     const char *node = kz_cli_value(cli, "node");
@@ -142,12 +144,12 @@ static bool read_place(const struct cli *cli, const struct subcommand *self,
     }
     const char *key = strchr(equals, '#');
     if (key != NULL && what == KEZEK_MEMBER_UPDATE) {
-        (void)kz_cli_fail(EXIT_USAGE, "a member keeps its key: leave out the # and what follows");
+        (void)kz_cli_fail(EXIT_USAGE, "a member's key cannot be changed; omit the #KEY part");
         return false;
     }
     if (key != NULL && !kz_hex_read(key + 1, out->key, sizeof out->key)) {
-        (void)kz_cli_fail(EXIT_USAGE, "behind the # is no key of 64 hex digits; on that machine "
-                                      "`kezekd key --data DIR` prints it");
+        (void)kz_cli_fail(EXIT_USAGE, "the key after # must be 64 hex digits; run `kezekd key "
+                                      "--data DIR` on the new node to print it");
         return false;
     }
     size_t size = strcspn(equals + 1, "#");
@@ -161,15 +163,15 @@ static bool read_place(const struct cli *cli, const struct subcommand *self,
     return kz_cli_number(number, "node", 1, INT64_MAX, &out->node);
 }
 
-/* Waits until node ID, which is a member, is connected. If it is not, that is told, with WHY.
- * Returns: its role; it may have been a member before it was added. */
-static const char *meet(struct kezek_connection *connection, const struct cli *cli, uint64_t id,
-                        const char *why)
+/* Waits briefly for the member ID to connect, and prints the warning WHY if it does not. Returns
+ * the member's role, which can be "voter" if the node was already a member. */
+static const char *await_connection(struct kezek_connection *connection, const struct cli *cli,
+                                    uint64_t id, const char *why)
 {
     struct member_list list;
     const struct kezek_member *member = NULL;
-    for (unsigned i = 0; i < MEET_TIMES; i++) {
-        if (i > 0) kz_member_pass(connection, MEET_MS);
+    for (unsigned i = 0; i < CONNECT_ATTEMPTS; i++) {
+        if (i > 0) kz_member_pass(connection, CONNECT_POLL_MS);
         if (kz_member_ask(connection, cli, &list) != EXIT_OK) return "standby";
         member = kz_member_find(&list, id);
         if (member == NULL || member->connected) break;
@@ -186,10 +188,11 @@ int kz_cli_member_add(const struct cli *cli, const struct subcommand *self)
     struct kezek_changed changed;
     char peer[KEZEK_ADDRESS_SIZE];
     uint64_t old = 0;
-    if (!read_place(cli, self, KEZEK_MEMBER_ADD, &change, peer)) return EXIT_USAGE;
+    if (!parse_addresses(cli, self, KEZEK_MEMBER_ADD, &change, peer)) return EXIT_USAGE;
     if (!kz_cli_number_value(cli, "replaces", 1, INT64_MAX, &old)) return EXIT_USAGE;
     if (old == change.node) {
-        return kz_cli_fail(EXIT_USAGE, "a node is replaced by one with another number");
+        return kz_cli_fail(EXIT_USAGE,
+                           "the new node must have a different ID than the node that it replaces");
     }
     struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
@@ -200,9 +203,9 @@ int kz_cli_member_add(const struct cli *cli, const struct subcommand *self)
         code = kz_member_change(connection, &change, &changed);
         if (code == EXIT_OK) {
             const char *role =
-                meet(connection, cli, change.node,
-                     "a member now, but not connected: does it run? Its journal says why it takes "
-                     "no part; perhaps it was given another --cluster-id");
+                await_connection(connection, cli, change.node,
+                                 "now a member, but is not connected. Check that it is running, "
+                                 "and see its service log; it may have a different --cluster-id");
             code = kz_member_print(cli, change.node, role, changed.index);
         }
     }
@@ -214,14 +217,14 @@ int kz_cli_member_update(const struct cli *cli, const struct subcommand *self)
     struct kezek_change change;
     struct kezek_changed changed;
     char peer[KEZEK_ADDRESS_SIZE];
-    if (!read_place(cli, self, KEZEK_MEMBER_UPDATE, &change, peer)) return EXIT_USAGE;
+    if (!parse_addresses(cli, self, KEZEK_MEMBER_UPDATE, &change, peer)) return EXIT_USAGE;
     struct kezek_connection *connection = kz_cli_connect(cli, false, MEMBER_TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
     int code = kz_member_change(connection, &change, &changed);
     if (code == EXIT_OK) {
-        const char *role = meet(connection, cli, change.node,
-                                "expected at its new addresses, and not connected yet: start it "
-                                "there, with them in its --peer and --client");
+        const char *role = await_connection(connection, cli, change.node,
+                                            "not connected at its new addresses yet; start it with "
+                                            "these addresses in --peer and --client");
         code = kz_member_print(cli, change.node, role, changed.index);
     }
     return kz_member_finish(connection, cli, code);
@@ -229,7 +232,8 @@ int kz_cli_member_update(const struct cli *cli, const struct subcommand *self)
 
 /* ---- leader move ---- */
 
-/* Returns: the connected voter, not the leader, that has most of the ledger; NULL for none. */
+/* Returns the connected voter, other than the leader, that has the most entries, or NULL if there
+ * is none. */
 static struct kezek_member *best_successor(struct member_list *list)
 {
     struct kezek_member *best = NULL;
@@ -242,7 +246,9 @@ static struct kezek_member *best_successor(struct member_list *list)
     return best;
 }
 
-/* Lets the best of the others lead that can: one whose disk is full is refused, which is told. */
+/* Transfers the leadership to the most up-to-date voter that can take it. If a transfer is refused,
+ * for example because the voter's disk is full, the reason is printed and the next voter is
+ * tried. */
 static int move_to_best(struct kezek_connection *connection, const struct cli *cli,
                         struct kezek_changed *out_changed)
 {
@@ -252,12 +258,12 @@ static int move_to_best(struct kezek_connection *connection, const struct cli *c
     if (code != EXIT_OK) return code;
 
     struct kezek_member *best = best_successor(&list);
-    if (best == NULL) return kz_cli_fail(EXIT_REFUSED, "there is no other voter that is connected");
+    if (best == NULL) return kz_cli_fail(EXIT_REFUSED, "no other voter is connected");
     for (; best != NULL; best = best_successor(&list)) {
         change.node = best->id;
         code = kz_member_change(connection, &change, out_changed);
         if (code != EXIT_REFUSED) break;
-        best->connected = false; /* it had its turn */
+        best->connected = false; /* Do not try this voter again. */
     }
     return code;
 }

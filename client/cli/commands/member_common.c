@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Helpers for the `member`, `leader` and `clock` commands. They list the members, request changes,
+ * and diagnose a cluster without a leader. */
 #include "client/cli/commands/member_common.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define LOOK_MS 2000 /* for a node that answers at all */
+#define PROBE_TIMEOUT_MS 2000 /* The timeout for finding any node that responds. */
 
-/* ---- The members as they are ---- */
+/* ---- The list of members ---- */
 
 int kz_member_ask(struct kezek_connection *connection, const struct cli *cli,
                   struct member_list *out_list)
@@ -42,7 +44,7 @@ void kz_member_pass(struct kezek_connection *connection, uint32_t ms)
         kezek_connection_turn(connection, (uint32_t)(until_ms - now_ms));
 }
 
-/* ---- One change ---- */
+/* ---- Requesting a change ---- */
 
 int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *changed)
 {
@@ -66,25 +68,26 @@ int kz_member_change(struct kezek_connection *connection, const struct kezek_cha
     return kz_member_fail(change, out_changed);
 }
 
-/* ---- Without a leader ---- */
+/* ---- A cluster without a leader ---- */
 
-/* Tells what a node that still answers says of itself, if it has no leader. */
+/* Queries any reachable node and, if that node has no leader, prints its health report and a
+ * hint. */
 static void explain_leaderless(const struct cli *cli)
 {
     struct cli local = *cli;
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = KEZEK_LOCAL};
-    local.timeout_ms = LOOK_MS;
-    struct kezek_connection *connection = kz_cli_connect(&local, true, LOOK_MS);
+    local.timeout_ms = PROBE_TIMEOUT_MS;
+    struct kezek_connection *connection = kz_cli_connect(&local, true, PROBE_TIMEOUT_MS);
     if (connection == NULL) return;
 
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     const struct kezek_status *status = answer->code == KEZEK_OK ? answer->status : NULL;
     if (status != NULL && status->leader == 0 && status->health != NULL)
         (void)fprintf(stderr,
-                      "Node %llu says: %s\n"
-                      "`kezek member list --local` shows what one node knows. %s\n",
-                      (unsigned long long)status->node, status->health, WAY_BACK);
+                      "Node %llu reports: %s\n"
+                      "`kezek member list --local` shows one node's view of the cluster. %s\n",
+                      (unsigned long long)status->node, status->health, QUORUM_LOST_HINT);
     kezek_disconnect(connection);
 }
 

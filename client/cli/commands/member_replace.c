@@ -1,25 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* member add … --replaces: puts a new node in the place of another.
+/* The command `member add --replaces`, which replaces a lost node with a new one:
  *
- * 1. The new node has to answer: a typo in its address must not cost the old one.
- * 2. The old node is removed: no majority can use it, and the new node may need its addresses. One
- *    that is connected is not lost, and probably the wrong number was typed. The leader refuses if
- *    the others could not write without it.
- * 3. The new node is added as a standby; it is sent the ledger.
- * 4. When it has nearly all of it, it is promoted.
+ * 1. The new node must respond, so that a mistyped address does not cause the removal of the old
+ *    node.
+ * 2. The old node is removed, because it cannot contribute to a quorum and the new node may need
+ *    its addresses. The command refuses to remove a node that is connected, because its ID was
+ *    probably mistyped. The leader refuses if the other nodes would have no quorum without it.
+ * 3. The new node is added as a standby, and receives the ledger.
+ * 4. When the new node has nearly caught up, it is promoted.
  *
- * A step that was done before is passed over, so after an interruption the same command goes on. */
+ * Steps that are already done are skipped, so the same command resumes after an interruption.
+ */
 #include "client/cli/commands/member_common.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 60000 /* without an entry more, unless --timeout says otherwise */
-#define ASK_MS      250
-#define LOST_TIMES  12
-#define TELL_MS     10000 /* between two lines, where no terminal shows the progress */
-#define NEAR        10000 /* entries that a promotion waits for itself */
+#define STALL_TIMEOUT_MS 60000 /* How long to wait without progress, unless --timeout is given. */
+#define POLL_MS          250
+#define LOST_POLL_COUNT  12
+#define PROGRESS_INTERVAL_MS \
+    10000 /* The interval between progress lines if there is no terminal. */
+#define PROMOTION_LAG_MAX                                                                      \
+    10000 /* The lag, in entries, below which the promotion is requested. The promotion itself \
+             waits for the remaining entries. */
 
 struct replacement {
     struct kezek_connection *connection;
@@ -30,32 +35,33 @@ struct replacement {
     bool on_terminal;
 };
 
-/* An older leader can not look for it. */
-static int find_new(const struct replacement *it)
+/* Asks the leader to check that the new node is reachable. The check is skipped if the leader's
+ * version does not support it. */
+static int find_new(const struct replacement *job)
 {
-    struct kezek_change change = it->added;
+    struct kezek_change change = job->added;
     change.what = KEZEK_MEMBER_FIND;
-    const struct kezek_changed *found = kezek_change_cluster(it->connection, &change);
+    const struct kezek_changed *found = kezek_change_cluster(job->connection, &change);
     return found->code == KEZEK_PROTOCOL ? EXIT_OK : kz_member_fail(&change, found);
 }
 
-static int remove_old(const struct replacement *it)
+static int remove_old(const struct replacement *job)
 {
-    struct kezek_change change = {sizeof change, .what = KEZEK_MEMBER_REMOVE, .node = it->old};
+    struct kezek_change change = {sizeof change, .what = KEZEK_MEMBER_REMOVE, .node = job->old};
     struct kezek_changed changed;
-    int code = kz_member_change(it->connection, &change, &changed);
+    int code = kz_member_change(job->connection, &change, &changed);
     if (code != EXIT_OK) return code;
 
-    (void)fprintf(stderr, "node %" PRIu64 " is removed (entry %" PRIu64 ")\n", it->old,
+    (void)fprintf(stderr, "node %" PRIu64 " is removed (entry %" PRIu64 ")\n", job->old,
                   changed.index);
     return EXIT_OK;
 }
 
-static int add_new(const struct replacement *it)
+static int add_new(const struct replacement *job)
 {
-    struct kezek_change change = it->added;
+    struct kezek_change change = job->added;
     struct kezek_changed changed;
-    int code = kz_member_change(it->connection, &change, &changed);
+    int code = kz_member_change(job->connection, &change, &changed);
     if (code != EXIT_OK) return code;
 
     (void)fprintf(stderr, "node %" PRIu64 " is a member (entry %" PRIu64 ")\n", change.node,
@@ -63,121 +69,124 @@ static int add_new(const struct replacement *it)
     return EXIT_OK;
 }
 
-/* ---- Waiting for the ledger ---- */
+/* ---- Waiting for the new node to catch up ---- */
 
-static void tell_progress(struct replacement *it, const struct kezek_member *member,
-                          uint64_t last_index)
+static void print_progress(struct replacement *job, const struct kezek_member *member,
+                           uint64_t last_index)
 {
     uint64_t now_ms = kezek_now_ms();
-    if (!it->on_terminal && it->told_ms != 0 && now_ms < it->told_ms + TELL_MS) return;
+    if (!job->on_terminal && job->told_ms != 0 && now_ms < job->told_ms + PROGRESS_INTERVAL_MS)
+        return;
 
-    it->told_ms = now_ms;
+    job->told_ms = now_ms;
     (void)fprintf(stderr, "%snode %" PRIu64 " has %" PRIu64 " of %" PRIu64 " entries%s",
-                  it->on_terminal ? "\r\033[K" : "", member->id, member->match, last_index,
-                  it->on_terminal ? "" : "\n");
+                  job->on_terminal ? "\r\033[K" : "", member->id, member->match, last_index,
+                  job->on_terminal ? "" : "\n");
 }
 
-static int fail_stalled(const struct replacement *it, const struct kezek_member *member)
+static int fail_stalled(const struct replacement *job, const struct kezek_member *member)
 {
     if (!member->connected) {
         return kz_cli_fail(EXIT_UNAVAILABLE,
                            "node %" PRIu64 " is not connected: start kezekd with --id %" PRIu64
-                           " --join --peer %s --client %s and the cluster's --cluster-id, then "
-                           "type this again: it goes on",
-                           member->id, member->id, it->added.peer, it->added.client);
+                           " --join --peer %s --client %s and the cluster's --cluster-id, then run "
+                           "this command again to resume",
+                           member->id, member->id, job->added.peer, job->added.client);
     }
     return kz_cli_fail(EXIT_UNAVAILABLE,
-                       "node %" PRIu64 " is connected and gets no further: look at its journal, "
-                       "and type this again: it goes on",
+                       "node %" PRIu64 " is connected but is not making progress: check its "
+                       "service log, then run this command again to resume",
                        member->id);
 }
 
-/* Returns: EXIT_OK once the new node has all but a little of the ledger. */
-static int wait_for_ledger(struct replacement *it)
+/* Waits until the new node has nearly all entries. Reports any error, and returns an exit code. */
+static int wait_for_ledger(struct replacement *job)
 {
-    uint32_t patience_ms = it->cli->timeout_ms != 0 ? it->cli->timeout_ms : PATIENCE_MS;
+    uint32_t stall_timeout_ms = job->cli->timeout_ms != 0 ? job->cli->timeout_ms : STALL_TIMEOUT_MS;
     uint64_t match = 0;
     uint64_t moved_ms = kezek_now_ms();
     for (;;) {
         struct member_list list;
-        int code = kz_member_ask(it->connection, it->cli, &list);
+        int code = kz_member_ask(job->connection, job->cli, &list);
         if (code != EXIT_OK) return code;
-        const struct kezek_member *member = kz_member_find(&list, it->added.node);
+        const struct kezek_member *member = kz_member_find(&list, job->added.node);
         if (member == NULL) {
-            return kz_cli_fail(EXIT_REFUSED, "node %" PRIu64 " was removed meanwhile",
-                               it->added.node);
+            return kz_cli_fail(EXIT_REFUSED, "node %" PRIu64 " was removed in the meantime",
+                               job->added.node);
         }
         if (member->match > match) {
             match = member->match;
             moved_ms = kezek_now_ms();
         }
-        tell_progress(it, member, list.members.last_index);
-        bool near = member->connected && match > 0 && match + NEAR >= list.members.last_index;
-        bool stalled = kezek_now_ms() > moved_ms + patience_ms;
-        if ((near || stalled) && it->on_terminal) (void)fputc('\n', stderr);
-        if (near) return EXIT_OK;
-        if (stalled) return fail_stalled(it, member);
-        kz_member_pass(it->connection, ASK_MS);
+        print_progress(job, member, list.members.last_index);
+        bool caught_up =
+            member->connected && match > 0 && match + PROMOTION_LAG_MAX >= list.members.last_index;
+        bool stalled = kezek_now_ms() > moved_ms + stall_timeout_ms;
+        if ((caught_up || stalled) && job->on_terminal) (void)fputc('\n', stderr);
+        if (caught_up) return EXIT_OK;
+        if (stalled) return fail_stalled(job, member);
+        kz_member_pass(job->connection, POLL_MS);
     }
 }
 
-/* ---- The whole ---- */
+/* ---- The complete replacement ---- */
 
-/* Asks for the old node until it is not connected: that of a machine which was lost just now is
- * noticed a second later. Returns: the exit code; OUT_IS_MEMBER: whether it must be removed. */
-static int check_lost(const struct replacement *it, bool *out_is_member)
+/* Checks that the old node is not connected. It polls for a few seconds, because the cluster needs
+ * about a second to notice that a machine was lost. OUT_IS_MEMBER is set if the node still has to
+ * be removed. Returns an exit code. */
+static int check_lost(const struct replacement *job, bool *out_is_member)
 {
-    for (unsigned i = 0; i < LOST_TIMES; i++) {
+    for (unsigned i = 0; i < LOST_POLL_COUNT; i++) {
         struct member_list list;
-        if (i > 0) kz_member_pass(it->connection, ASK_MS);
-        int code = kz_member_ask(it->connection, it->cli, &list);
+        if (i > 0) kz_member_pass(job->connection, POLL_MS);
+        int code = kz_member_ask(job->connection, job->cli, &list);
         if (code != EXIT_OK) return code;
-        const struct kezek_member *old = kz_member_find(&list, it->old);
+        const struct kezek_member *old = kz_member_find(&list, job->old);
         *out_is_member = old != NULL;
         if (old == NULL || !old->connected) return EXIT_OK;
     }
     return kz_cli_fail(EXIT_REFUSED,
                        "node %" PRIu64 " is connected, so it is not lost: `kezek member list` "
-                       "shows which one is. If this one is to go, stop its kezekd first",
-                       it->old);
+                       "shows which one is. To replace this node anyway, stop its kezekd first",
+                       job->old);
 }
 
-static int run(struct replacement *it)
+static int run(struct replacement *job)
 {
     struct kezek_change change = {sizeof change, .what = KEZEK_MEMBER_PROMOTE,
-                                  .node = it->added.node};
+                                  .node = job->added.node};
     struct kezek_changed changed;
     bool is_member = false;
-    int code = check_lost(it, &is_member);
+    int code = check_lost(job, &is_member);
     if (code != EXIT_OK) return code;
-    code = find_new(it);
-    if (code == EXIT_OK && is_member) code = remove_old(it);
+    code = find_new(job);
+    if (code == EXIT_OK && is_member) code = remove_old(job);
     if (code != EXIT_OK && is_member) {
         (void)fprintf(stderr, "node %" PRIu64 " is still a member, and nothing was changed\n",
-                      it->old);
+                      job->old);
     }
     if (code != EXIT_OK) return code;
-    if (!is_member) (void)fprintf(stderr, "node %" PRIu64 " is no member any more\n", it->old);
+    if (!is_member) (void)fprintf(stderr, "node %" PRIu64 " is no longer a member\n", job->old);
 
-    code = add_new(it);
-    if (code == EXIT_OK) code = wait_for_ledger(it);
-    if (code == EXIT_OK) code = kz_member_change(it->connection, &change, &changed);
+    code = add_new(job);
+    if (code == EXIT_OK) code = wait_for_ledger(job);
+    if (code == EXIT_OK) code = kz_member_change(job->connection, &change, &changed);
     if (code != EXIT_OK) return code;
 
-    (void)fprintf(stderr, "node %" PRIu64 " votes (entry %" PRIu64 ")\n", change.node,
+    (void)fprintf(stderr, "node %" PRIu64 " is now a voter (entry %" PRIu64 ")\n", change.node,
                   changed.index);
-    return kz_member_print(it->cli, change.node, "voter", changed.index);
+    return kz_member_print(job->cli, change.node, "voter", changed.index);
 }
 
 int kz_member_replace(struct kezek_connection *connection, const struct cli *cli,
                       const struct kezek_change *added, uint64_t old)
 {
-    struct replacement it = {
+    struct replacement job = {
         .connection = connection,
         .cli = cli,
         .added = *added,
         .old = old,
         .on_terminal = isatty(STDERR_FILENO) == 1,
     };
-    return run(&it);
+    return run(&job);
 }

@@ -1,43 +1,44 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* queue, bulletins, places. */
+/* The commands `queue`, `bulletins` and `places`. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>
 
 #define TIMEOUT_MS  10000
-#define TABLE_COUNT 100  /* of a queue, in a table */
-#define PAGE_COUNT  4096 /* of a queue, in one question */
+#define TABLE_COUNT 100  /* The default number of applications that a table shows. */
+#define PAGE_COUNT  4096 /* The number of applications that one query requests. */
 
 /* ---- queue ---- */
 
-/* A queue as it was read, page by page. */
-struct reading {
-    struct kezek_queue queue; /* of the first page */
-    uint64_t as_of;           /* of the first page; 0: none came */
-    bool changed;             /* a later page is as of another entry */
+/* The accumulated pages of a queue listing. */
+struct listing {
+    struct kezek_queue queue; /* The queue's totals, from the first page. */
+    /* The applied index of the first page, or 0 until that page arrives. */
+    uint64_t as_of;
+    bool changed; /* True if a later page had a different applied index. */
     json_t *members;
 };
 
-static void take_page(struct reading *reading, const struct kezek_answer *answer, uint32_t first)
+static void add_page(struct listing *listing, const struct kezek_answer *answer, uint32_t first)
 {
     const struct kezek_queue *queue = answer->queue;
 
-    if (reading->as_of == 0) {
-        reading->queue = *queue;
-        reading->as_of = answer->applied;
+    if (listing->as_of == 0) {
+        listing->queue = *queue;
+        listing->as_of = answer->applied;
     }
-    reading->changed |= answer->applied != reading->as_of;
+    listing->changed |= answer->applied != listing->as_of;
     for (uint32_t i = 0; i < queue->count; i++) {
         json_t *row = json_object();
         kz_cli_add(row, "position", json_integer((json_int_t)first + i));
         kz_cli_add(row, "application", json_integer((json_int_t)queue->numbers[i]));
-        (void)json_array_append_new(reading->members, row);
+        (void)json_array_append_new(listing->members, row);
     }
 }
 
-/* Reads WANTED places of the queue. Returns: EXIT_OK, or an exit code after it has said why not. */
+/* Reads up to WANTED applications of the queue. Reports any error, and returns an exit code. */
 static int read_queue(struct kezek_connection *connection, struct kezek_question *question,
-                      uint32_t wanted, struct reading *reading)
+                      uint32_t wanted, struct listing *listing)
 {
     uint32_t count;
     do {
@@ -48,23 +49,24 @@ static int read_queue(struct kezek_connection *connection, struct kezek_question
         if (answer->code != KEZEK_OK) return kz_cli_fail_answer(answer);
 
         count = answer->queue->count;
-        take_page(reading, answer, question->first);
+        add_page(listing, answer, question->first);
         question->first += count;
         wanted -= count;
     } while (count == question->count && wanted > 0);
     return EXIT_OK;
 }
 
-/* One object for JSON; above a table the numbers, which are not the table's. */
-static void print_queue(const struct cli *cli, const struct reading *reading)
+/* Prints the queue. The format `json` has one object with the totals and the applications. A table
+ * is preceded by the totals. */
+static void print_queue(const struct cli *cli, const struct listing *listing)
 {
-    const struct kezek_queue *queue = &reading->queue;
+    const struct kezek_queue *queue = &listing->queue;
 
     if (cli->format == FORMAT_JSON) {
         json_t *row = json_object();
-        kz_cli_add(row, "as_of", json_integer((json_int_t)reading->as_of));
+        kz_cli_add(row, "as_of", json_integer((json_int_t)listing->as_of));
         kz_cli_add_fields(cli, row, KZ_ITEM_QUEUE, queue, "…", 0);
-        kz_cli_add(row, "applications", json_incref(reading->members));
+        kz_cli_add(row, "applications", json_incref(listing->members));
         (void)kz_cli_print_one(cli, row);
         return;
     }
@@ -74,40 +76,40 @@ static void print_queue(const struct cli *cli, const struct reading *reading)
                      queue->owed, queue->out_of_turn, queue->first_priority, queue->general,
                      queue->calls_due, queue->open_places, queue->cycle);
     }
-    (void)kz_cli_print(cli, json_incref(reading->members), false);
+    (void)kz_cli_print(cli, json_incref(listing->members), false);
 }
 
-/* Says what the rows do not show. */
-static void tell_rest(const struct cli *cli, const struct reading *reading, uint64_t first,
-                      bool is_cut)
+/* Prints notes on standard error if the listing is empty, truncated or possibly inconsistent. */
+static void print_notes(const struct cli *cli, const struct listing *listing, uint64_t first,
+                        bool is_truncated)
 {
-    const struct kezek_queue *queue = &reading->queue;
-    uint64_t last = first - 1 + json_array_size(reading->members);
+    const struct kezek_queue *queue = &listing->queue;
+    uint64_t last = first - 1 + json_array_size(listing->members);
     uint32_t waiting = queue->owed + queue->out_of_turn + queue->first_priority + queue->general;
 
     if (kz_cli_is_json(cli)) return;
     if (waiting == 0) {
-        (void)fputs("nobody waits in this queue\n", stderr);
+        (void)fputs("nobody is waiting in this queue\n", stderr);
     } else if (first > waiting) {
-        (void)fprintf(stderr, "the last one in this queue has position %u\n", waiting);
-    } else if (is_cut && last < waiting) {
-        (void)fprintf(stderr, "%llu more wait; to see them add --count %u\n",
+        (void)fprintf(stderr, "the last application in this queue has position %u\n", waiting);
+    } else if (is_truncated && last < waiting) {
+        (void)fprintf(stderr, "%llu more are waiting; to see them, add --count %u\n",
                       (unsigned long long)(waiting - last), waiting);
     }
-    if (reading->changed) {
+    if (listing->changed) {
         (void)fputs(
-            "the queue changed while it was read: somebody may be missing, or there twice\n",
+            "the queue changed while it was read: an application may be missing or listed twice\n",
             stderr);
     }
 }
 
 int kz_cli_queue(const struct cli *cli, const struct subcommand *self)
 {
-    bool is_cut = cli->format == FORMAT_TABLE && kz_cli_value(cli, "count") == NULL;
+    bool is_truncated = cli->format == FORMAT_TABLE && kz_cli_value(cli, "count") == NULL;
     uint64_t territory = 0;
     uint64_t birth_year = 0;
     uint64_t first = 1;
-    uint64_t count = is_cut ? TABLE_COUNT : UINT32_MAX;
+    uint64_t count = is_truncated ? TABLE_COUNT : UINT32_MAX;
 
     if (kz_cli_value(cli, "kind") == NULL || kz_cli_value(cli, "territory") == NULL ||
         kz_cli_value(cli, "birth_year") == NULL) {
@@ -129,48 +131,48 @@ int kz_cli_queue(const struct cli *cli, const struct subcommand *self)
     struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
 
-    struct reading reading = {.members = json_array()};
-    int code = read_queue(connection, &question, (uint32_t)count, &reading);
+    struct listing listing = {.members = json_array()};
+    int code = read_queue(connection, &question, (uint32_t)count, &listing);
     kezek_disconnect(connection);
     if (code == EXIT_OK) {
-        print_queue(cli, &reading);
-        tell_rest(cli, &reading, first, is_cut);
+        print_queue(cli, &listing);
+        print_notes(cli, &listing, first, is_truncated);
     }
-    json_decref(reading.members);
+    json_decref(listing.members);
     return code;
 }
 
 /* ---- bulletins, places ---- */
 
-static void add_bulletins(struct asked *asked, const struct kezek_answer *answer)
+static void add_bulletins(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
-        const struct kezek_bulletin *it = &answer->bulletins[i];
+        const struct kezek_bulletin *bulletin = &answer->bulletins[i];
         json_t *row = json_object();
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_BULLETIN, it,
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_BULLETIN, bulletin,
                           "index:bulletin birth_year kind in_priority:state …", 0);
-        kz_cli_add(row, "state", json_string(it->in_priority ? "priority" : "published"));
-        (void)json_array_append_new(asked->rows, row);
+        kz_cli_add(row, "state", json_string(bulletin->in_priority ? "priority" : "published"));
+        (void)json_array_append_new(builder->rows, row);
     }
 }
 
-static void add_places(struct asked *asked, const struct kezek_answer *answer)
+static void add_places(struct row_builder *builder, const struct kezek_answer *answer)
 {
     for (uint32_t i = 0; i < answer->count; i++) {
         json_t *row = json_object();
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_PLACES, &answer->places[i], "…", 0);
-        (void)json_array_append_new(asked->rows, row);
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_PLACES, &answer->places[i], "…", 0);
+        (void)json_array_append_new(builder->rows, row);
     }
 }
 
 int kz_cli_bulletins(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.none = "no places are published, and no calls are due"};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_BULLETINS, add_bulletins, &asked, false);
+    struct row_builder builder = {.none = "no places are published, and no calls are due"};
+    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_BULLETINS, add_bulletins, &builder, false);
 }
 
 int kz_cli_places(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.none = "no kindergarten has a free place"};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_PLACES, add_places, &asked, false);
+    struct row_builder builder = {.none = "no kindergarten has a free place"};
+    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_PLACES, add_places, &builder, false);
 }

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* request: what became of a command whose answer did not come. */
+/* The command `request`, which looks up the result of a command by its request id, for example
+ * after the response was lost. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/hex.h"
 
-static void add_request(struct asked *asked, const struct kezek_answer *answer)
+static void add_request(struct row_builder *builder, const struct kezek_answer *answer)
 {
     json_t *row = json_object();
-    kz_cli_add_fields(asked->cli, row, KZ_ITEM_REQUEST, answer->outcome, "result …", 0);
-    (void)json_array_append_new(asked->rows, row);
+    kz_cli_add_fields(builder->cli, row, KZ_ITEM_REQUEST, answer->outcome, "result …", 0);
+    (void)json_array_append_new(builder->rows, row);
 }
 
 int kz_cli_request(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {0};
+    struct row_builder builder = {0};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_REQUEST};
     const char *id = kz_cli_value(cli, "id");
 
@@ -23,5 +24,5 @@ int kz_cli_request(const struct cli *cli, const struct subcommand *self)
     if (!kz_hex_read(id, question.request, sizeof question.request)) {
         return kz_cli_fail(EXIT_USAGE, "\"%s\" is not 32 hex digits", id);
     }
-    return kz_cli_ask(cli, &question, add_request, &asked, true, "entry with this request id");
+    return kz_cli_ask(cli, &question, add_request, &builder, true, "entry with this request id");
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* snapshot save, status. For restore see restore.c.
+/* The commands `snapshot save` and `snapshot status`. `snapshot restore` is in restore.c.
  *
- * A snapshot is a directory with a ledger that is whole up to one index, and without a node's
- * identity. kezek-audit opens it too. */
+ * A snapshot is a directory that holds a complete ledger up to some index, but no node identity.
+ * `kezek-audit` can also open it.
+ */
 #include "client/cli/cli.h"
 
 #include "log/backup/file_owner.h"
@@ -29,7 +30,7 @@ int kz_cli_fail_ledger(const struct kz_error *error)
     return kz_cli_fail(code, "%s", error->text);
 }
 
-/* Returns: the directory that the command names; NULL after it has said that there is none. */
+/* Returns the directory argument. Reports an error and returns NULL if it is missing. */
 static const char *directory_of(const struct cli *cli, const struct subcommand *self)
 {
     const char *directory = kz_cli_value(cli, "directory");
@@ -78,12 +79,12 @@ int kz_cli_snapshot_status(const struct cli *cli, const struct subcommand *self)
 struct save {
     struct kz_ledger_copy *copy;
     const struct kezek_client *client;
-    uint64_t to;        /* the last entry to be saved */
-    uint64_t open_last; /* the node's last one, which may not be committed */
+    uint64_t to;        /* The index of the last entry to save. */
+    uint64_t open_last; /* The node's last index, which may not be committed. */
     enum kz_status status;
     struct kz_error error;
     struct kz_progress_line progress;
-    uint64_t last_ms; /* when entries came last */
+    uint64_t last_ms; /* The time at which entries last arrived. */
 };
 
 static bool is_done(const struct save *save)
@@ -124,7 +125,7 @@ static enum kz_status receive(const struct cli *cli, struct kezek_connection *co
                               struct save *save)
 {
     struct kezek_error error;
-    uint64_t patience_ms = cli->timeout_ms != 0 ? cli->timeout_ms : TIMEOUT_MS;
+    uint64_t stall_timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : TIMEOUT_MS;
 
     save->last_ms = kezek_now_ms();
     save->client = kezek_connection_client(connection);
@@ -135,38 +136,39 @@ static enum kz_status receive(const struct cli *cli, struct kezek_connection *co
     save->progress = kz_progress_line_start("saved", save->to);
     while (!is_done(save)) {
         kezek_connection_turn(connection, TURN_MS);
-        if (kezek_now_ms() - save->last_ms < patience_ms) continue;
+        if (kezek_now_ms() - save->last_ms < stall_timeout_ms) continue;
         save->status =
             kz_error_set(&save->error, KZ_UNAVAILABLE,
-                         "no entry came for %" PRIu64 " s behind entry %" PRIu64 " of %" PRIu64
+                         "no entry arrived for %" PRIu64 " s after entry %" PRIu64 " of %" PRIu64
                          "; nothing was saved",
-                         patience_ms / 1000, kz_ledger_copy_last_index(save->copy), save->to);
+                         stall_timeout_ms / 1000, kz_ledger_copy_last_index(save->copy), save->to);
     }
     kz_progress_line_end(&save->progress);
     if (save->status != KZ_OK) return save->status;
     return kz_ledger_copy_finish(save->copy, &save->error);
 }
 
-/* Receives the ledger into the draft, reads it back with every check, moves it to its place. */
+/* Receives the ledger into the STAGING directory, reads it back with all integrity checks, and
+ * moves it to its final path. */
 static enum kz_status save_to(const struct cli *cli, struct kezek_connection *connection,
-                              const struct kz_staging *draft, struct save *save)
+                              const struct kz_staging *staging, struct save *save)
 {
     struct kz_ledger_end end = {.index = 0};
-    enum kz_status status = kz_ledger_copy_create(draft->place, &save->copy, &save->error);
+    enum kz_status status = kz_ledger_copy_create(staging->place, &save->copy, &save->error);
     if (status == KZ_OK) status = receive(cli, connection, save);
     if (status == KZ_OK) {
         status = kz_integrity_check_run(kz_ledger_copy_log(save->copy), "checked", NULL, &end,
                                         &save->error);
     }
-    if (status == KZ_OK) status = kz_staging_keep(draft, &save->error);
-    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_ledger_copy_log(save->copy));
+    if (status == KZ_OK) status = kz_staging_keep(staging, &save->error);
+    if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(save->copy));
     kz_ledger_copy_destroy(save->copy);
     return status;
 }
 
-/* Asks where the applied entries end, and the node's ledger. Returns: an exit code; after it has
- * said what is wrong. */
-static int find_ends(const struct cli *cli, struct kezek_connection *connection, struct save *save)
+/* Queries the node's applied index and last index. Reports any error, and returns an exit code. */
+static int query_indexes(const struct cli *cli, struct kezek_connection *connection,
+                         struct save *save)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = kz_cli_freshness(cli)};
@@ -177,50 +179,52 @@ static int find_ends(const struct cli *cli, struct kezek_connection *connection,
     return EXIT_OK;
 }
 
-/* Where no majority runs, nothing after the applied entries is committed any more. */
-static void tell_left_out(const struct save *save)
+/* Prints a warning if the node has entries that the snapshot omits. Without a quorum, the entries
+ * after the applied index are never committed. */
+static void warn_of_omitted_entries(const struct save *save)
 {
     if (save->open_last <= save->to) return;
     (void)kz_cli_fail(
         EXIT_OK,
         "left out: entries %" PRIu64 " to %" PRIu64
-        " of this node, which are not known to be committed. If no majority is left, stop the node "
-        "and save its directory, which has them: kezek snapshot save NEWDIR --data DIR",
+        " of this node, which are not known to be committed. If the quorum is lost, stop the node "
+        "and save its directory, which includes them: kezek snapshot save NEWDIR --data DIR",
         save->to + 1, save->open_last);
 }
 
-/* Copies LOG with its last entries into the draft, and moves that to its place. */
-static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *draft,
+/* Copies all of LOG, including entries that were not applied, into the STAGING directory, and moves
+ * that to its final path. */
+static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *staging,
                               struct kz_log *log, struct kz_error *error)
 {
     struct kz_ledger_end end = {.index = 0};
     struct kz_ledger_copy *copy = NULL;
-    enum kz_status status = kz_ledger_copy_create(draft->place, &copy, error);
+    enum kz_status status = kz_ledger_copy_create(staging->place, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "saved", copy, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
-    if (status == KZ_OK) status = kz_staging_keep(draft, error);
-    if (status == KZ_OK) print_contents(cli, draft->path, &end, kz_ledger_copy_log(copy));
+    if (status == KZ_OK) status = kz_staging_keep(staging, error);
+    if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(copy));
     kz_ledger_copy_destroy(copy);
     return status;
 }
 
-/* Saves what a stopped node, a portal or a follower left in FROM. The copy belongs to whom the
- * folder around it belongs to, as it is to be carried to other machines. */
+/* Saves the ledger in FROM, the directory of a stopped node, a gateway or a mirror. The snapshot
+ * gets the owner of its parent directory, so that this user can copy it to other machines. */
 static int save_directory(const struct cli *cli, const char *from, const char *directory)
 {
     struct kz_error error = {.text = ""};
     struct kz_source source;
-    struct kz_staging draft;
+    struct kz_staging staging;
     char *path = strdup(directory);
-    if (path == NULL) return kz_cli_fail(EXIT_REFUSED, "no memory");
+    if (path == NULL) return kz_cli_fail(EXIT_REFUSED, "out of memory");
 
     enum kz_status status = kz_source_open(from, KZ_LOG_READ_ONLY, &source, &error);
     if (status == KZ_OK) {
         status = kz_file_owner_become(dirname(path), &error);
-        if (status == KZ_OK) status = kz_staging_open(directory, false, &draft, &error);
+        if (status == KZ_OK) status = kz_staging_open(directory, false, &staging, &error);
         if (status == KZ_OK) {
-            status = copy_to(cli, &draft, source.log, &error);
-            kz_staging_close(&draft);
+            status = copy_to(cli, &staging, source.log, &error);
+            kz_staging_close(&staging);
         }
         kz_file_owner_end();
         kz_source_close(&source);
@@ -231,7 +235,7 @@ static int save_directory(const struct cli *cli, const char *from, const char *d
 
 int kz_cli_snapshot_save(const struct cli *cli, const struct subcommand *self)
 {
-    struct kz_staging draft;
+    struct kz_staging staging;
     struct save save = {.error = {.text = ""}};
     const char *directory = directory_of(cli, self);
 
@@ -240,15 +244,15 @@ int kz_cli_snapshot_save(const struct cli *cli, const struct subcommand *self)
         return save_directory(cli, kz_cli_value(cli, "data"), directory);
     struct kezek_connection *connection = kz_cli_connect(cli, true, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
-    int code = find_ends(cli, connection, &save);
-    if (code == EXIT_OK && kz_staging_open(directory, false, &draft, &save.error) != KZ_OK) {
+    int code = query_indexes(cli, connection, &save);
+    if (code == EXIT_OK && kz_staging_open(directory, false, &staging, &save.error) != KZ_OK) {
         code = kz_cli_fail_ledger(&save.error);
     } else if (code == EXIT_OK) {
-        enum kz_status status = save_to(cli, connection, &draft, &save);
-        kz_staging_close(&draft);
+        enum kz_status status = save_to(cli, connection, &staging, &save);
+        kz_staging_close(&staging);
         if (status != KZ_OK) code = kz_cli_fail_ledger(&save.error);
         if (status == KZ_UNAVAILABLE) code = EXIT_UNAVAILABLE;
-        if (status == KZ_OK && cli->local) tell_left_out(&save);
+        if (status == KZ_OK && cli->local) warn_of_omitted_entries(&save);
     }
     kezek_disconnect(connection);
     return code;

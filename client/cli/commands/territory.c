@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* territory show, territory list, and a territory's present values for commands that change some of
- * them. */
+/* The commands `territory show` and `territory list`, and the lookup of a territory's current
+ * values for the commands that change them. */
 #include "client/cli/cli.h"
 
 #include "statemachine/record/date.h"
@@ -37,46 +37,48 @@ void kz_cli_warn_of_clock(const struct kezek_command *command,
     kz_hour_format(territory->evening, evening);
     (void)kz_cli_fail(
         EXIT_OK,
-        "today's places had opened by the old clock. If the country changes its time, "
-        "type this on the evening before, after %s",
+        "today's places have already opened under the old UTC offset. When the country changes its "
+        "offset, run this command on the evening before, after %s",
         evening);
 }
 
 /* ---- territory show ---- */
 
-static void add_shown(struct asked *asked, const struct kezek_answer *answer)
+static void add_shown(struct row_builder *builder, const struct kezek_answer *answer)
 {
     json_t *row = json_object();
-    kz_cli_add_fields(asked->cli, row, KZ_ITEM_TERRITORY, answer->territory, "territory name …", 0);
+    kz_cli_add_fields(builder->cli, row, KZ_ITEM_TERRITORY, answer->territory, "territory name …",
+                      0);
     kz_cli_add(row, "as_of", json_integer((json_int_t)answer->applied));
-    (void)json_array_append_new(asked->rows, row);
+    (void)json_array_append_new(builder->rows, row);
 }
 
 int kz_cli_territory_show(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.none = NULL};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_TERRITORY, add_shown, &asked, true);
+    struct row_builder builder = {.none = NULL};
+    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_TERRITORY, add_shown, &builder, true);
 }
 
 /* ---- territory list ---- */
 
-static void add_territories(struct asked *asked, const struct kezek_answer *answer)
+static void add_territories(struct row_builder *builder, const struct kezek_answer *answer)
 {
-    const char *columns = kz_cli_is_json(asked->cli)
+    const char *columns = kz_cli_is_json(builder->cli)
                               ? "territory name …"
                               : "territory name utc_offset_minutes evening morning";
     for (uint32_t i = 0; i < answer->count; i++) {
         json_t *row = json_object();
-        kz_cli_add_fields(asked->cli, row, KZ_ITEM_TERRITORY, &answer->territories[i], columns, 0);
-        (void)json_array_append_new(asked->rows, row);
+        kz_cli_add_fields(builder->cli, row, KZ_ITEM_TERRITORY, &answer->territories[i], columns,
+                          0);
+        (void)json_array_append_new(builder->rows, row);
     }
 }
 
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self)
 {
-    struct asked asked = {.by_number = true, .none = "there are no territories yet"};
+    struct row_builder builder = {.by_number = true, .none = "there are no territories yet"};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;
-    return kz_cli_ask(cli, &question, add_territories, &asked, false, "territory");
+    return kz_cli_ask(cli, &question, add_territories, &builder, false, "territory");
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* watch: every applied entry as its export line, until interrupted; and the line of one entry. */
+/* The command `watch`, which prints each applied entry in the export format until it is
+ * interrupted. This file also formats and fetches single entries for other commands. */
 #include "client/cli/cli.h"
 
 #include "client/common/json/json_lines.h"
@@ -12,7 +13,7 @@
 #define TIMEOUT_MS 10000
 #define TURN_MS    1000
 
-static_assert(ENTRY_LINE_SIZE == KZ_LINE_SIZE_MAX, "an entry's line fits");
+static_assert(ENTRY_LINE_SIZE == KZ_LINE_SIZE_MAX, "the buffer must hold any entry's line");
 
 bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_LINE_SIZE])
 {
@@ -21,7 +22,7 @@ bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_
 
     (void)kz_enum_name_find(&kz_result_words, applied->result, strlen(applied->result), &result);
     if (kz_record_decode(applied->record, applied->size, &entry) != KZ_OK) return false;
-    if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* an export gives them none */
+    if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* Exports omit this result. */
     (void)kz_line_format(applied->index, applied->term, &entry, result, out);
     return true;
 }
@@ -36,12 +37,12 @@ bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static EN
         return false;
     }
     (void)kz_enum_name_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
-    entry.time = outcome->time > 0 ? outcome->time : -1; /* not known */
+    entry.time = outcome->time > 0 ? outcome->time : -1; /* -1 means unknown. */
     (void)kz_line_format(outcome->index, 0, &entry, result, out);
     return true;
 }
 
-/* ---- The line of one entry ---- */
+/* ---- Fetching one entry ---- */
 
 struct fetched {
     bool came;
@@ -73,38 +74,41 @@ bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
 
 /* ---- watch ---- */
 
-struct watching {
-    uint64_t to; /* the last entry to print */
+struct watch_state {
+    uint64_t to; /* The index of the last entry to print. */
     bool ended;
-    bool newer;   /* an entry of a later format came */
-    bool is_over; /* the nodes give no more */
-    bool is_on;   /* it has begun; before that a failure is the command's own */
-    bool is_lost; /* no node answers, which was said */
+    bool newer;   /* True if an entry in a newer, unsupported format arrived. */
+    bool is_over; /* True if the watch has been terminated, so that no more entries will arrive. */
+    /* True while the watch runs. Before that, a connection failure is reported as the command's
+     * error. */
+    bool is_on;
+    bool is_lost; /* True while no node responds, which has already been reported. */
 };
 
-/* Who waits for entries has to know that none can come. */
+/* Reports the loss and the recovery of the connection, so that the user knows when no entries can
+ * arrive. */
 static void on_state(void *data, const struct kezek_state *state)
 {
-    struct watching *watching = data;
-    bool is_new = watching->is_on && (watching->is_lost || !state->ready);
+    struct watch_state *watch_state = data;
+    bool is_new = watch_state->is_on && (watch_state->is_lost || !state->ready);
 
-    watching->is_lost = !state->ready;
+    watch_state->is_lost = !state->ready;
     if (is_new) (void)kz_cli_fail(EXIT_OK, "%s", state->text);
 }
 
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
-    struct watching *watching = data;
+    struct watch_state *watch_state = data;
     char line[ENTRY_LINE_SIZE];
 
-    watching->is_over = entries == NULL;
+    watch_state->is_over = entries == NULL;
     if (entries == NULL) return;
-    for (uint32_t i = 0; i < count && !watching->ended; i++) {
-        watching->newer = !kz_cli_entry_line(&entries[i], line);
-        if (!watching->newer) (void)puts(line);
-        watching->ended = watching->newer || entries[i].index >= watching->to;
+    for (uint32_t i = 0; i < count && !watch_state->ended; i++) {
+        watch_state->newer = !kz_cli_entry_line(&entries[i], line);
+        if (!watch_state->newer) (void)puts(line);
+        watch_state->ended = watch_state->newer || entries[i].index >= watch_state->to;
     }
-    if (fflush(stdout) != 0) watching->ended = true;
+    if (fflush(stdout) != 0) watch_state->ended = true;
 }
 
 int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection, uint64_t *out_index)
@@ -120,20 +124,20 @@ int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection, 
     return EXIT_OK;
 }
 
-/* Says why the nodes give no more entries. Returns: the exit code. */
-static int fail_over(const struct kezek_client *client)
+/* Reports why the watch was terminated, and returns the exit code. */
+static int fail_terminated(const struct kezek_client *client)
 {
     const struct kezek_watch_end *end = kezek_client_watch_end(client);
 
     if (end->code == KEZEK_REFUSED) return kz_cli_fail(EXIT_NOT_ALLOWED, WATCH_REFUSED);
     return kz_cli_fail(kz_cli_exit_code(end->code, NULL),
-                       "%s: perhaps they were put back from a backup. `kezek watch --from N` shows "
-                       "what they have now",
+                       "%s: the cluster may have been restored from a backup. `kezek watch --from "
+                       "N` shows its current entries",
                        end->text);
 }
 
 static int watch(const struct cli *cli, struct kezek_connection *connection, uint64_t from,
-                 struct watching *watching)
+                 struct watch_state *watch_state)
 {
     struct kezek_client *client = kezek_connection_client(connection);
     struct kezek_error error;
@@ -141,25 +145,25 @@ static int watch(const struct cli *cli, struct kezek_connection *connection, uin
 
     int code = kz_cli_find_end(cli, connection, &last_index);
     if (code != EXIT_OK) return code;
-    if (from == 0 && watching->to <= last_index) {
+    if (from == 0 && watch_state->to <= last_index) {
         return kz_cli_fail(EXIT_USAGE,
-                           "entry %" PRIu64 " was applied already; give --from to see it",
-                           watching->to);
+                           "entry %" PRIu64 " has already been applied; use --from to see it",
+                           watch_state->to);
     }
     if (from > last_index + 1)
         (void)kz_cli_fail(EXIT_OK,
                           "the ledger ends at entry %" PRIu64 "; waiting for entry %" PRIu64,
                           last_index, from);
     if (from == 0) from = last_index + 1;
-    if (kezek_client_watch(client, from, on_entries, watching, &error) != KEZEK_OK)
+    if (kezek_client_watch(client, from, on_entries, watch_state, &error) != KEZEK_OK)
         return kz_cli_fail(EXIT_USAGE, "%s", error.text);
-    watching->is_on = true;
-    while (!watching->ended && !watching->is_over)
+    watch_state->is_on = true;
+    while (!watch_state->ended && !watch_state->is_over)
         kezek_connection_turn(connection, TURN_MS);
-    watching->is_on = false;
-    if (watching->is_over) return fail_over(client);
-    if (watching->newer) {
-        return kz_cli_fail(EXIT_REFUSED, "an entry is of a later format than this program knows");
+    watch_state->is_on = false;
+    if (watch_state->is_over) return fail_terminated(client);
+    if (watch_state->newer) {
+        return kz_cli_fail(EXIT_REFUSED, "an entry has a newer format than this program supports");
     }
     return EXIT_OK;
 }
@@ -167,19 +171,19 @@ static int watch(const struct cli *cli, struct kezek_connection *connection, uin
 int kz_cli_watch(const struct cli *cli, const struct subcommand *self)
 {
     uint64_t from = 0;
-    struct watching watching = {.to = UINT64_MAX};
+    struct watch_state watch_state = {.to = UINT64_MAX};
     struct cli own = *cli;
     (void)self;
 
     if (!kz_cli_number_value(cli, "from", 1, UINT32_MAX, &from) ||
-        !kz_cli_number_value(cli, "to", from == 0 ? 1 : from, UINT32_MAX, &watching.to)) {
+        !kz_cli_number_value(cli, "to", from == 0 ? 1 : from, UINT32_MAX, &watch_state.to)) {
         return EXIT_USAGE;
     }
     own.on_state = on_state;
-    own.data_of_state = &watching;
+    own.data_of_state = &watch_state;
     struct kezek_connection *connection = kz_cli_connect(&own, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
-    int code = watch(cli, connection, from, &watching);
+    int code = watch(cli, connection, from, &watch_state);
     kezek_disconnect(connection);
     return code;
 }

@@ -25,18 +25,18 @@ class CommandLine(Case):
     def test_what_is_wrong_is_named(self):
         for words, text in [
             ((), "usage: kezek COMMAND"),
-            (("withdaw", "5"), 'no command "withdaw 5"; did you mean "withdraw"?'),
+            (("withdaw", "5"), 'unknown command "withdaw 5"; did you mean "withdraw"?'),
             (("teritory", "set"), 'did you mean "territory set"?'),
-            (("territory",), "there are: territory set, territory show, territory list"),
-            (("endpoint", "healt"), "there are: endpoint health, endpoint status"),
-            (("xyzzy",), 'no command "xyzzy"\n'),
+            (("territory",), "available commands: territory set, territory show, territory list"),
+            (("endpoint", "healt"), "available commands: endpoint health, endpoint status"),
+            (("xyzzy",), 'unknown command "xyzzy"\n'),
             (("apply", "--birthyear", "2021"), "apply has no option --birthyear; did you mean --birth-year? See: kezek help apply"),
-            (("show", "5", "--locl"), "no command has an option --locl"),
-            (("show", "5", "--first-priority"), "--first-priority: no value follows"),
+            (("show", "5", "--locl"), "unknown option --locl"),
+            (("show", "5", "--first-priority"), "--first-priority requires a value"),
             (("show", "5", "--locl", "x"), "did you mean --local?"),
             (("show", "5", "--from", "3"), "show has no option --from"),
-            (("withdraw", "1", "2"), '"2" is one word too many; usage: kezek withdraw APPLICATION'),
-            (("withdraw", "1", "--application", "2"), '"1" is one word too many'),
+            (("withdraw", "1", "2"), 'unexpected argument "2"; usage: kezek withdraw APPLICATION'),
+            (("withdraw", "1", "--application", "2"), 'unexpected argument "1"'),
             (("withdraw", "--application", "1", "--application", "2"), "given twice"),
             (("withdraw", "abc"), '--application: a whole number, not "abc"'),
             (("withdraw",), "missing: --application; see: kezek help withdraw"),
@@ -46,42 +46,42 @@ class CommandLine(Case):
             (("calendar", "set", "2026-02-30", "--working", "true"), "--date: a valid date from 2000-01-01 to 2199-12-31"),
             (("vacancy", "7", "2021", "ordinary", "1001"), '--places: a whole number from 1 to 1000, not "1001"'),
             (("show",), "usage: kezek show APPLICATION"),
-            (("show", "0"), "no number from 1"),
-            (("show", "-5"), "no command has an option -5"),
+            (("show", "0"), "not a number from 1"),
+            (("show", "-5"), "unknown option -5"),
             (("position",), "usage: kezek position"),
             (("queue", "1", "2021"), "usage: kezek queue"),
-            (("queue", "1", "1999", "ordinary"), '--birth-year: "1999" is no number from 2000 to 2199'),
+            (("queue", "1", "1999", "ordinary"), '--birth-year: "1999" is not a number from 2000 to 2199'),
             (("vacancy", "7", "1999", "ordinary", "1"), "--birth-year: a whole number from 2000 to 2199"),
             (("territory", "set", "1", "--name", "x", "--utc-offset-minutes", "900"), "--utc-offset-minutes: a whole number from -840 to 840"),
             (("claim", "5", "7", "--code", "1234"), "--code: a family code must have 40 digits"),
-            (("secret", "5", "--code", CODE, "--secret-hash", "ee" * 32), "give one of the two"),
+            (("secret", "5", "--code", CODE, "--secret-hash", "ee" * 32), "cannot be used together"),
             (("claim", "5", "7", "--code", CODE[:-1] + "9"), "--code: a digit is wrong, or two are swapped"),
             (("queue", "1", "2021", "special"), 'kind: one of ordinary, correctional, not "special"\n'),
             (("queue", "1", "2021", "оrdinary"), 'not "оrdinary"; "о" is a letter of another alphabet\n'),
             (("request", "12"), "is not 32 hex digits"),
-            (("show", "5", "-o", "yaml"), "none of table, simple, json, jsonl"),
-            (("show", "5", "--timeout", "0"), "no number from 1 to 3600"),
-            (("show", "5", "--timeout", "5m"), "no number from 1"),
-            (("show", "5", "--actor", "-1"), "no number from 0"),
+            (("show", "5", "-o", "yaml"), "not one of table, simple, json, jsonl"),
+            (("show", "5", "--timeout", "0"), "not a number from 1 to 3600"),
+            (("show", "5", "--timeout", "5m"), "not a number from 1"),
+            (("show", "5", "--actor", "-1"), "not a number from 0"),
             (("withdraw", "5", "--request", "xyz"), "is not 32 hex digits"),
-            (("show", "5", "--" + "x" * 80, "y"), "no command has an option"),
+            (("show", "5", "--" + "x" * 80, "y"), "unknown option"),
             (("load",), "usage: kezek load"),
-            (("member",), "there are: member list, member add, member update, member promote, member remove"),
+            (("member",), "available commands: member list, member add, member update, member promote, member remove"),
             (("member", "add", "4"), "usage: kezek member add ID=PEER-ADDRESS[#KEY] --client ADDRESS"),
             (("member", "add", "4=a:1"), "usage: kezek member add"),
-            (("member", "add", "x=a:1", "--client", "b:1"), "no number from 1"),
+            (("member", "add", "x=a:1", "--client", "b:1"), "not a number from 1"),
             (("member", "add", "4=a", "--client", "b:1"), 'peer address "a" is not HOST:PORT'),
-            (("member", "add", "4=a:1", "--client", "b:1", "--replaces", "4"), "replaced by one with another number"),
-            (("member", "add", "4=a:1", "--client", "b:1", "--replaces", "0"), "no number from 1"),
+            (("member", "add", "4=a:1", "--client", "b:1", "--replaces", "4"), "must have a different ID"),
+            (("member", "add", "4=a:1", "--client", "b:1", "--replaces", "0"), "not a number from 1"),
             (("member", "update", "4=a:1"), "usage: kezek member update ID=PEER-ADDRESS --client ADDRESS"),
-            (("member", "update", "4=a:1#" + "ab" * 32, "--client", "b:1"), "a member keeps its key"),
+            (("member", "update", "4=a:1#" + "ab" * 32, "--client", "b:1"), "a member's key cannot be changed"),
             (("member", "promote"), "usage: kezek member promote ID"),
-            (("member", "remove", "0"), "no number from 1"),
-            (("leader", "move", "x"), "no number from 1"),
+            (("member", "remove", "0"), "not a number from 1"),
+            (("leader", "move", "x"), "not a number from 1"),
             (("load", "/nonexistent"), "/nonexistent: No such file"),
             (("position", *["5"] * 4097), "at most 4096 applications"),
-            (("watch", "--from", "5", "--to", "4"), "no number from 5"),
-            (("watch", "--to", str(fake.AS_OF)), "was applied already; give --from"),
+            (("watch", "--from", "5", "--to", "4"), "not a number from 5"),
+            (("watch", "--to", str(fake.AS_OF)), "has already been applied; use --from"),
         ]:
             with self.subTest(words=words):
                 done = self.kezek(*words, code=2)
@@ -235,7 +235,7 @@ class Entries(Case):
                 self.node.contents[fake.ACTORS] = fake.page(0, first, *others)
                 for words in (("set", "9", "--role", "clerk", "--territory", "1", "--key-hash", KEY), ("list",)):
                     done = self.kezek("actor", *words)
-                    self.assertEqual("there is one administrator's key" in done.stderr, warns, done.stderr)
+                    self.assertEqual("there is only one administrator key" in done.stderr, warns, done.stderr)
 
     def test_applied_at_is_sent_when_given(self):
         """A date or an instant is by the territory's clock, like --at."""
@@ -263,7 +263,7 @@ class Entries(Case):
 
     def test_seconds_are_not_taken_for_a_time_of_1970(self):
         for text, why in [("1700000000", "1700000000 is before the year 2000"), ("2025", "is before the year 2000"),
-                          ("1999-12-31", "is before the year 2000"), ("0", "a date or an instant"), ("09/01/2025", "a date or an instant"),
+                          ("1999-12-31", "is before the year 2000"), ("0", "a date or a time"), ("09/01/2025", "a date or a time"),
                           ("1500000000000", "2017-07-14 is before the child was born, in 2021")]:
             self.node.contents[fake.TERRITORY] = fake.territory()
             self.assertIn(why, self.kezek(*Receipts.APPLY, "--applied-at", text, code=2).stderr)
@@ -291,8 +291,8 @@ class Entries(Case):
 
     def test_what_is_invalid_is_told_for_each_type(self):
         for words, text in [
-            (("actor", "set", "5", "--role", "clerk", "--territory", "1", "--key-hash", KEY), "the first actor is an administrator of all territories"),
-            (("twin", "5", "6"), "two children of one queue"),
+            (("actor", "set", "5", "--role", "clerk", "--territory", "1", "--key-hash", KEY), "the first actor must be an administrator of all territories"),
+            (("twin", "5", "6"), "two different children with the same territory"),
             (("withdraw", "5"), "a value is not allowed, or does not fit the others"),
         ]:
             self.node.answers = [applied(12, "invalid")]
@@ -302,7 +302,7 @@ class Entries(Case):
         self.node.contents[fake.TERRITORY] = fake.territory()
         for name in "policy", "territory":
             self.assertEqual(self.kezek(name, "set", "1", code=2).stderr,
-                             f"kezek: nothing to change is given; see: kezek help {name} set\n")
+                             f"kezek: no change was specified; see: kezek help {name} set\n")
         self.assertEqual(self.node.records, [])
 
     def test_of_a_kindergarten_only_what_is_given_changes(self):
@@ -313,7 +313,7 @@ class Entries(Case):
         self.kezek("kindergarten", "set", "3001", "--open", "false")
         name = "Балапан".encode()
         self.assertEqual([record[32:] for record in self.node.records], [struct.pack("<IIBH", 3001, 3, 0, len(name)) + name])
-        self.assertIn("nothing to change is given", self.kezek("kindergarten", "set", "3001", code=2).stderr)
+        self.assertIn("no change was specified", self.kezek("kindergarten", "set", "3001", code=2).stderr)
         self.assertIn("missing: --territory, --name; see", self.kezek("kindergarten", "set", "3002", "--open", "false", code=2).stderr)
 
     def test_what_does_not_fit_together_is_not_sent(self):
@@ -339,12 +339,12 @@ class Entries(Case):
             self.node.contents[fake.ACTORS] = fake.page(0, present)
             with self.subTest(present):
                 done = self.kezek("actor", "set", "9", "--role", "clerk", "--territory", "1", "--key-hash", KEY, code=code)
-                self.assertEqual("actor 9 is somebody else, with the role administrator" in done.stderr, code == 5)
+                self.assertEqual("actor 9 already exists, with another key and the role administrator" in done.stderr, code == 5)
         self.assertEqual(len(self.node.records), 4)
 
     def test_hours_are_not_taken_for_minutes(self):
         """The rules allow 5, so it is written, and the person is told."""
-        for minutes, told in [("5", "kezek: its clock now differs from UTC by 5 minutes: five hours would be 300\n"), ("-210", "")]:
+        for minutes, told in [("5", "kezek: the territory's UTC offset is now 5 minutes; for five hours, specify 300\n"), ("-210", "")]:
             done = self.kezek("territory", "set", "1", "--name", "x", "--utc-offset-minutes", minutes)
             self.assertEqual(done.stderr, told)
 
@@ -443,14 +443,14 @@ class Refusals(Case):
 
     def test_places_that_are_published_open_in_the_morning(self):
         told = self.claim("no_place", fake.places(7, False, 8, 2, kind=0), bulletins=(fake.bulletin(8, False, 0),))
-        self.assertIn("no_place: its places are published; they can be taken from 07:00 on", told)
+        self.assertIn("no_place: the places have been published, and can be claimed from 07:00", told)
 
     def test_places_that_are_only_reported_come_later(self):
-        self.assertIn("published at 18:00, and can be taken from 07:00 on", self.claim("no_place", fake.places(7, True, 0, 2, kind=0)))
+        self.assertIn("published at 18:00, and can be claimed from 07:00", self.claim("no_place", fake.places(7, True, 0, 2, kind=0)))
 
     def test_places_of_those_who_were_called_have_a_last_day(self):
         told = self.claim("no_access", fake.places(7, False, 8, 2, kind=0), bulletins=(fake.bulletin(8, True, 20803),))
-        self.assertIn("for those who were called, until 2026-12-16; what is left opens to all at 07:00", told)
+        self.assertIn("for the called families until 2026-12-16; any that remain open to everybody at 07:00", told)
 
     def test_another_kindergartens_places_do_not_count(self):
         for other in (fake.places(9, True, 0, 2, kind=0), fake.places(7, True, 0, 2, kind=1)):
@@ -464,7 +464,7 @@ class Refusals(Case):
                             (5, "its role is portal")]:
             self.node.answers = [applied(12, "not_allowed")]
             told = self.kezek("enrol", "5", "--actor", str(actor), code=6).stderr
-            self.assertEqual(told, f"kezek: not_allowed: actor {actor} may not do that here: {text}\n")
+            self.assertEqual(told, f"kezek: not_allowed: actor {actor} does not have permission for this: {text}\n")
 
     def test_the_last_administrator_is_named(self):
         clerk, chief, other = fake.actor(3), fake.actor(1, 1, 0), fake.actor(2, 1, 0)
@@ -472,20 +472,20 @@ class Refusals(Case):
             self.node.contents[fake.ACTORS] = fake.page(0, *actors)
             self.node.answers = [applied(12, "invalid")]
             told = self.kezek("actor", "set", "1", "--role", "none", "--territory", "0", code=1).stderr
-            self.assertEqual("actor 1 is the last administrator of all territories; make another one first" in told, is_last, told)
+            self.assertEqual("actor 1 is the last administrator of all territories; create another one first" in told, is_last, told)
 
     def test_of_a_child_the_value_that_is_wrong_is_named(self):
         self.node.answers = [applied(12, "invalid")]
         told = self.kezek(*Receipts.APPLY, "--applied-at", "5000000000000", code=1).stderr
-        self.assertIn("invalid: the date of applying (applied_at) is later than now", told)
+        self.assertIn("invalid: the application date (applied_at) is in the future", told)
 
     def test_a_wrong_state_is_named(self):
         self.assertIn("wrong_state: application 12 is waiting", self.claim("wrong_state"))
 
     def test_why_there_is_no_more_time_is_told(self):
         self.node.version = 2
-        for state, extended, why in [(0, False, "application 12 is waiting"), (3, True, "got more time once already, until 2026-12-16"),
-                                     (3, False, "has time until 2026-12-16 already; give a later day")]:
+        for state, extended, why in [(0, False, "application 12 is waiting"), (3, True, "has already been extended once, until 2026-12-16"),
+                                     (3, False, "already has time until 2026-12-16; specify a later date")]:
             self.node.contents[fake.APPLICATION] = fake.application(state=state, last_day=20803) + fake.family([], extended=extended)
             self.node.answers = [applied(12, "wrong_state")]
             self.assertIn(why, self.kezek("extend", "12", "2026-12-10", code=1).stderr)
@@ -493,17 +493,17 @@ class Refusals(Case):
     def test_a_referred_child_gets_another_category_in_two_steps(self):
         self.node.contents[fake.APPLICATION] = fake.application(state=3, last_day=20803)
         self.node.answers = [applied(12, "wrong_state")]
-        self.assertIn("first give the place back (kezek decline", self.kezek("reclassify", "12", "general", code=1).stderr)
+        self.assertIn("first return the place (kezek decline", self.kezek("reclassify", "12", "general", code=1).stderr)
 
     def test_a_twin_that_goes_one_way_alone_is_told(self):
         self.node.version = 2
         for twin, is_told in (0, True), (12, False), (14, False):
             self.node.contents[fake.APPLICATION] = fake.application(13) + fake.family([], twin)
-            self.assertEqual("type: kezek twin 13 12\n" in self.kezek("twin", "12", "13").stderr, is_told)
+            self.assertEqual("run: kezek twin 13 12\n" in self.kezek("twin", "12", "13").stderr, is_told)
         self.assertEqual(self.kezek("twin", "12", "0").stderr, "")
 
     def test_what_is_wrong_with_wishes_twins_and_dates_is_told(self):
-        for words, why in [(("wish", "12", "7", "7"), "name each kindergarten once"), (("twin", "12", "12"), "two children of one queue"),
+        for words, why in [(("wish", "12", "7", "7"), "list each kindergarten only once"), (("twin", "12", "12"), "two different children with the same territory"),
                            (("extend", "12", "2027-12-10"), "at most 30 days from today")]:
             self.node.answers = [applied(12, "invalid")]
             self.assertIn("invalid: ", told := self.kezek(*words, code=1).stderr)

@@ -61,7 +61,7 @@ class Watching(Case):
         self.node.entries[50] = fake.entry(b"\x02" + fake.record(13, struct.pack("<Q", 1))[1:])
         done = self.kezek("watch", "--from", "49", code=1)
         self.assertEqual(len(done.stdout.splitlines()), 1)
-        self.assertIn("later format", done.stderr)
+        self.assertIn("newer format", done.stderr)
 
 
 class Loading(Case):
@@ -112,8 +112,8 @@ class Loading(Case):
     def test_a_line_that_is_no_command_stops_it_and_is_named(self):
         for bad, text in [("nonsense\n", "nonsense"), ('{"type":"ready"}\n', "application"), ('{"type":"read"}\n', "read"),
                           ('{"type":"ready","application":1,"x":1}\n', '"x"'),
-                          ('{"type":"publish","territory":1,"date":"2026-11-23"}\n', "written by the cluster alone"),
-                          ('{"type":"barrier"}\n', "written by the cluster alone"),
+                          ('{"type":"publish","territory":1,"date":"2026-11-23"}\n', "only the cluster can write"),
+                          ('{"type":"barrier"}\n', "only the cluster can write"),
                           ('{"type":"actor","number":1,"role":"administrator"}\n', 'missing: "key_hash"'), (" " * 300_000 + "{}\n", "")]:
             with self.subTest(bad=bad[:60]):
                 self.node.submits.clear()
@@ -125,7 +125,7 @@ class Loading(Case):
                 self.assertEqual(self.applications(), [])
                 done = self.kezek("load", "-", stdin=pathlib.Path(path).read_text(), code=1)
                 self.assertIn("<stdin>:3: ", done.stderr)
-                self.assertIn("nothing behind it was sent", done.stderr)
+                self.assertIn("nothing after it was sent", done.stderr)
                 self.assertEqual(self.applications(), [1, 2])
                 self.assertIn("2 commands, 2 ok", done.stdout)
 
@@ -173,23 +173,23 @@ class Loading(Case):
         path = self.file(self.line(1) + self.line(2))
         done = self.kezek("load", path, "--timeout", "2", code=3)
         self.assertIn(f"{path}:1: no answer in 2000 ms", done.stderr)
-        self.assertIn("load it again", done.stderr)
+        self.assertIn("load the file again", done.stderr)
         self.assertIn("2 without an answer", done.stdout)
 
     def test_lines_that_would_be_acted_on_twice_are_not_to_be_loaded_again(self):
         """Without a request id nothing tells a vacancy that is loaded again from another one."""
-        hint = "do not load it again as it is: 2 lines without a \"request\" are in the ledger, or may be"
+        hint = "do not load this file again unchanged: 2 lines without a \"request\" are or may be in the ledger"
         self.node.silent = True
         text = self.line(1, False) + self.line(2) + self.line(3, False)
         done = self.kezek("load", self.file(text), "--timeout", "2", code=3)
         self.assertIn(hint, done.stderr)
-        self.assertNotIn("change nothing", done.stderr)
+        self.assertNotIn("have no effect", done.stderr)
         self.node.silent = False
         self.assertIn(hint, self.kezek("load", "-", stdin=text + "nonsense\n", code=1).stderr)
         self.node.answers = [applied(1, "wrong_state")]
         self.assertNotIn("again", self.kezek("load", self.file(text), code=1).stderr)
         self.node.answers = [applied(1, "wrong_state"), applied(2), result(fake.BUSY, reason=6, retry_ms=600000)]
-        self.assertIn("load it again: lines that are", self.kezek("load", self.file(text), code=3).stderr)
+        self.assertIn("load the file again; lines that are", self.kezek("load", self.file(text), code=3).stderr)
         self.assertNotIn("again", self.kezek("load", self.file(self.line(1) + "nonsense\n"), code=1).stderr)
 
     def test_a_line_that_is_too_long_is_said(self):

@@ -29,7 +29,7 @@ class Endpoints(Case):
     def test_health_without_a_leader_names_the_way_back(self):
         self.node.version = 2
         self.node.contents[fake.STATUS] = fake.status(leader=0) + fake.health(False, "no leader")
-        wait_for(lambda: "FAILURES.md" in run("endpoint", "health", "--timeout", "300ms", endpoints=self.node.address).stderr,
+        wait_for(lambda: "docs/operating/backup-and-recovery.md" in run("endpoint", "health", "--timeout", "300ms", endpoints=self.node.address).stderr,
                  what="the way back")
 
     def test_health_is_what_the_node_says_and_is_waited_for(self):
@@ -134,16 +134,16 @@ class Members(Case):
         self.assertIn("not connected", text)
 
     def test_a_wrong_clock_is_told_before_its_node_leads(self):
-        set_them = ": see which clocks are right, and set the others"
-        for apart, told in ((5000, None), (-3_600_000, "node 2's clock is 60 min behind most" + set_them),
-                            (2 * 3_600_000, "node 2's clock is 2 h ahead of most" + set_them)):
+        set_them = "; check which clocks are correct, and fix the others"
+        for apart, told in ((5000, None), (-3_600_000, "node 2's clock is 60 min behind the majority" + set_them),
+                            (2 * 3_600_000, "node 2's clock is 2 h ahead of the majority" + set_them)):
             self.has(fake.member(1, clock=fake.TIME), fake.member(2, clock=fake.TIME + apart), fake.member(3),
                      fake.member(4, clock=fake.TIME))
             self.assertEqual(json.loads(self.kezek("clock", "show", "-o", "json").stdout)["trouble"], told)
 
     def test_a_ledger_that_is_ahead_of_the_clocks_is_told(self):
-        late = ("the last entry is 12 h ahead of the clocks: if these are right, wait 12 h; until then each new entry gets the "
-                "same time, and no evening or morning comes")
+        late = ("the last entry is 12 h ahead of the clocks. If the clocks are correct, wait 12 h; until then, every new entry gets the "
+                "same time, and no evening or morning becomes due")
         for ahead, told in (5000, None), (12 * 3_600_000, late):
             self.has(*(fake.member(number, clock=fake.TIME - ahead) for number in (1, 2, 3)))
             self.assertEqual(json.loads(self.kezek("clock", "show", "-o", "json").stdout)["trouble"], told)
@@ -187,7 +187,7 @@ class Members(Case):
 
     def test_a_member_that_is_not_connected_is_told(self):
         self.has(fake.member(1), fake.member(4, standby=True, connected=False))
-        self.assertIn("node 4 is a member now, but not connected", self.kezek(*self.ADDITION).stderr)
+        self.assertIn("node 4 is now a member, but is not connected", self.kezek(*self.ADDITION).stderr)
         self.has(fake.member(1), fake.member(4, standby=True))
         self.assertEqual(self.kezek(*self.ADDITION).stderr, "")
 
@@ -197,7 +197,7 @@ class Members(Case):
         self.assertEqual([change[:2] for change in self.node.changes], [(fake.REMOVE, 2), (fake.ADD, 4), (fake.PROMOTE, 4)])
         self.assertEqual(json.loads(done.stdout), {"node": 4, "role": "voter", "index": 103})
         self.assertEqual(done.stderr.splitlines(), ["node 2 is removed (entry 101)", "node 4 is a member (entry 102)",
-                                                    "node 4 has 40 of 40 entries", "node 4 votes (entry 103)"])
+                                                    "node 4 has 40 of 40 entries", "node 4 is now a voter (entry 103)"])
 
     def test_the_successor_answers_before_a_node_goes(self):
         self.node.version = 2
@@ -220,12 +220,12 @@ class Members(Case):
         self.node.version = 2
         done = self.kezek(*move)
         self.assertEqual(done.stdout, "node\t2\nrole\tvoter\nindex\t101\n")
-        self.assertIn("node 2 is expected at its new addresses, and not connected yet", done.stderr)
+        self.assertIn("node 2 is not connected at its new addresses yet", done.stderr)
         self.assertEqual(self.node.changes, [(fake.UPDATE, 2, b"node2:7002", b"node2:7001")])
 
     def test_an_even_number_of_voters_is_told(self):
         self.has(fake.member(1), fake.member(2))
-        self.assertIn("2 nodes vote now, and 0 of them may be lost, as with 1", self.kezek("member", "promote", "2").stderr)
+        self.assertIn("now has 2 voters and tolerates the loss of 0, the same as with 1", self.kezek("member", "promote", "2").stderr)
         self.has(fake.member(1), fake.member(2), fake.member(3))
         self.assertEqual(self.kezek("member", "promote", "3").stderr, "")
 
@@ -235,8 +235,8 @@ class Members(Case):
         why = "no leader since 2026-12-24 13:38 UTC: nodes 2 and 3 do not answer"
         self.node.contents[fake.STATUS] = fake.status(leader=0) + fake.health(False, why)
         done = self.kezek("member", "promote", "2", "--timeout", "1", code=3)
-        self.assertIn(f"\nNode 1 says: {why}\n", done.stderr)
-        self.assertRegex(done.stderr, "member list --local.* FAILURES.md")
+        self.assertIn(f"\nNode 1 reports: {why}\n", done.stderr)
+        self.assertRegex(done.stderr, "member list --local.* docs/operating/backup-and-recovery.md")
 
     def test_a_node_that_lives_is_not_replaced(self):
         """Somebody took the guide's number for that of the lost node, and had one node less."""
@@ -248,14 +248,14 @@ class Members(Case):
         self.has(fake.member(1), fake.member(4))  # all but the answer of the last time
         done = self.kezek(*self.ADDITION, "--replaces", "2")
         self.assertEqual([change[:2] for change in self.node.changes], [(fake.ADD, 4), (fake.PROMOTE, 4)])
-        self.assertIn("node 2 is no member any more", done.stderr)
+        self.assertIn("node 2 is no longer a member", done.stderr)
 
     def test_a_successor_without_the_ledger_is_not_promoted(self):
         self.has(fake.member(1), fake.member(4, standby=True, connected=False, match=0))
         done = self.kezek(*self.ADDITION, "--replaces", "2", "--timeout", "1", code=3)
         self.assertIn("start kezekd with --id 4 --join --peer 127.0.0.1:7004 --client 127.0.0.1:7104 and the cluster's --cluster-id", done.stderr)
         self.has(fake.member(1), fake.member(4, standby=True, match=5000), last=100000)
-        self.assertIn("gets no further", self.kezek(*self.ADDITION, "--replaces", "2", "--timeout", "1", code=3).stderr)
+        self.assertIn("is not making progress", self.kezek(*self.ADDITION, "--replaces", "2", "--timeout", "1", code=3).stderr)
         self.assertEqual({change[0] for change in self.node.changes}, {fake.ADD})
 
     def test_a_refused_step_ends_a_replacement(self):

@@ -99,19 +99,19 @@ class Questions(Case):
         self.node.contents[fake.QUEUE] = lambda body: fake.queue_page(body, 9000)
         done = self.kezek("queue", "1", "2021", "ordinary", "-o", "table")
         self.assertEqual(len(done.stdout.splitlines()), 103)
-        self.assertEqual(done.stderr, "8900 more wait; to see them add --count 9000\n")
+        self.assertEqual(done.stderr, "8900 more are waiting; to see them, add --count 9000\n")
         done = self.kezek("queue", "1", "2021", "ordinary", "-o", "table", "--count", "9000")
         self.assertEqual((len(done.stdout.splitlines()), done.stderr), (9003, ""))
 
     def test_behind_the_end_of_a_queue_its_end_is_told(self):
         self.node.contents[fake.QUEUE] = lambda body: fake.queue_page(body, 9000)
         done = self.kezek("queue", "1", "2021", "ordinary", "9001")
-        self.assertEqual((done.stdout, done.stderr), ("", "the last one in this queue has position 9000\n"))
+        self.assertEqual((done.stdout, done.stderr), ("", "the last application in this queue has position 9000\n"))
 
     def test_an_empty_queue_is_no_missing_territory(self):
         self.node.contents[fake.QUEUE] = struct.pack("<8I", *[0] * 8)
         done = self.kezek("queue", "1", "2020", "correctional")
-        self.assertEqual((done.stdout, done.stderr), ("", "nobody waits in this queue\n"))
+        self.assertEqual((done.stdout, done.stderr), ("", "nobody is waiting in this queue\n"))
         self.assertEqual(json.loads(self.kezek("queue", "1", "2020", "correctional", "-o", "json").stdout)["applications"], [])
         self.node.contents[fake.QUEUE] = None
         self.assertIn("there is no territory 1\n", self.kezek("queue", "1", "2020", "correctional", code=4).stderr)

@@ -67,8 +67,8 @@ class Keys(unittest.TestCase):
 
     def test_a_misspelt_key_file_is_noticed(self):
         asked = "show", "5", "--key", str(self.nodes.directory / "aigul.kye"), "--endpoints", self.endpoints
-        self.assertIn("there was no key ", self.kezek("family", *asked, code=4).stderr)
-        self.assertNotIn("there was no key ", self.kezek("family", *asked, code=4).stderr)
+        self.assertIn("so a new key was created", self.kezek("family", *asked, code=4).stderr)
+        self.assertNotIn("so a new key was created", self.kezek("family", *asked, code=4).stderr)
 
     def test_another_key_is_refused_until_the_old_one_is_forgotten(self):
         asked = "show", "5", "--endpoints", self.endpoints
@@ -92,7 +92,7 @@ class Keys(unittest.TestCase):
         line = json.loads(self.kezek("chief", *change, "-o", "json").stdout)
         self.assertEqual((line["actor"], line["result"]), (1, "ok"))
         self.assertIn("signature", line)
-        self.assertIn("operators, auditors and portals", self.kezek("chief", "watch", "--from", "1", "--endpoints", self.endpoints,
+        self.assertIn("the role operator, auditor or portal", self.kezek("chief", "watch", "--from", "1", "--endpoints", self.endpoints,
                                                                     code=6).stderr)
 
     def test_signed_commands_are_acted_on_once_while_leaders_are_killed(self):

@@ -52,18 +52,18 @@ class OlderRegister(unittest.TestCase):
         self.assertIn("looks like seconds", self.load(1, good, child(2, applied_at=1756666800)))
         self.assertIn("before the child was born, in 2021", self.load(1, good, child(2, applied_at=1330887600000)))
         self.assertIn("before the child was born, in 2021", self.apply(2, 2, "--applied-at", "05.03.2012"))
-        self.assertIn("nobody waits", self.kezek("queue", "3", "2021", "ordinary").stderr)
+        self.assertIn("nobody is waiting", self.kezek("queue", "3", "2021", "ordinary").stderr)
 
     def test_a_child_of_two_registers_is_told_with_both_dates(self):
         later, earlier = (child(1, applied_at=DATES[date]) for date in ("2023-03-10", "2021-06-01"))
         said = self.load(1, later, earlier)
-        self.assertIn("line 1 brought in this child with the date 2023-03-10, and here it is 2021-06-01", said)
-        self.assertIn("type `kezek withdraw", said)
+        self.assertIn("line 1 imported this child with the date 2023-03-10, but this line has 2021-06-01", said)
+        self.assertIn("run `kezek withdraw", said)
         said = self.load(1, child(2, applied_at=DATES["2021-06-01"]), child(2, applied_at=DATES["2023-03-10"]))
         self.assertNotIn("withdraw", said)  # the earlier date counts already
         said = self.load(1, child(2, applied_at=DATES["2023-03-10"]))  # of another file
-        self.assertIn("duplicate: the child has a live application", said)
-        self.assertIn("here its date is 2023-03-10", said)
+        self.assertIn("duplicate: the child already has a live application", said)
+        self.assertIn("The date on this line is 2023-03-10", said)
 
     def type(self, answer: str) -> tuple[int, str]:
         """Closes the register at a terminal, and types ANSWER to the question. Returns the exit code and what was said."""
@@ -81,13 +81,13 @@ class OlderRegister(unittest.TestCase):
     def test_closing_is_asked_once_and_told(self):
         code, said = self.type("no\n")
         self.assertEqual(code, 1)
-        self.assertIn("closes the older register of Алматы for ever", said)
+        self.assertIn("closes the register of Алматы permanently", said)
         self.apply(0, 1, "--applied-at", "2023-05-10")
         code, said = self.type("yes\n")
         self.assertEqual(code, 0)
-        self.assertIn("is closed now, for ever", said)
-        self.assertIn("older register of Алматы is closed, for everybody", self.apply(6, 2, "--applied-at", "2023-05-10"))
-        self.assertIn("was closed for ever", self.kezek("policy", "set", "3", "--register-closed", "false", code=1).stderr)
+        self.assertIn("is now closed permanently", said)
+        self.assertIn("register of Алматы is closed, so nobody can", self.apply(6, 2, "--applied-at", "2023-05-10"))
+        self.assertIn("is closed, and cannot be reopened", self.kezek("policy", "set", "3", "--register-closed", "false", code=1).stderr)
         self.kezek("policy", "set", "3", "--evening", "19:00")  # no question any more
 
     def test_a_clock_that_changes_by_day_is_told(self):
@@ -96,10 +96,10 @@ class OlderRegister(unittest.TestCase):
         noon = 12 * 60 - (now.hour * 60 + now.minute) // 15 * 15  # by this offset it is about noon
         for change, is_told in ((noon, False), (noon + 60, True), (noon + 60, False)):
             said = self.kezek("territory", "set", "4", "--name", "Ақтөбе", "--utc-offset-minutes", str(change)).stderr
-            self.assertEqual("opened by the old clock" in said, is_told, said)
+            self.assertEqual("opened under the old UTC offset" in said, is_told, said)
 
     def test_a_script_is_not_asked(self):
-        self.assertIn("is closed now, for ever", self.kezek("policy", "set", "3", "--register-closed", "true").stderr)
+        self.assertIn("is now closed permanently", self.kezek("policy", "set", "3", "--register-closed", "true").stderr)
 
 
 if __name__ == "__main__":

@@ -125,12 +125,12 @@ class Restore(Case):
         (self.data / "journal").write_text("the last entries of a killed node")
         before = self.export(self.data)
         aside = self.data / "before-restore-1"
-        self.assertIn(f"what {self.data} held is in {aside} now", self.restore(self.long).stderr)
+        self.assertIn(f"the previous contents of {self.data} were moved to {aside};", self.restore(self.long).stderr)
         self.assertEqual(self.export(aside), before)
         self.assertEqual((aside / "journal").read_text(), "the last entries of a killed node")
         self.assertFalse((self.data / "journal").exists())
         self.assertEqual((self.data / "key").read_text(), "secret")
-        self.assertIn("was restored already", self.restore(self.long).stderr)
+        self.assertIn("has already been restored", self.restore(self.long).stderr)
 
     def test_newer_entries_are_never_replaced_by_older_ones(self):
         shutil.copytree(self.long, self.data)

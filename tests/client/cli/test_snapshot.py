@@ -127,7 +127,7 @@ class Snapshot(Case):
     def test_a_node_that_says_no_more_is_told(self):
         del self.node.entries[4]
         done = self.save("--timeout", "1", code=3)
-        self.assertIn(f"no entry came for 1 s behind entry 3 of {COUNT}; nothing was saved", done.stderr)
+        self.assertIn(f"no entry arrived for 1 s after entry 3 of {COUNT}; nothing was saved", done.stderr)
         self.nothing_is_there()
 
     def test_a_node_that_is_not_there_is_told(self):
