@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Statistics about the authors of entries, kept in a sorted array. */
 #include "client/audit/author_counts.h"
 
 #include <inttypes.h>
@@ -16,13 +17,16 @@ static const char *name_of(uint8_t role)
     }
 }
 
-/* Whether the actors of ROLE sign. A portal answers for its families by its connection. */
+/* Returns true if actors with ROLE must sign their commands. The role `portal` acts for families,
+ * and is authenticated only by its connection. */
 static bool is_staff(uint8_t role)
 {
     return role < KZ_ROLE_END && role != KZ_PORTAL;
 }
 
-/* An unknown actor has a number too; before the first actor nobody's number means anything. */
+/* Returns the role and actor under which the entry in STEP is counted. Unknown actors are counted
+ * by their numbers. Before the first actor exists, actor numbers have no meaning, so those entries
+ * are counted together. */
 static struct kz_author author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);
@@ -35,7 +39,7 @@ static bool is_before(const struct kz_author *a, const struct kz_author *b)
     return a->role != b->role ? a->role < b->role : a->actor < b->actor;
 }
 
-/* Returns: the place of AUTHOR in the list, or where it would stand. */
+/* Returns the slot of AUTHOR in the list, or the slot at which it must be inserted. */
 static size_t find(const struct kz_authors *authors, const struct kz_author *author)
 {
     size_t first = 0;
@@ -50,7 +54,7 @@ static size_t find(const struct kz_authors *authors, const struct kz_author *aut
     return first;
 }
 
-static bool insert(struct kz_authors *authors, size_t place, struct kz_author author)
+static bool insert(struct kz_authors *authors, size_t slot, struct kz_author author)
 {
     if (authors->count == authors->capacity) {
         size_t capacity = authors->capacity == 0 ? 64 : 2 * authors->capacity;
@@ -59,8 +63,8 @@ static bool insert(struct kz_authors *authors, size_t place, struct kz_author au
         authors->list = list;
         authors->capacity = capacity;
     }
-    struct kz_author *at = authors->list + place;
-    memmove(at + 1, at, (authors->count - place) * sizeof *at);
+    struct kz_author *at = authors->list + slot;
+    memmove(at + 1, at, (authors->count - slot) * sizeof *at);
     *at = author;
     authors->count++;
     return true;
@@ -70,16 +74,16 @@ enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_repl
                                 struct kz_error *error)
 {
     struct kz_author author = author_of(step, authors->has_actors);
-    size_t place = find(authors, &author);
-    bool is_known = place < authors->count && !is_before(&author, &authors->list[place]);
-    if (!is_known && !insert(authors, place, author))
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the list of actors");
+    size_t slot = find(authors, &author);
+    bool is_known = slot < authors->count && !is_before(&author, &authors->list[slot]);
+    if (!is_known && !insert(authors, slot, author))
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the list of actors");
 
     authors->has_actors |= step->entry->type == KZ_ACTOR && step->result == KZ_RESULT_OK;
     bool is_signed = step->entry->signature.key_size > 0;
-    authors->list[place].entries++;
-    authors->list[place].signatures += is_signed;
-    authors->list[place].refused += step->result != KZ_RESULT_OK;
+    authors->list[slot].entries++;
+    authors->list[slot].signatures += is_signed;
+    authors->list[slot].refused += step->result != KZ_RESULT_OK;
     if (is_staff(author.role) && !is_signed) {
         authors->staff_unsigned++;
         authors->last_unsigned = step->index;
@@ -113,7 +117,7 @@ void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out
     if (authors->staff_unsigned > 0)
         (void)fprintf(out,
                       "not signed, though of staff: %" PRIu64 ", the last is entry %" PRIu64
-                      ". Only an import may bring such entries in.\n",
+                      ". Such entries are legitimate only in an imported ledger.\n",
                       authors->staff_unsigned, authors->last_unsigned);
 }
 

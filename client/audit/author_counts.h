@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts who wrote a ledger's entries, and how many of them are signed or refused. */
+/* Statistics about the authors of a ledger's entries: how many entries each one wrote, and how many
+ * of those were signed or refused. */
 #ifndef KZ_AUDIT_AUTHOR_COUNTS_H
 #define KZ_AUDIT_AUTHOR_COUNTS_H
 
@@ -8,30 +9,32 @@
 
 #include <stdio.h>
 
-/* Entries of one actor in one role. An actor whose role changed has several. */
+/* The counts for one actor in one role. An actor whose role changed has one of these for each
+ * role. */
 struct kz_author {
     uint32_t actor;
-    uint8_t role; /* enum kz_role or enum kz_author_kind */
+    uint8_t role; /* A value of enum kz_role or enum kz_author_kind. */
     uint64_t entries;
     uint64_t signatures;
-    uint64_t refused; /* of the entries */
+    uint64_t refused; /* The number of refused entries. */
 };
 
-/* All zero: nobody yet. */
+/* The counts for all authors. A zeroed struct is empty and ready for use. */
 struct kz_authors {
-    struct kz_author *list; /* by role and actor */
+    struct kz_author *list; /* The authors, sorted by role and then by actor. */
     size_t count;
     size_t capacity;
-    bool has_actors;         /* one was appointed */
-    uint64_t staff_unsigned; /* entries, and the last one's index */
+    bool has_actors; /* True once an `actor` entry has been accepted. */
+    /* The number of unsigned entries by staff. `last_unsigned` is the index of the last one. */
+    uint64_t staff_unsigned;
     uint64_t last_unsigned;
 };
 
-/* Errors: KZ_NO_MEMORY. */
+/* Counts the entry in STEP. Errors: KZ_NO_MEMORY. */
 enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_replay_step *step,
                                 struct kz_error *error);
 
-/* Writes a table with a row for each role, or for each actor. */
+/* Prints a table with one row per role or, if BY_ACTOR is true, one row per actor. */
 void kz_authors_print(const struct kz_authors *authors, bool by_actor, FILE *out);
 
 void kz_authors_finish(struct kz_authors *authors);

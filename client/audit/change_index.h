@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The trail of any ledger. A follower keeps one; elsewhere the first question costs a replay, which
- * leaves DIR/trail for the next. */
+/* Access to the queue change index of any ledger. A mirror maintains its index continuously. For
+ * any other ledger, the first query replays the ledger and stores the index in DIR/trail for later
+ * queries. */
 #ifndef KZ_AUDIT_CHANGE_INDEX_H
 #define KZ_AUDIT_CHANGE_INDEX_H
 
 #include "client/replay/history/change_index.h"
 
-/* Opens the trail of DATA's LOG, with all steps up to the entry TO at least. Where DATA can not be
- * written, the next question costs a replay too. Errors: those of kz_replay_run() about an entry up
- * to TO, and those of kz_change_index_open(). */
+/* Opens the queue change index of LOG in the directory DATA, and extends it to at least entry TO.
+ * If DATA is not writable, the index is not stored, and the next query has to replay the ledger
+ * again.
+ *
+ * Errors: those of kz_replay_run() for an entry up to TO, and those of kz_change_index_open().
+ */
 enum kz_status kz_audit_open_trail(const char *data, struct kz_log *log, uint64_t to,
-                                   struct kz_change_index *out_trail, struct kz_error *error);
+                                   struct kz_change_index *out_changes, struct kz_error *error);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Verification of checkpoints during a replay. It copies the waiting applications at each
+ * `barrier`, and hashes the copy in the background once the matching checkpoint arrives. */
 #include "client/audit/checkpoint_checks.h"
 
 #include "log/merkle/tree.h"
@@ -11,17 +13,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* So many checkpoints' positions are hashed at a time. */
+/* The maximum number of checkpoints whose positions are hashed at the same time. */
 #define POINTS_MAX 8
 
-/* Who waited at a `barrier`, and what the checkpoint about it says. */
+/* The applications that were waiting at a `barrier`, and the root of their positions according to
+ * the matching checkpoint. */
 struct point {
-    uint64_t at; /* 0: none */
+    uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     struct kz_waiting_copy waiting;
-    uint64_t entry; /* the checkpoint's index; 0: none yet */
+    uint64_t entry; /* The checkpoint's index, or 0 until it arrives. */
     uint8_t claimed[KZ_HASH_SIZE];
-    uint8_t (*hashes)[KZ_HASH_SIZE]; /* of the queues; NULL before the entry */
-    atomic_uint next;                /* queue to be hashed */
+    uint8_t (*hashes)[KZ_HASH_SIZE]; /* One hash per queue, or NULL until the checkpoint arrives. */
+    atomic_uint next;                /* The next queue to hash. */
     pthread_t thread;
     bool has_thread;
 };
@@ -29,35 +32,35 @@ struct point {
 struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *examiner;
     unsigned next;
-    struct point points[POINTS_MAX]; /* a ring; the next one is the oldest */
+    struct point points[POINTS_MAX]; /* A ring buffer, in which slot `next` is the oldest. */
 };
 
 struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known)
 {
-    struct kz_checkpoint_checks *examination = calloc(1, sizeof *examination);
-    if (examination == NULL) return NULL;
-    examination->examiner = kz_checkpoint_verifier_create(known);
-    if (examination->examiner != NULL) return examination;
-    free(examination);
+    struct kz_checkpoint_checks *checks = calloc(1, sizeof *checks);
+    if (checks == NULL) return NULL;
+    checks->examiner = kz_checkpoint_verifier_create(known);
+    if (checks->examiner != NULL) return checks;
+    free(checks);
     return NULL;
 }
 
 const struct kz_checkpoint_verifier *
-kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *examination)
+kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks)
 {
-    return examination->examiner;
+    return checks->examiner;
 }
 
-static enum kz_status bad(uint64_t entry, struct kz_error *error)
+static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
 {
     return kz_error_set(
         error, KZ_CORRUPT,
-        "entry %" PRIu64 " is bad: the replay gives other positions for its checkpoint", entry);
+        "entry %" PRIu64 " is bad: the replay disagrees on the positions in its checkpoint", entry);
 }
 
-/* ---- A point's own thread, and whoever waits for it ---- */
+/* ---- Hashing, on a point's own thread and on the thread that waits for it ---- */
 
-/* Hashes the queues that nobody has begun. */
+/* Hashes the queues that no other thread has started on. */
 static void *hash(void *argument)
 {
     struct point *point = argument;
@@ -67,7 +70,7 @@ static void *hash(void *argument)
     return NULL;
 }
 
-static void begin(struct point *point)
+static void start_hashing(struct point *point)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
     point->hashes =
@@ -75,12 +78,12 @@ static void begin(struct point *point)
     point->has_thread = pthread_create(&point->thread, NULL, hash, point) == 0;
 }
 
-/* Hashes what is left, and compares. */
-static bool is_right(struct point *point)
+/* Hashes the remaining queues, and returns true if their root matches the checkpoint. */
+static bool positions_match(struct point *point)
 {
     struct kz_tree tree = {0};
     uint8_t root[KZ_HASH_SIZE];
-    if (point->hashes == NULL) return true; /* no checkpoint came */
+    if (point->hashes == NULL) return true; /* No checkpoint refers to this barrier. */
 
     (void)hash(point);
     if (point->has_thread) (void)pthread_join(point->thread, NULL);
@@ -90,11 +93,11 @@ static bool is_right(struct point *point)
     return memcmp(root, point->claimed, KZ_HASH_SIZE) == 0;
 }
 
-/* Finishes POINT, and forgets it. */
-static enum kz_status end(struct point *point, struct kz_error *error)
+/* Completes the comparison for POINT, and resets its slot. */
+static enum kz_status finish_point(struct point *point, struct kz_error *error)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
-    enum kz_status status = is_right(point) ? KZ_OK : bad(point->entry, error);
+    enum kz_status status = positions_match(point) ? KZ_OK : fail_positions(point->entry, error);
     allocator->release(allocator->context, point->hashes,
                        point->waiting.count * sizeof *point->hashes);
     kz_waiting_release(&point->waiting, allocator);
@@ -102,40 +105,40 @@ static enum kz_status end(struct point *point, struct kz_error *error)
     return status;
 }
 
-/* ---- The replay's thread ---- */
+/* ---- The replay thread ---- */
 
-static enum kz_status note_point(struct kz_checkpoint_checks *examination,
+static enum kz_status note_point(struct kz_checkpoint_checks *checks,
                                  const struct kz_replay_step *step, struct kz_error *error)
 {
-    struct point *point = &examination->points[examination->next];
-    if (!kz_checkpoint_verifier_wants_positions(examination->examiner, step->machine)) return KZ_OK;
-    enum kz_status status = end(point, error);
+    struct point *point = &checks->points[checks->next];
+    if (!kz_checkpoint_verifier_wants_positions(checks->examiner, step->machine)) return KZ_OK;
+    enum kz_status status = finish_point(point, error);
     if (status != KZ_OK) return status;
 
-    examination->next = (examination->next + 1) % POINTS_MAX;
+    checks->next = (checks->next + 1) % POINTS_MAX;
     point->at = step->index;
     kz_waiting_take(step->machine, &kz_allocator_system, &point->waiting);
     return KZ_OK;
 }
 
-static enum kz_status compare(struct kz_checkpoint_checks *examination, uint64_t entry,
+static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entry,
                               const struct kz_checkpoint_fields *checkpoint, struct kz_error *error)
 {
     struct point *point = NULL;
     for (unsigned i = 0; i < POINTS_MAX; i++) {
-        if (examination->points[i].at == checkpoint->at) point = &examination->points[i];
+        if (checks->points[i].at == checkpoint->at) point = &checks->points[i];
     }
     uint64_t queues = point == NULL ? 0 : point->waiting.count;
-    if (checkpoint->queues != queues) return bad(entry, error);
+    if (checkpoint->queues != queues) return fail_positions(entry, error);
     if (queues == 0) return KZ_OK;
-    KZ_ASSERT(point->entry == 0); /* the examiner refuses a second one about the same entry */
+    KZ_ASSERT(point->entry == 0); /* The verifier rejects a second checkpoint for a barrier. */
     point->entry = entry;
     memcpy(point->claimed, checkpoint->positions, KZ_HASH_SIZE);
-    begin(point);
+    start_hashing(point);
     return KZ_OK;
 }
 
-enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *examination,
+enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error)
 {
     const struct kz_examined examined = {.index = step->index,
@@ -143,51 +146,51 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *examinatio
                                          .result = step->result,
                                          .machine = step->machine,
                                          .root = step->root};
-    enum kz_status status = kz_checkpoint_verifier_take(examination->examiner, &examined, error);
+    enum kz_status status = kz_checkpoint_verifier_take(checks->examiner, &examined, error);
     if (status != KZ_OK) return status;
-    if (step->entry->type == KZ_BARRIER) return note_point(examination, step, error);
+    if (step->entry->type == KZ_BARRIER) return note_point(checks, step, error);
     if (step->entry->type != KZ_CHECKPOINT) return KZ_OK;
-    return compare(examination, step->index, &step->entry->checkpoint, error);
+    return compare(checks, step->index, &step->entry->checkpoint, error);
 }
 
-enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *examination,
+enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
                                            struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
     for (unsigned i = 0; i < POINTS_MAX; i++) {
-        struct point *point = &examination->points[(examination->next + i) % POINTS_MAX];
+        struct point *point = &checks->points[(checks->next + i) % POINTS_MAX];
         struct kz_error later;
-        enum kz_status of_point = end(point, status == KZ_OK ? error : &later);
+        enum kz_status of_point = finish_point(point, status == KZ_OK ? error : &later);
         if (status == KZ_OK) status = of_point;
     }
     return status;
 }
 
-void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *examination)
+void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)
 {
     struct kz_error error;
-    if (examination == NULL) return;
-    (void)kz_checkpoint_checks_finish(examination, &error);
-    kz_checkpoint_verifier_destroy(examination->examiner);
-    free(examination);
+    if (checks == NULL) return;
+    (void)kz_checkpoint_checks_finish(checks, &error);
+    kz_checkpoint_verifier_destroy(checks->examiner);
+    free(checks);
 }
 
-enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *examination,
+enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *checks,
                                              const char *cluster_file, struct kz_error *error)
 {
-    const struct kz_checkpoint_verifier *examiner = kz_checkpoint_checks_verifier(examination);
-    uint64_t unvouched = kz_checkpoint_verifier_unvouched(examiner);
+    const struct kz_checkpoint_verifier *verifier = kz_checkpoint_checks_verifier(checks);
+    uint64_t unvouched = kz_checkpoint_verifier_unvouched(verifier);
     if (cluster_file == NULL) return KZ_OK;
-    if (kz_checkpoint_verifier_vouched(examiner)->entry == 0)
-        return kz_error_set(error, KZ_CORRUPT,
-                            "no checkpoint of this ledger is signed by a majority of the nodes "
-                            "that %s names%s",
-                            cluster_file,
-                            unvouched == 0 ? "" : ". Get a new one: `kezek cluster describe`");
+    if (kz_checkpoint_verifier_vouched(verifier)->entry == 0)
+        return kz_error_set(
+            error, KZ_CORRUPT,
+            "no checkpoint of this ledger is signed by a majority of the nodes in %s%s",
+            cluster_file,
+            unvouched == 0 ? "" : ". Get a newer cluster file with `kezek cluster describe`");
     if (unvouched == 0) return KZ_OK;
     return kz_error_set(error, KZ_CORRUPT,
-                        "other nodes signed entry %" PRIu64
-                        ", and no majority of the earlier ones signed that they are members. Get a "
-                        "new cluster file: `kezek cluster describe`",
+                        "entry %" PRIu64
+                        " was signed by nodes whose membership no majority of the earlier nodes "
+                        "has signed. Get a newer cluster file with `kezek cluster describe`",
                         unvouched);
 }

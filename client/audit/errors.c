@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Error reporting for `kezek-audit`, and the mapping of statuses to exit codes. */
 #include "client/audit/audit.h"
 
 #include <stdarg.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The blocking line reader, which `kezek-audit import` uses for its input. */
 #include "client/audit/line_reader.h"
 
 #include "client/common/json/json_lines.h"
@@ -15,7 +16,7 @@
 struct kz_line_reader {
     int file;
     bool at_end;
-    size_t begin; /* not given yet: bytes[begin … end − 1] */
+    size_t begin; /* The unread bytes are bytes[begin] to bytes[end - 1]. */
     size_t end;
     char bytes[BUFFER_SIZE];
 };
@@ -31,7 +32,7 @@ enum kz_status kz_line_reader_open(const char *path, struct kz_line_reader **out
     struct kz_line_reader *reader = malloc(sizeof *reader);
     if (reader == NULL) {
         (void)close(file);
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory to read %s", path);
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read %s", path);
     }
     reader->file = file;
     reader->at_end = false;
@@ -48,7 +49,7 @@ void kz_line_reader_close(struct kz_line_reader *reader)
     free(reader);
 }
 
-/* Moves what is left to the front of the buffer, and reads more. */
+/* Moves the unread bytes to the start of the buffer, and reads more. */
 static enum kz_status fill(struct kz_line_reader *reader, struct kz_error *error)
 {
     size_t left = reader->end - reader->begin;
@@ -59,7 +60,7 @@ static enum kz_status fill(struct kz_line_reader *reader, struct kz_error *error
     do {
         size = read(reader->file, reader->bytes + left, BUFFER_SIZE - left);
     } while (size < 0 && errno == EINTR);
-    if (size < 0) return kz_error_set(error, KZ_IO, "it can not be read: %s", strerror(errno));
+    if (size < 0) return kz_error_set(error, KZ_IO, "cannot read the file: %s", strerror(errno));
     reader->at_end = size == 0;
     reader->end += (size_t)size;
     return KZ_OK;
@@ -78,9 +79,9 @@ enum kz_status kz_line_reader_next(struct kz_line_reader *reader, const char **o
     }
     const char *text = reader->bytes + reader->begin;
     size_t size = newline != NULL ? (size_t)(newline - text) + 1 : reader->end - reader->begin;
-    if (size == 0) return kz_error_set(error, KZ_NOT_FOUND, "the file's end");
+    if (size == 0) return kz_error_set(error, KZ_NOT_FOUND, "end of file");
     if (size > KZ_LINE_INPUT_SIZE_MAX) {
-        return kz_error_set(error, KZ_TOO_LARGE, "it is longer than %d bytes",
+        return kz_error_set(error, KZ_TOO_LARGE, "the line is longer than %d bytes",
                             KZ_LINE_INPUT_SIZE_MAX);
     }
     reader->begin += size;

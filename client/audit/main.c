@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit: verifies and queries a ledger. This file is the table of its subcommands. */
+/* The entry point and the table of subcommands of `kezek-audit`, which verifies and queries a
+ * ledger. */
 #include "client/audit/audit.h"
 #include "client/audit/commands/query.h"
 #include "client/cli/cli.h"
@@ -10,47 +11,48 @@
 
 static const struct kz_audit_command commands[] = {
     {"verify", "--data DIR [--cluster-file FILE] [--checkpoint FILE] [--by role|actor]",
-     "check every checksum, hash and signature, apply the rules again, and tell who wrote what",
+     "Verify every checksum, hash, signature and result, and count the entries of each author.",
      kz_audit_verify},
     {"proof", "--data DIR (--application N [--at WHEN] | --index N)",
-     "a text that proves a position, or an entry, to whoever has the cluster file", kz_audit_proof},
-    {"check", "FILE --cluster-file FILE", "whether a proof is right; this needs no ledger",
-     kz_audit_check},
+     "Create a proof of a position or an entry, which anybody with the cluster file can verify.",
+     kz_audit_proof},
+    {"check", "FILE --cluster-file FILE", "Verify a proof. No ledger is needed.", kz_audit_check},
     {"positions", "--data DIR [--at WHEN] [--territory N] [--birth-year YEAR] [--kind KIND]",
-     "every application and its position, as CSV", kz_audit_positions},
+     "List all applications and their positions as CSV.", kz_audit_positions},
     {"explain",
      "--data DIR --application N [--by day] [--passed-by N] [--from WHEN] [--to WHEN] "
      "[--lang kk|ru|en] [-o table|json]",
-     "why an application's position changed, entry by entry or day by day; by which entry, and "
-     "whose, "
-     "another one came before it",
+     "Explain an application's position changes. --passed-by N shows which entry put N ahead, and "
+     "who wrote it.",
      kz_audit_explain},
     {"findings", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
-     "what should be looked at: privileges without a paper, old dates, refused entries …",
+     "List entries to review, such as undocumented privileges, earlier dates and refused commands.",
      kz_audit_findings},
     {"journal", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
-     "every entry with its time, its author and what it did, as CSV for a spreadsheet",
+     "List all entries with their time, author and effect, as CSV for a spreadsheet.",
      kz_audit_journal},
     {"report",
      "--data DIR --out FILE [--cluster-file FILE] [--csv FILE] [--lang kk|ru|en] [--from WHEN] "
      "[--to WHEN]",
-     "what happened in the queues, as one HTML page for everybody, and as numbers",
+     "Summarize the queues' history in one HTML page for the public, and optionally as CSV.",
      kz_audit_report},
     {"table", "--data DIR [--at WHEN] [--territory N] [--lang kk|ru|en]",
-     "every application with dates and names, as CSV for a spreadsheet", kz_audit_table},
-    {"digest", "--data DIR [--at WHEN]", "the digest of the state", kz_audit_digest},
-    {"root", "--data DIR [--at WHEN]", "the Merkle root of the entries", kz_audit_root},
-    {"compare", "DIR DIR", "the first entry in which two ledgers differ", kz_audit_compare},
-    {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]", "the ledger as lines of JSON",
-     kz_audit_export},
-    {"import", "--from FILE.jsonl --data DIR", "build a ledger from lines of JSON",
+     "List all applications with their dates and kindergartens, as CSV for a spreadsheet.",
+     kz_audit_table},
+    {"digest", "--data DIR [--at WHEN]", "Print the digest of the state machine's state.",
+     kz_audit_digest},
+    {"root", "--data DIR [--at WHEN]", "Print the Merkle root of the entries.", kz_audit_root},
+    {"compare", "DIR DIR", "Find the first entry at which two ledgers differ.", kz_audit_compare},
+    {"export", "--data DIR [--from WHEN] [--to WHEN] [--out FILE]",
+     "Export the ledger as JSON Lines.", kz_audit_export},
+    {"import", "--from FILE.jsonl --data DIR", "Build a ledger from a JSON Lines file.",
      kz_audit_import},
     {"follow",
      "--data DIR [--cluster-file FILE] [--endpoints ADDR:PORT,…] [--key FILE] "
-     "[--to WHEN] [--image-every N]",
-     "keep a checked copy of a running cluster, until it is stopped", kz_audit_follow},
+     "[--to INDEX] [--image-every N]",
+     "Keep a mirror: a verified, up-to-date copy of a running cluster's ledger.", kz_audit_follow},
     {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
-     "make a cluster of an imported or restored ledger", kz_audit_found},
+     "Bootstrap a cluster from an imported or restored ledger.", kz_audit_found},
 };
 static const size_t command_count = sizeof commands / sizeof commands[0];
 
@@ -61,14 +63,15 @@ static void print_usage(FILE *out)
     for (size_t i = 0; i < command_count; i++) {
         (void)fprintf(out, "  %-9s  %s\n", commands[i].name, commands[i].help);
     }
-    (void)fputs("\nwhat `kezek` asks about now, as it was --at WHEN of --data DIR:\n", out);
+    (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
     kz_audit_print_questions(out);
     (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options.\n"
-                "\nexit codes: 0 ok, 1 failed, 2 usage, 4 not found, 7 verification failed\n",
+                "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
+                "            7 verification failed\n",
                 out);
 }
 
-static int refuse_name(const char *name)
+static int fail_unknown_command(const char *name)
 {
     const char *names[sizeof commands / sizeof commands[0] + KZ_QUESTIONS_MAX];
     size_t known = 0;
@@ -76,7 +79,7 @@ static int refuse_name(const char *name)
         names[known] = commands[known].name;
     known += kz_audit_question_names(names + known);
     const char *nearest = kz_cli_nearest(name, names, (int)known);
-    kz_report("there is no command \"%s\"; %s%s%s`kezek-audit --help` lists them", name,
+    kz_report("unknown command \"%s\"; %s%s%s`kezek-audit --help` lists the commands", name,
               nearest[0] == '\0' ? "" : "did you mean \"", nearest,
               nearest[0] == '\0' ? "" : "\"? ");
     return KZ_EXIT_USAGE;
@@ -84,12 +87,13 @@ static int refuse_name(const char *name)
 
 static int run(int count, char **arguments);
 
-/* "help COMMAND" is "COMMAND --help". */
+/* Runs "help COMMAND" as "COMMAND --help". */
 static int help(int count, char **arguments)
 {
     char option[] = "--help";
-    char *words[] = {arguments[0], arguments[2], count > 3 ? arguments[3] : option, option, NULL};
-    return run(count > 3 ? 4 : 3, words);
+    char *help_arguments[] = {arguments[0], arguments[2], count > 3 ? arguments[3] : option, option,
+                              NULL};
+    return run(count > 3 ? 4 : 3, help_arguments);
 }
 
 static int run(int count, char **arguments)
@@ -115,7 +119,7 @@ static int run(int count, char **arguments)
     }
     if (kz_audit_is_question(count - 1, arguments + 1))
         return kz_audit_question(count - 1, arguments + 1);
-    return refuse_name(name);
+    return fail_unknown_command(name);
 }
 
 int main(int count, char **arguments)

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Opening of the ledger that a `kezek-audit` command reads. */
 #include "client/audit/audit.h"
 #include "client/replay/history/change_index.h"
 
-/* The ledger of a running follower is read beside it: nothing in it ever changes. */
+/* The ledger of a running mirror is locked. It is safe to read it without the lock, because a
+ * mirror only appends entries. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source)
 {
     struct kz_error error = {.text = ""};

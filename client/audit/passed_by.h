@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Why one application stands before another one. */
+/* The implementation of `kezek-audit explain --passed-by`, which explains why one application is
+ * ahead of another. */
 #ifndef KZ_AUDIT_PASSED_BY_H
 #define KZ_AUDIT_PASSED_BY_H
 
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/history/change_index.h"
 
-/* Prints the last entry up to TO with which PASSING came before APPLICATION, who wrote it, and how
- * the numbers changed. The order counts while both wait in one queue. TRAIL is that of LOG.
- * Returns: an exit code; what is wrong was reported. */
-int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *trail,
+/* Prints the last entry, up to TO, that moved PASSING ahead of APPLICATION, along with its author
+ * and the change in both positions. The two applications are compared only while both are waiting
+ * in the same queue. CHANGES is the queue change index of LOG. Reports any error, and returns an
+ * exit code. */
+int kz_passed_by_explain(struct kz_log *log, const struct kz_change_index *changes,
                          uint64_t application, uint64_t passing, uint64_t to,
                          const struct kz_catalogue *catalogue);
 

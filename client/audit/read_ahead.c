@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The read-ahead thread. It passes chunks of entries to the consumer through a small bounded
+ * queue. */
 #include "client/audit/read_ahead.h"
 
 #include "log/merkle/tree.h"
@@ -10,235 +12,243 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PIECE_COUNT_MAX 4096
-#define PIECE_SIZE_MAX  ((size_t)1 << 20)
+#define CHUNK_COUNT_MAX 4096
+#define CHUNK_SIZE_MAX  ((size_t)1 << 20)
 #define QUEUE_SIZE      4
 
 struct kz_read_ahead {
     struct kz_log *log;
-    struct kz_tree tree;             /* of all entries that were read */
-    uint8_t (*leaves)[KZ_HASH_SIZE]; /* NULL: nothing is hashed */
-    uint64_t next_index;             /* the reader's */
+    struct kz_tree tree;             /* The Merkle tree of all entries read so far. */
+    uint8_t (*leaves)[KZ_HASH_SIZE]; /* A buffer for leaf hashes, or NULL if nothing is hashed. */
+    uint64_t next_index;             /* The index of the next entry to read. */
     uint64_t to;
-    uint64_t applied;                 /* up to where there are results; 0: they are not wanted */
-    _Atomic(struct kz_arena *) arena; /* NULL: none */
+    /* The last index that has a stored result, or 0 if results are not read. */
+    uint64_t applied;
+    _Atomic(struct kz_arena *) arena; /* The arena to pre-fault, or NULL. */
     struct kz_arena_touched touched;
     pthread_t thread;
 
-    pthread_mutex_t mutex; /* guards what follows */
+    pthread_mutex_t mutex; /* Protects the members below. */
     pthread_cond_t changed;
     struct kz_read_ahead_chunk queue[QUEUE_SIZE];
-    uint32_t taken; /* pieces ever taken, and put */
+    uint32_t taken; /* The total numbers of chunks that were taken from and put into the queue. */
     uint32_t put;
-    bool stopped; /* by the taker */
-    bool ended;   /* by the reader, for the reason in ERROR */
+    bool stopped; /* True if the consumer has asked the thread to stop. */
+    bool ended;   /* True if the thread has finished; `error` holds the reason. */
     struct kz_error error;
 };
 
-void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *piece)
+void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk)
 {
-    kz_batch_release(piece->batch);
-    free(piece->results);
-    free(piece->roots);
-    *piece = (struct kz_read_ahead_chunk){0};
+    kz_batch_release(chunk->batch);
+    free(chunk->results);
+    free(chunk->roots);
+    *chunk = (struct kz_read_ahead_chunk){0};
 }
 
-/* ---- The reader's thread ---- */
+/* ---- The reader thread ---- */
 
-/* Returns: whether somebody needs the root up to entry I of BATCH. It costs some joins. */
-static bool needs_root(const struct kz_read_ahead *feed, const struct kz_batch *batch, uint32_t i)
+/* Returns true if the Merkle root up to entry I of BATCH is needed. Each root costs several hashes,
+ * so the others are not computed. */
+static bool needs_root(const struct kz_read_ahead *reader, const struct kz_batch *batch, uint32_t i)
 {
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, i, &size);
     bool is_barrier = size >= KZ_RECORD_HEADER_SIZE && kz_record_type(record) == KZ_BARRIER;
-    return is_barrier || batch->first_index + i == feed->to;
+    return is_barrier || batch->first_index + i == reader->to;
 }
 
-/* Adds the leaves of a piece to the tree. */
-static enum kz_status add_leaves(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *piece,
+/* Adds the entries of CHUNK to the Merkle tree, and stores the roots that are needed. */
+static enum kz_status add_leaves(struct kz_read_ahead *reader, struct kz_read_ahead_chunk *chunk,
                                  struct kz_error *error)
 {
-    const struct kz_batch *batch = piece->batch;
-    kz_batch_hash(batch, feed->leaves);
+    const struct kz_batch *batch = chunk->batch;
+    kz_batch_hash(batch, reader->leaves);
     for (uint32_t i = 0; i < batch->count; i++) {
-        kz_tree_add(&feed->tree, feed->leaves[i]);
-        if (!needs_root(feed, batch, i)) continue;
-        if (piece->roots == NULL) piece->roots = malloc(batch->count * sizeof *piece->roots);
-        if (piece->roots == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read");
-        kz_tree_root(&feed->tree, piece->roots[i]);
+        kz_tree_add(&reader->tree, reader->leaves[i]);
+        if (!needs_root(reader, batch, i)) continue;
+        if (chunk->roots == NULL) chunk->roots = malloc(batch->count * sizeof *chunk->roots);
+        if (chunk->roots == NULL)
+            return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
+        kz_tree_root(&reader->tree, chunk->roots[i]);
     }
     return KZ_OK;
 }
 
-static enum kz_status read_results(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *piece,
+static enum kz_status read_results(struct kz_read_ahead *reader, struct kz_read_ahead_chunk *chunk,
                                    struct kz_error *error)
 {
-    const struct kz_batch *batch = piece->batch;
-    piece->results = malloc(batch->count);
-    if (piece->results == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read");
-    memset(piece->results, KZ_RESULT_NONE, batch->count);
-    if (batch->first_index > feed->applied) return KZ_OK;
+    const struct kz_batch *batch = chunk->batch;
+    chunk->results = malloc(batch->count);
+    if (chunk->results == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
+    memset(chunk->results, KZ_RESULT_NONE, batch->count);
+    if (batch->first_index > reader->applied) return KZ_OK;
 
-    uint64_t stored = feed->applied - batch->first_index + 1;
+    uint64_t stored = reader->applied - batch->first_index + 1;
     uint32_t count = stored < batch->count ? (uint32_t)stored : batch->count;
-    return kz_log_read_results(feed->log, batch->first_index, count, piece->results, error);
+    return kz_log_read_results(reader->log, batch->first_index, count, chunk->results, error);
 }
 
-/* Reads at most COUNT_MAX entries. */
-static enum kz_status read_piece(struct kz_read_ahead *feed, uint32_t count_max,
-                                 struct kz_read_ahead_chunk *out_piece, struct kz_error *error)
+/* Reads a chunk of at most COUNT_MAX entries. */
+static enum kz_status read_chunk(struct kz_read_ahead *reader, uint32_t count_max,
+                                 struct kz_read_ahead_chunk *out_chunk, struct kz_error *error)
 {
-    struct kz_read_ahead_chunk piece = {0};
-    enum kz_status status =
-        kz_log_read(feed->log, feed->next_index, count_max, PIECE_SIZE_MAX, &piece.batch, error);
-    if (status == KZ_OK) status = read_results(feed, &piece, error);
-    if (status == KZ_OK && feed->leaves != NULL) status = add_leaves(feed, &piece, error);
+    struct kz_read_ahead_chunk chunk = {0};
+    enum kz_status status = kz_log_read(reader->log, reader->next_index, count_max, CHUNK_SIZE_MAX,
+                                        &chunk.batch, error);
+    if (status == KZ_OK) status = read_results(reader, &chunk, error);
+    if (status == KZ_OK && reader->leaves != NULL) status = add_leaves(reader, &chunk, error);
     if (status != KZ_OK) {
-        kz_read_ahead_chunk_finish(&piece);
+        kz_read_ahead_chunk_finish(&chunk);
         return status;
     }
-    *out_piece = piece;
+    *out_chunk = chunk;
     return KZ_OK;
 }
 
-/* Reads the next piece. If something in it is bad, halves it until the part before that is good, so
- * all good entries come, and the bad one in the end alone. */
-static enum kz_status read_next(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *out_piece,
+/* Reads the next chunk. If it contains a corrupted entry, the read is repeated with half as many
+ * entries. All the valid entries before the corrupted one are therefore delivered before the
+ * error. */
+static enum kz_status read_next(struct kz_read_ahead *reader, struct kz_read_ahead_chunk *out_chunk,
                                 struct kz_error *error)
 {
-    if (feed->next_index > feed->to) {
-        return kz_error_set(error, KZ_NOT_FOUND, "the ledger's end");
+    if (reader->next_index > reader->to) {
+        return kz_error_set(error, KZ_NOT_FOUND, "end of the ledger");
     }
-    uint64_t left = feed->to - feed->next_index + 1;
-    uint32_t count_max = left < PIECE_COUNT_MAX ? (uint32_t)left : PIECE_COUNT_MAX;
-    enum kz_status status = read_piece(feed, count_max, out_piece, error);
+    uint64_t left = reader->to - reader->next_index + 1;
+    uint32_t count_max = left < CHUNK_COUNT_MAX ? (uint32_t)left : CHUNK_COUNT_MAX;
+    enum kz_status status = read_chunk(reader, count_max, out_chunk, error);
     while (status == KZ_CORRUPT && count_max > 1) {
         count_max /= 2;
-        status = read_piece(feed, count_max, out_piece, error);
+        status = read_chunk(reader, count_max, out_chunk, error);
     }
-    if (status == KZ_OK) feed->next_index = kz_batch_end(out_piece->batch);
+    if (status == KZ_OK) reader->next_index = kz_batch_end(out_chunk->batch);
     return status;
 }
 
-/* One huge page is more than the entries of a piece fill. The taker never waits long for the next
- * piece. */
-static void touch(struct kz_read_ahead *feed)
+/* Pre-faults one huge page of the arena. That is more memory than applying one chunk needs, and it
+ * does not delay the next chunk for long. */
+static void touch(struct kz_read_ahead *reader)
 {
-    struct kz_arena *arena = atomic_load(&feed->arena);
-    if (arena != NULL) (void)kz_arena_touch(arena, &feed->touched);
+    struct kz_arena *arena = atomic_load(&reader->arena);
+    if (arena != NULL) (void)kz_arena_touch(arena, &reader->touched);
 }
 
 static void *read_all(void *argument)
 {
-    struct kz_read_ahead *feed = argument;
-    struct kz_read_ahead_chunk piece = {0};
+    struct kz_read_ahead *reader = argument;
+    struct kz_read_ahead_chunk chunk = {0};
     struct kz_error error = {.text = ""};
     enum kz_status status = KZ_OK;
     bool stopped = false;
     while (status == KZ_OK && !stopped) {
-        touch(feed);
-        status = read_next(feed, &piece, &error);
-        (void)pthread_mutex_lock(&feed->mutex);
-        while (feed->put - feed->taken == QUEUE_SIZE && !feed->stopped) {
-            (void)pthread_cond_wait(&feed->changed, &feed->mutex);
+        touch(reader);
+        status = read_next(reader, &chunk, &error);
+        (void)pthread_mutex_lock(&reader->mutex);
+        while (reader->put - reader->taken == QUEUE_SIZE && !reader->stopped) {
+            (void)pthread_cond_wait(&reader->changed, &reader->mutex);
         }
         if (status == KZ_OK) {
-            stopped = feed->stopped;
-            if (!stopped) feed->queue[feed->put++ % QUEUE_SIZE] = piece;
+            stopped = reader->stopped;
+            if (!stopped) reader->queue[reader->put++ % QUEUE_SIZE] = chunk;
         } else {
-            feed->ended = true;
-            feed->error = error;
+            reader->ended = true;
+            reader->error = error;
         }
-        (void)pthread_cond_broadcast(&feed->changed);
-        (void)pthread_mutex_unlock(&feed->mutex);
+        (void)pthread_cond_broadcast(&reader->changed);
+        (void)pthread_mutex_unlock(&reader->mutex);
     }
-    if (stopped) kz_read_ahead_chunk_finish(&piece);
+    if (stopped) kz_read_ahead_chunk_finish(&chunk);
     return NULL;
 }
 
-/* ---- The taker's side ---- */
+/* ---- The consumer's side ---- */
 
-static void destroy(struct kz_read_ahead *feed)
+static void destroy(struct kz_read_ahead *reader)
 {
-    (void)pthread_cond_destroy(&feed->changed);
-    (void)pthread_mutex_destroy(&feed->mutex);
-    free(feed->leaves);
-    free(feed);
+    (void)pthread_cond_destroy(&reader->changed);
+    (void)pthread_mutex_destroy(&reader->mutex);
+    free(reader->leaves);
+    free(reader);
 }
 
 enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t to,
-                                   enum kz_read_ahead_kind kind, struct kz_read_ahead **out_feed,
+                                   enum kz_read_ahead_kind kind, struct kz_read_ahead **out_reader,
                                    struct kz_error *error)
 {
-    struct kz_read_ahead *feed = calloc(1, sizeof *feed);
-    if (feed == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read");
-    feed->log = log;
-    feed->next_index = from;
-    feed->to = to;
-    feed->applied = kind == KZ_FEED_RECORDS ? 0 : kz_log_applied_index(log);
-    (void)pthread_mutex_init(&feed->mutex, NULL);
-    (void)pthread_cond_init(&feed->changed, NULL);
+    struct kz_read_ahead *reader = calloc(1, sizeof *reader);
+    if (reader == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
+    reader->log = log;
+    reader->next_index = from;
+    reader->to = to;
+    reader->applied = kind == KZ_FEED_RECORDS ? 0 : kz_log_applied_index(log);
+    (void)pthread_mutex_init(&reader->mutex, NULL);
+    (void)pthread_cond_init(&reader->changed, NULL);
     bool complete = true;
     if (kind == KZ_FEED_HASHED) {
         KZ_ASSERT(from == 1);
-        feed->leaves = calloc(PIECE_COUNT_MAX, sizeof *feed->leaves);
-        complete = feed->leaves != NULL;
+        reader->leaves = calloc(CHUNK_COUNT_MAX, sizeof *reader->leaves);
+        complete = reader->leaves != NULL;
     }
-    if (!complete || pthread_create(&feed->thread, NULL, read_all, feed) != 0) {
-        destroy(feed);
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory to read");
+    if (!complete || pthread_create(&reader->thread, NULL, read_all, reader) != 0) {
+        destroy(reader);
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
     }
-    *out_feed = feed;
+    *out_reader = reader;
     return KZ_OK;
 }
 
-void kz_read_ahead_touch(struct kz_read_ahead *feed, struct kz_arena *arena)
+void kz_read_ahead_touch(struct kz_read_ahead *reader, struct kz_arena *arena)
 {
-    atomic_store(&feed->arena, arena);
+    atomic_store(&reader->arena, arena);
 }
 
-enum kz_status kz_read_ahead_next(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *out_piece,
-                                  struct kz_error *error)
+enum kz_status kz_read_ahead_next(struct kz_read_ahead *reader,
+                                  struct kz_read_ahead_chunk *out_chunk, struct kz_error *error)
 {
     enum kz_status status = KZ_OK;
-    (void)pthread_mutex_lock(&feed->mutex);
-    while (feed->put == feed->taken && !feed->ended) {
-        (void)pthread_cond_wait(&feed->changed, &feed->mutex);
+    (void)pthread_mutex_lock(&reader->mutex);
+    while (reader->put == reader->taken && !reader->ended) {
+        (void)pthread_cond_wait(&reader->changed, &reader->mutex);
     }
-    if (feed->put != feed->taken) {
-        *out_piece = feed->queue[feed->taken++ % QUEUE_SIZE];
+    if (reader->put != reader->taken) {
+        *out_chunk = reader->queue[reader->taken++ % QUEUE_SIZE];
     } else {
-        *error = feed->error;
-        status = feed->error.status;
+        *error = reader->error;
+        status = reader->error.status;
     }
-    (void)pthread_cond_broadcast(&feed->changed);
-    (void)pthread_mutex_unlock(&feed->mutex);
+    (void)pthread_cond_broadcast(&reader->changed);
+    (void)pthread_mutex_unlock(&reader->mutex);
     return status;
 }
 
-void kz_read_ahead_stop(struct kz_read_ahead *feed)
+void kz_read_ahead_stop(struct kz_read_ahead *reader)
 {
-    (void)pthread_mutex_lock(&feed->mutex);
-    feed->stopped = true;
-    (void)pthread_cond_broadcast(&feed->changed);
-    (void)pthread_mutex_unlock(&feed->mutex);
-    (void)pthread_join(feed->thread, NULL);
-    while (feed->taken != feed->put) {
-        kz_read_ahead_chunk_finish(&feed->queue[feed->taken++ % QUEUE_SIZE]);
+    (void)pthread_mutex_lock(&reader->mutex);
+    reader->stopped = true;
+    (void)pthread_cond_broadcast(&reader->changed);
+    (void)pthread_mutex_unlock(&reader->mutex);
+    (void)pthread_join(reader->thread, NULL);
+    while (reader->taken != reader->put) {
+        kz_read_ahead_chunk_finish(&reader->queue[reader->taken++ % QUEUE_SIZE]);
     }
-    destroy(feed);
+    destroy(reader);
 }
 
-enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t place,
+enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t offset,
                              struct kz_entry *out_entry, struct kz_error *error)
 {
     uint32_t size = 0;
-    const uint8_t *record = kz_batch_record(batch, place, &size);
+    const uint8_t *record = kz_batch_record(batch, offset, &size);
     enum kz_status status = kz_record_decode(record, size, out_entry);
     if (status == KZ_OK) return KZ_OK;
 
-    uint64_t index = batch->first_index + place;
+    uint64_t index = batch->first_index + offset;
     if (status == KZ_NEWER)
-        return kz_error_set(error, status, "entry %" PRIu64 " is of a later version", index);
-    return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: not a record", index);
+        return kz_error_set(error, status,
+                            "entry %" PRIu64 " has a newer format than this program supports",
+                            index);
+    return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: not a valid record", index);
 }

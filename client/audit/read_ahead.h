@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads a ledger on a thread of its own: one core reads and hashes while another uses the entries.
+/* A ledger reader with its own thread, so that one core reads and hashes entries while another
+ * processes them.
  *
- * Invariant: pieces come in the order of their indexes, without a gap. A bad entry ends them, after
- * all good entries before it. */
+ * Invariant: chunks are delivered in index order, without gaps. A bad entry ends the sequence,
+ * after all the valid entries before it have been delivered.
+ */
 #ifndef KZ_AUDIT_READ_AHEAD_H
 #define KZ_AUDIT_READ_AHEAD_H
 
@@ -14,40 +16,50 @@
 struct kz_read_ahead;
 
 enum kz_read_ahead_kind {
-    KZ_FEED_RECORDS, /* without results: damage to them does not matter */
+    KZ_FEED_RECORDS, /* Only the records, so corrupted results do not matter. */
     KZ_FEED_RESULTS,
-    KZ_FEED_HASHED, /* with results, and with the Merkle root of all entries up to each `barrier`
-                     * and up to the last one; from entry 1 on */
+    /* The records, their results, and the Merkle roots up to each `barrier` and up to the last
+     * entry. Reading must start at entry 1. */
+    KZ_FEED_HASHED,
 };
 
-/* Consecutive entries, and a result for each: KZ_RESULT_NONE past the applied index. */
+/* Consecutive entries and their results. An entry past the applied index has KZ_RESULT_NONE. */
 struct kz_read_ahead_chunk {
     struct kz_batch *batch;
     uint8_t *results;
-    uint8_t (*roots)[KZ_HASH_SIZE]; /* NULL: nobody needs one of them */
+    /* The Merkle roots, indexed like the entries and set only where KZ_FEED_HASHED requires one.
+     * NULL if the chunk has no such entry. */
+    uint8_t (*roots)[KZ_HASH_SIZE];
 };
 
-/* Starts reading the entries FROM … TO of LOG (none when TO < FROM). Errors: KZ_NO_MEMORY. */
+/* Starts reading the entries FROM to TO of LOG. The range is empty if TO < FROM. Errors:
+ * KZ_NO_MEMORY. */
 enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t to,
-                                   enum kz_read_ahead_kind kind, struct kz_read_ahead **out_feed,
+                                   enum kz_read_ahead_kind kind, struct kz_read_ahead **out_reader,
                                    struct kz_error *error);
 
-/* Makes the reader's thread touch the memory of ARENA, too, which the taker will use. ARENA
- * outlives the feed. */
-void kz_read_ahead_touch(struct kz_read_ahead *feed, struct kz_arena *arena);
+/* Makes the reader thread also pre-fault the memory of ARENA, which the consumer will use. ARENA
+ * must outlive the reader. */
+void kz_read_ahead_touch(struct kz_read_ahead *reader, struct kz_arena *arena);
 
-/* Waits for the next piece, which kz_read_ahead_chunk_finish() takes back.
- * Errors: KZ_NOT_FOUND (the end), KZ_CORRUPT (ERROR names the index), KZ_IO, KZ_NO_MEMORY. */
-enum kz_status kz_read_ahead_next(struct kz_read_ahead *feed, struct kz_read_ahead_chunk *out_piece,
-                                  struct kz_error *error);
-void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *piece);
+/* Waits for the next chunk. The caller must release it with kz_read_ahead_chunk_finish().
+ *
+ * Errors: KZ_NOT_FOUND after the last chunk, KZ_CORRUPT (ERROR names the entry), KZ_IO,
+ * KZ_NO_MEMORY.
+ */
+enum kz_status kz_read_ahead_next(struct kz_read_ahead *reader,
+                                  struct kz_read_ahead_chunk *out_chunk, struct kz_error *error);
+void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk);
 
-/* Decodes the entry at PLACE, from 0, of BATCH. Errors, which name the index: KZ_CORRUPT when it is
- * no record, KZ_NEWER. */
-enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t place,
+/* Decodes the entry at OFFSET in BATCH, counted from 0.
+ *
+ * Errors, whose messages name the entry: KZ_CORRUPT if it is not a valid record, KZ_NEWER if it has
+ * a newer format.
+ */
+enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t offset,
                              struct kz_entry *out_entry, struct kz_error *error);
 
-/* Ends the thread, wherever it is. */
-void kz_read_ahead_stop(struct kz_read_ahead *feed);
+/* Stops the thread, even if it has not finished, and frees the reader. */
+void kz_read_ahead_stop(struct kz_read_ahead *reader);
 
 #endif

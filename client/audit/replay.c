@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The replay loop. It takes chunks from a read-ahead thread, and decodes entries in small groups so
+ * that the state machine can prefetch its data. */
 #include "client/audit/replay.h"
 
 #include "client/audit/audit.h"
@@ -8,9 +10,9 @@
 #include <inttypes.h>
 #include <sys/random.h>
 
-#define AHEAD 16 /* entries decoded before the first of them is applied */
+#define AHEAD 16 /* The number of entries that are decoded before the first of them is applied. */
 
-static struct kz_arena *arena; /* of all machines, until the process ends */
+static struct kz_arena *arena; /* Shared by all state machines, and never freed. */
 
 struct kz_machine *kz_replay_machine(void)
 {
@@ -18,12 +20,12 @@ struct kz_machine *kz_replay_machine(void)
 
     uint64_t seed = 0;
     ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
-    if (size != (ssize_t)sizeof seed) seed = 1; /* no harm: only an attacker would care */
+    if (size != (ssize_t)sizeof seed) seed = 1; /* The seed only defends against hash flooding. */
     return kz_machine_create(arena == NULL ? &kz_allocator_system : &arena->allocator, seed);
 }
 
-/* Decodes up to AHEAD entries of BATCH, beginning with FROM, and prefetches what MACHINE will read.
- * Stops before an entry that is not a record. Returns: how many were decoded. */
+/* Decodes up to AHEAD entries of BATCH, starting at FROM, and prefetches the data that MACHINE will
+ * read for them. Stops before an invalid record. Returns the number of decoded entries. */
 static uint32_t decode_ahead(const struct kz_batch *batch, uint32_t from,
                              const struct kz_machine *machine,
                              struct kz_entry out_entries[static AHEAD])
@@ -37,20 +39,21 @@ static uint32_t decode_ahead(const struct kz_batch *batch, uint32_t from,
     return count;
 }
 
-/* Applies ENTRY, which is entry I of PIECE. */
-static enum kz_status apply(const struct kz_replay *replay, const struct kz_read_ahead_chunk *piece,
+/* Applies ENTRY, which is entry I of CHUNK, and checks its result. */
+static enum kz_status apply(const struct kz_replay *replay, const struct kz_read_ahead_chunk *chunk,
                             uint32_t i, const struct kz_entry *entry, struct kz_machine *machine,
                             struct kz_error *error)
 {
     struct kz_outcome outcome;
     struct kz_actor_fields writer;
     bool has_writer = kz_machine_actor(machine, entry->actor, &writer);
-    uint64_t index = piece->batch->first_index + i;
+    uint64_t index = chunk->batch->first_index + i;
     enum kz_status status = kz_machine_apply(machine, index, entry, &outcome);
     if (status == KZ_NEWER) {
         return kz_error_set(error, KZ_NEWER,
-                            "entry %" PRIu64 " begins rules %" PRIu32
-                            ", and this program knows rules %" PRIu32 ": use a later kezek-audit",
+                            "entry %" PRIu64 " activates rules version %" PRIu32
+                            ", but this program supports only up to version %" PRIu32
+                            ": upgrade kezek-audit",
                             index, entry->version.rules, kz_rules_known());
     }
     if (status != KZ_OK) {
@@ -58,54 +61,54 @@ static enum kz_status apply(const struct kz_replay *replay, const struct kz_read
                             "entry %" PRIu64 " is bad: its time is before the previous entry's",
                             index);
     }
-    uint8_t stored = piece->results[i];
+    uint8_t stored = chunk->results[i];
     if (stored != KZ_RESULT_NONE && stored != outcome.result) {
         return kz_error_set(error, KZ_CORRUPT,
-                            "entry %" PRIu64 " is bad: its result is %s, and the rules give %s",
+                            "entry %" PRIu64 " is bad: its result is %s, but the rules give %s",
                             index, kz_enum_name(&kz_result_words, stored),
                             kz_enum_name(&kz_result_words, outcome.result));
     }
-    bool has_root = piece->roots != NULL && (entry->type == KZ_BARRIER || index == replay->to);
+    bool has_root = chunk->roots != NULL && (entry->type == KZ_BARRIER || index == replay->to);
     struct kz_replay_step step = {
         .index = index,
         .entry = entry,
         .result = outcome.result,
         .machine = machine,
         .writer = has_writer ? &writer : NULL,
-        .root = has_root ? piece->roots[i] : NULL,
+        .root = has_root ? chunk->roots[i] : NULL,
     };
     if (replay->on_step != NULL) status = replay->on_step(replay->context, &step, error);
     if (status == KZ_OK && replay->done != NULL) *replay->done = index;
     return status;
 }
 
-static enum kz_status apply_piece(const struct kz_replay *replay,
-                                  const struct kz_read_ahead_chunk *piece,
+static enum kz_status apply_chunk(const struct kz_replay *replay,
+                                  const struct kz_read_ahead_chunk *chunk,
                                   struct kz_machine *machine, struct kz_error *error)
 {
     struct kz_entry entries[AHEAD];
     enum kz_status status = KZ_OK;
-    for (uint32_t from = 0; from < piece->batch->count && status == KZ_OK;) {
-        uint32_t count = decode_ahead(piece->batch, from, machine, entries);
-        if (count == 0) return kz_feed_entry(piece->batch, from, &entries[0], error);
+    for (uint32_t from = 0; from < chunk->batch->count && status == KZ_OK;) {
+        uint32_t count = decode_ahead(chunk->batch, from, machine, entries);
+        if (count == 0) return kz_feed_entry(chunk->batch, from, &entries[0], error);
         for (uint32_t i = 0; i < count && status == KZ_OK; i++)
-            status = apply(replay, piece, from + i, &entries[i], machine, error);
+            status = apply(replay, chunk, from + i, &entries[i], machine, error);
         from += count;
     }
     return status;
 }
 
-static enum kz_status apply_all(const struct kz_replay *replay, struct kz_read_ahead *feed,
+static enum kz_status apply_all(const struct kz_replay *replay, struct kz_read_ahead *reader,
                                 struct kz_machine *machine, struct kz_error *error)
 {
-    struct kz_read_ahead_chunk piece;
+    struct kz_read_ahead_chunk chunk;
     struct kz_progress_line progress = kz_progress_line_start(replay->verb, replay->to);
     enum kz_status status = KZ_OK;
     while (status == KZ_OK) {
-        status = kz_read_ahead_next(feed, &piece, error);
+        status = kz_read_ahead_next(reader, &chunk, error);
         if (status != KZ_OK) break;
-        status = apply_piece(replay, &piece, machine, error);
-        kz_read_ahead_chunk_finish(&piece);
+        status = apply_chunk(replay, &chunk, machine, error);
+        kz_read_ahead_chunk_finish(&chunk);
         kz_progress_line_show(&progress, kz_machine_applied(machine));
     }
     kz_progress_line_end(&progress);
@@ -115,15 +118,16 @@ static enum kz_status apply_all(const struct kz_replay *replay, struct kz_read_a
 enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
                              struct kz_error *error)
 {
-    struct kz_read_ahead *feed = NULL;
-    enum kz_status status = kz_read_ahead_start(
-        replay->log, 1, replay->to, replay->hash ? KZ_FEED_HASHED : KZ_FEED_RESULTS, &feed, error);
+    struct kz_read_ahead *reader = NULL;
+    enum kz_status status =
+        kz_read_ahead_start(replay->log, 1, replay->to,
+                            replay->hash ? KZ_FEED_HASHED : KZ_FEED_RESULTS, &reader, error);
     if (status != KZ_OK) return status;
 
     struct kz_machine *machine = kz_replay_machine();
-    kz_read_ahead_touch(feed, arena);
-    status = apply_all(replay, feed, machine, error);
-    kz_read_ahead_stop(feed);
+    kz_read_ahead_touch(reader, arena);
+    status = apply_all(replay, reader, machine, error);
+    kz_read_ahead_stop(reader);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return status;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Applies the rules again to a whole ledger, and compares each result with the stored one. */
+/* The replay of a ledger. It applies the rules to every entry again, and compares each result with
+ * the stored one. */
 #ifndef KZ_AUDIT_REPLAY_H
 #define KZ_AUDIT_REPLAY_H
 
@@ -9,44 +10,49 @@
 
 #include <stdbool.h>
 
-/* What a caller sees of each applied entry. */
+/* The information about one applied entry that is passed to a callback. */
 struct kz_replay_step {
     uint64_t index;
     const struct kz_entry *entry;
     enum kz_result result;
     const struct kz_machine *machine;
-    const struct kz_actor_fields *writer; /* its actor as it was before the entry; NULL: none */
-    const uint8_t *root; /* of a `barrier` and of the last entry, when `hash` is set; else NULL */
+    /* The entry's actor as it was before the entry, or NULL if that actor did not exist. */
+    const struct kz_actor_fields *writer;
+    /* The Merkle root up to this entry. It is NULL unless `hash` is set and this is a `barrier` or
+     * the last entry. */
+    const uint8_t *root;
 };
 
 struct kz_replay {
     struct kz_log *log;
     uint64_t to;
-    bool hash;        /* as KZ_FEED_HASHED does */
-    const char *verb; /* of its progress */
+    bool hash;        /* True to compute Merkle roots, as with KZ_FEED_HASHED. */
+    const char *verb; /* The verb for the progress line, such as "verified". */
+    /* An optional callback that is called after each entry. */
     enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
-                              struct kz_error *error); /* NULL: none */
+                              struct kz_error *error);
     void *context;
-    uint64_t *done; /* NULL, or where the last good index is kept up to date */
+    uint64_t *done; /* If not NULL, this is updated with the index of the last valid entry. */
 };
 
-/* Applies the entries 1 … replay->to to a new machine.
- * Errors: KZ_CORRUPT (ERROR names the first bad index), KZ_NEWER, KZ_IO, KZ_NO_MEMORY, or
- * on_step's. */
+/* Applies the entries 1 to replay->to to a new state machine.
+ *
+ * Errors: KZ_CORRUPT (ERROR names the first bad entry), KZ_NEWER, KZ_IO, KZ_NO_MEMORY, and those of
+ * `on_step`.
+ */
 enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine **out_machine,
                              struct kz_error *error);
 
 typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
                                           struct kz_error *error);
 
-/* Gives the state that the ledger of the directory DATA had at POINT, which is found as
- * kz_point_find_last() does. ON_STEP is as above. Returns: an exit code; what is wrong was
- * reported.
- */
+/* Replays the ledger in the directory DATA up to POINT, which is resolved by kz_point_find_last(),
+ * and stores the state in OUT_MACHINE. ON_STEP is called as in struct kz_replay. Reports any error,
+ * and returns an exit code. */
 int kz_replay_to(const char *data, const struct kz_point *point, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
 
-/* Returns: a new machine, with a random seed. */
+/* Returns a new state machine with a random seed for its hash tables. */
 struct kz_machine *kz_replay_machine(void);
 
 #endif

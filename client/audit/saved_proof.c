@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reading of saved proofs, and their comparison with a ledger. */
 #include "client/audit/saved_proof.h"
 
 #include "client/common/json/text_encoding.h"
@@ -14,23 +15,24 @@ static bool is_space(char letter)
     return letter == ' ' || letter == '\t' || letter == '\r' || letter == '\n';
 }
 
-/* Makes TEXT what it was before an editor or a mail program kept it, but for its last newline: no
- * space ends a line or the text. Returns: the new size. */
-static size_t mend(char *text, size_t size)
+/* Undoes the changes that an editor or a mail program may have made to TEXT. It removes a byte
+ * order mark and the white space at the end of each line and of the text, including the final
+ * newline. Returns the new size. */
+static size_t normalize(char *text, size_t size)
 {
-    size_t kept = 0;
+    size_t length = 0;
     for (size_t i = kz_text_encoding_mark_size(text, size); i < size; i++) {
         if (text[i] != '\n') {
-            text[kept++] = text[i];
+            text[length++] = text[i];
             continue;
         }
-        while (kept > 0 && text[kept - 1] != '\n' && is_space(text[kept - 1]))
-            kept--;
-        text[kept++] = '\n';
+        while (length > 0 && text[length - 1] != '\n' && is_space(text[length - 1]))
+            length--;
+        text[length++] = '\n';
     }
-    while (kept > 0 && is_space(text[kept - 1]))
-        kept--;
-    return kept;
+    while (length > 0 && is_space(text[length - 1]))
+        length--;
+    return length;
 }
 
 enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_proof,
@@ -52,11 +54,12 @@ enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_p
                             strerror(code));
     const char *fault = kz_text_encoding_fault(text, size);
     if (fault != NULL) return kz_error_set(error, KZ_USAGE, "%s: %s", path, fault);
-    size = mend(text, size);
+    size = normalize(text, size);
     if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
     text[size] = '\n';
     if (kz_proof_text_parse(text, size + 1, out_proof, &reason) == KZ_OK) return KZ_OK;
-    (void)kz_proof_text_parse(text, size, out_proof, &reason); /* where it ends */
+    /* Get an error message for the text without the added newline. */
+    (void)kz_proof_text_parse(text, size, out_proof, &reason);
     return kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
 }
 
@@ -68,12 +71,13 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
     return status;
 }
 
-enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *kept, struct kz_log *log,
+enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct kz_log *log,
                                       struct kz_error *error)
 {
-    if (kept->path == NULL || kept->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
-    const struct kz_entry_proof *proved = &kept->proof->entry;
-    if (proved->index > kz_log_last_index(log)) return KZ_OK; /* kz_saved_proof_judge() says so */
+    if (saved->path == NULL || saved->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
+    const struct kz_entry_proof *proved = &saved->proof->entry;
+    /* kz_saved_proof_judge() reports this. */
+    if (proved->index > kz_log_last_index(log)) return KZ_OK;
 
     uint32_t size = 0;
     struct kz_batch *batch = NULL;
@@ -82,40 +86,41 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *kept, struct 
     const uint8_t *record = kz_batch_record(batch, 0, &size);
     if (size != proved->record_size || memcmp(record, proved->record, size) != 0)
         status = kz_error_set(error, KZ_CORRUPT,
-                              "entry %" PRIu64 " is bad: %s proves that the nodes signed another",
-                              proved->index, kept->path);
+                              "entry %" PRIu64
+                              " is bad: %s proves that the nodes signed a different entry",
+                              proved->index, saved->path);
     kz_batch_release(batch);
     return status;
 }
 
-void kz_saved_proof_take(struct kz_saved_proof *kept, const struct kz_replay_step *step,
+void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
                          const struct kz_vouched *vouched)
 {
-    if (kept->path == NULL || step->index != kept->proof->checkpoint.fields.at) return;
-    kept->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
-    kept->differs = step->root == NULL ||
-                    memcmp(step->root, kept->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
+    if (saved->path == NULL || step->index != saved->proof->checkpoint.fields.at) return;
+    saved->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
+    saved->differs = step->root == NULL ||
+                     memcmp(step->root, saved->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
 }
 
-enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *kept, uint64_t last,
+enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *saved, uint64_t last,
                                     const struct kz_vouched *vouched, struct kz_error *error)
 {
-    if (kept->path == NULL) return KZ_OK;
-    uint64_t at = kept->proof->checkpoint.fields.at;
+    if (saved->path == NULL) return KZ_OK;
+    uint64_t at = saved->proof->checkpoint.fields.at;
     if (last < at)
         return kz_error_set(error, KZ_CORRUPT,
-                            "the ledger ends with entry %" PRIu64 ", and the nodes signed %" PRIu64
-                            " entries (%s): the last ones are missing",
-                            last, at, kept->path);
-    if (!kept->differs) return KZ_OK;
+                            "the ledger ends with entry %" PRIu64 ", but the nodes signed %" PRIu64
+                            " entries (%s): the last entries are missing",
+                            last, at, saved->path);
+    if (!saved->differs) return KZ_OK;
     if (vouched->entry > 0 && vouched->checkpoint.at >= at)
         return kz_error_set(error, KZ_CORRUPT,
                             "two checkpoints disagree about the first %" PRIu64
                             " entries: %s, and the one in entry %" PRIu64
-                            ". The nodes signed two histories: keep both, they prove it",
-                            at, kept->path, vouched->entry);
+                            ". The nodes signed two histories. Keep both checkpoints as evidence",
+                            at, saved->path, vouched->entry);
     return kz_error_set(error, KZ_CORRUPT,
                         "an entry from %" PRIu64 " to %" PRIu64
                         " is bad: one was changed, added or removed after the nodes signed %s",
-                        kept->vouched + 1, at, kept->path);
+                        saved->vouched + 1, at, saved->path);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Proofs and cluster files that the command line names, and a proof that somebody kept: the ledger
- * must still have its entry, and begin with what the nodes signed then. */
+/* Reading of proofs and cluster files that are named on the command line, and the check of a ledger
+ * against a proof that was saved earlier. The ledger must still contain the proof's entry, and must
+ * begin with the entries that the nodes signed at that time. */
 #ifndef KZ_AUDIT_SAVED_PROOF_H
 #define KZ_AUDIT_SAVED_PROOF_H
 
@@ -8,34 +9,43 @@
 #include "client/replay/proof/checkpoint_verifier.h"
 #include "client/replay/proof/proof_text.h"
 
-/* Reads the file at PATH. Errors: KZ_USAGE (a wrong path), KZ_IO, KZ_CORRUPT (it is no proof), each
- * with a sentence that names it. */
+/* Reads the proof in the file PATH.
+ *
+ * Errors, whose messages name the file: KZ_USAGE if the path is wrong, KZ_IO, KZ_CORRUPT if the
+ * file is not a proof.
+ */
 enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_proof,
                                    struct kz_error *error);
 
-/* Reads the cluster file at PATH. Errors: KZ_USAGE, KZ_IO, each with a sentence. */
+/* Reads the cluster file at PATH. Errors: KZ_USAGE if the path is wrong or the file is invalid,
+ * KZ_IO. */
 enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_cluster *out_cluster,
                                            struct kz_error *error);
 
 struct kz_saved_proof {
-    const char *path; /* NULL: nobody kept one */
+    const char *path; /* The proof's path, or NULL if no proof was given. */
     const struct kz_proof_text *proof;
-    uint64_t vouched; /* the last point before it that the ledger's own checkpoints vouch for */
+    /* The last index before the proof's checkpoint that the ledger's own checkpoints vouch for. */
+    uint64_t vouched;
     bool differs;
 };
 
-/* Compares the entry that the proof is about, if it is one of an entry, with that of LOG. Errors:
- * KZ_CORRUPT, with a sentence that names it. */
-enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *kept, struct kz_log *log,
+/* If the proof is the proof of an entry, compares that entry with the one in LOG. Errors:
+ * KZ_CORRUPT if they differ; the message names the entry. */
+enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct kz_log *log,
                                       struct kz_error *error);
 
-/* Compares the entry of STEP, if it is the one that the checkpoint is about. */
-void kz_saved_proof_take(struct kz_saved_proof *kept, const struct kz_replay_step *step,
+/* If STEP is the entry that the proof's checkpoint refers to, compares the Merkle roots and records
+ * the outcome in SAVED. */
+void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
                          const struct kz_vouched *vouched);
 
-/* Judges a good ledger of LAST entries. Errors: KZ_CORRUPT: entries are missing at its end, or
- * others are there, or the nodes signed two histories. */
-enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *kept, uint64_t last,
+/* Checks the proof against a ledger of LAST entries that has passed all other checks.
+ *
+ * Errors: KZ_CORRUPT if entries are missing at the end of the ledger, if the ledger has different
+ * entries, or if the nodes signed two histories.
+ */
+enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *saved, uint64_t last,
                                     const struct kz_vouched *vouched, struct kz_error *error);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parallel verification of signatures. The signed data is copied into a batch, which is divided
+ * among one thread per core. */
 #include "client/audit/signatures.h"
 
 #include "client/common/crypto/signature.h"
@@ -9,11 +11,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#define COUNT_MAX   4096
-#define BYTES_MAX   ((size_t)2 << 20) /* of texts and keys; a text has some 150 bytes */
+#define COUNT_MAX 4096
+#define BYTES_MAX                                                                                \
+    ((size_t)2 << 20) /* The buffer size for signed texts, keys and signatures. A text has about \
+                         150 bytes. */
 #define THREADS_MAX 64
 
-/* Text, key and signature stand in `bytes`, one after the other. */
+/* A pending signature. Its signed text, key and signature are stored consecutively in `bytes`,
+ * starting at `offset`. */
 struct signature {
     uint64_t index;
     uint32_t offset;
@@ -24,13 +29,13 @@ struct signature {
 
 struct kz_signatures {
     uint32_t count;
-    uint32_t size; /* of what is used of `bytes` */
+    uint32_t size; /* The number of bytes used in `bytes`. */
     uint32_t thread_count;
     struct signature list[COUNT_MAX];
     uint8_t bytes[BYTES_MAX];
 };
 
-/* One thread's share: every THREAD_COUNT-th signature from FIRST on. */
+/* One thread's share of the batch: every `thread_count`-th signature, starting at `first`. */
 struct share {
     struct kz_signatures *signatures;
     uint32_t first;
@@ -58,16 +63,17 @@ static void *check_share(void *argument)
     const struct share *share = argument;
     struct kz_signatures *signatures = share->signatures;
     for (uint32_t i = share->first; i < signatures->count; i += signatures->thread_count) {
-        struct signature *one = &signatures->list[i];
-        const uint8_t *text = signatures->bytes + one->offset;
-        const uint8_t *key = text + one->text_size;
-        one->is_right =
-            kz_signature_is_right(key, one->key_size, text, one->text_size, key + one->key_size);
+        struct signature *pending = &signatures->list[i];
+        const uint8_t *text = signatures->bytes + pending->offset;
+        const uint8_t *key = text + pending->text_size;
+        pending->is_right = kz_signature_is_right(key, pending->key_size, text, pending->text_size,
+                                                  key + pending->key_size);
     }
     return NULL;
 }
 
-/* The first share is the caller's, and so is one whose thread does not start. */
+/* Verifies all shares. The calling thread takes the first share, and any share whose thread fails
+ * to start. */
 static void check_all(struct kz_signatures *signatures)
 {
     struct share shares[THREADS_MAX];
@@ -95,7 +101,7 @@ enum kz_status kz_signatures_finish(struct kz_signatures *signatures, struct kz_
     for (uint32_t i = 0; i < count; i++) {
         if (signatures->list[i].is_right) continue;
         return kz_error_set(error, KZ_CORRUPT,
-                            "entry %" PRIu64 " is bad: its signature is not that of its content",
+                            "entry %" PRIu64 " is bad: its signature does not match its content",
                             signatures->list[i].index);
     }
     return KZ_OK;
@@ -106,20 +112,20 @@ enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t inde
                                  const uint8_t cluster[static KZ_ID_SIZE], struct kz_error *error)
 {
     const struct kz_signature *signature = &entry->signature;
-    struct signature *one = &signatures->list[signatures->count++];
+    struct signature *pending = &signatures->list[signatures->count++];
     uint8_t *text = signatures->bytes + signatures->size;
     size_t text_size =
         kz_record_signed_text(entry->record, entry->record_size - kz_record_signature_size(entry),
                               cluster, signature->signed_at, text);
     uint8_t *key = text + text_size;
 
-    *one = (struct signature){index, signatures->size, (uint16_t)text_size, signature->key_size,
-                              false};
+    *pending = (struct signature){index, signatures->size, (uint16_t)text_size, signature->key_size,
+                                  false};
     memcpy(key, signature->key, signature->key_size);
     memcpy(key + signature->key_size, signature->bytes, KZ_SIGNATURE_SIZE);
     signatures->size += (uint32_t)(text_size + signature->key_size + KZ_SIGNATURE_SIZE);
 
-    bool has_room = signatures->count < COUNT_MAX &&
-                    signatures->size + KZ_SIGNED_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <= BYTES_MAX;
-    return has_room ? KZ_OK : kz_signatures_finish(signatures, error);
+    bool has_space = signatures->count < COUNT_MAX &&
+                     signatures->size + KZ_SIGNED_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <= BYTES_MAX;
+    return has_space ? KZ_OK : kz_signatures_finish(signatures, error);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks the signatures of a ledger. One check takes as long as a hundred entries, so they are kept
- * until there are some thousand, and then checked on all cores. */
+/* Parallel verification of the signatures on a ledger's entries. Verifying one signature takes as
+ * long as applying a hundred entries, so signatures are collected in batches of a few thousand and
+ * verified on all cores. */
 #ifndef KZ_AUDIT_SIGNATURES_H
 #define KZ_AUDIT_SIGNATURES_H
 
@@ -8,18 +9,19 @@
 
 struct kz_signatures;
 
-/* Returns: NULL without memory. */
+/* Returns an empty batch, or NULL if there is not enough memory. */
 struct kz_signatures *kz_signatures_create(void);
-void kz_signatures_destroy(struct kz_signatures *signatures); /* NULL is fine */
+void kz_signatures_destroy(struct kz_signatures *signatures); /* Accepts NULL. */
 
-/* Takes the signed entry INDEX, which was decoded from a record. CLUSTER is the id in force.
- * Errors: as kz_signatures_finish(). */
+/* Adds the signature of entry INDEX, and verifies the batch if it is full. ENTRY must have been
+ * decoded from a record. CLUSTER is the cluster id that was in effect at that entry. Errors: those
+ * of kz_signatures_finish(). */
 enum kz_status kz_signatures_add(struct kz_signatures *signatures, uint64_t index,
                                  const struct kz_entry *entry,
                                  const uint8_t cluster[static KZ_ID_SIZE], struct kz_error *error);
 
-/* Checks all that were added and not checked yet.
- * Errors: KZ_CORRUPT; ERROR names the first entry whose signature is wrong. */
+/* Verifies all pending signatures. Errors: KZ_CORRUPT if one is invalid; ERROR names the first such
+ * entry. */
 enum kz_status kz_signatures_finish(struct kz_signatures *signatures, struct kz_error *error);
 
 #endif

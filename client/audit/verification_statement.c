@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The formatting of the statement that `kezek-audit verify` prints. */
 #include "client/audit/verification_statement.h"
 
 #include "statemachine/base/hex.h"
@@ -10,8 +11,8 @@
 
 #define TIME_SIZE 48
 
-/* Writes the time of entry INDEX as "2026-11-23 18:00", or that of the first one after it that has
- * a time: founders' entries have none. */
+/* Formats the time of entry INDEX as "2026-11-23 18:00". Bootstrap entries have no time, so for
+ * those the time of the next entry that has one is used. */
 static enum kz_status write_time(struct kz_log *log, uint64_t index,
                                  char out_text[static TIME_SIZE], struct kz_error *error)
 {
@@ -59,8 +60,9 @@ static enum kz_status print_signed(const struct kz_statement *statement, struct 
     return KZ_OK;
 }
 
-/* Says what the signatures do not cover. */
-static void print_rest(const struct kz_statement *statement, uint64_t signed_up_to, uint64_t last)
+/* Prints which entries are not covered by signatures, and why. */
+static void print_unsigned(const struct kz_statement *statement, uint64_t signed_up_to,
+                           uint64_t last)
 {
     if (signed_up_to == last) return;
     if (signed_up_to == 0)
@@ -70,17 +72,18 @@ static void print_rest(const struct kz_statement *statement, uint64_t signed_up_
     else
         (void)printf("not signed  entries %" PRIu64 " to %" PRIu64 ": ", signed_up_to + 1, last);
     if (statement->finding != NULL)
-        (void)printf("nothing shows that they are the cluster's\n");
+        (void)printf("nothing shows that they came from the cluster\n");
     else if (signed_up_to == 0)
         (void)printf(
-            "the ledger has no checkpoint, so it does not show that it is the cluster's\n");
+            "the ledger has no checkpoint, so nothing shows that it came from the cluster\n");
     else
-        (void)printf("the nodes had not signed them yet, and a later copy shows more\n");
+        (void)printf("the nodes had not signed them yet; verify a later copy to cover them\n");
 }
 
-/* Writes the time of an end of the ledger; "?" if that entry can not be read, and this is said. */
-static enum kz_status write_end(const struct kz_statement *statement, uint64_t index,
-                                char out_text[static TIME_SIZE], struct kz_error *error)
+/* Formats the time of the ledger's first or last entry. If that entry is corrupted and the
+ * statement already reports a problem, writes "?" instead of failing. */
+static enum kz_status write_boundary_time(const struct kz_statement *statement, uint64_t index,
+                                          char out_text[static TIME_SIZE], struct kz_error *error)
 {
     enum kz_status status = write_time(statement->log, index, out_text, error);
     if (status != KZ_CORRUPT || statement->finding == NULL) return status;
@@ -97,8 +100,8 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
     char last_time[TIME_SIZE];
 
     if (last == 0) return KZ_OK;
-    enum kz_status status = write_end(statement, 1, first_time, error);
-    if (status == KZ_OK) status = write_end(statement, last, last_time, error);
+    enum kz_status status = write_boundary_time(statement, 1, first_time, error);
+    if (status == KZ_OK) status = write_boundary_time(statement, last, last_time, error);
     if (status != KZ_OK) return status;
 
     (void)printf("\n");
@@ -112,9 +115,10 @@ enum kz_status kz_statement_print(const struct kz_statement *statement, struct k
     else
         (void)printf("found       %s\n", statement->finding);
     if (signed_up_to > 0) status = print_signed(statement, error);
-    print_rest(statement, signed_up_to, last);
+    print_unsigned(statement, signed_up_to, last);
     if (statement->finding != NULL)
-        (void)printf("next        keep this copy; `kezek-audit compare` with another one shows the "
-                     "first entry that differs\n");
+        (void)printf(
+            "next        keep this copy; `kezek-audit compare` with another copy shows the "
+            "first entry that differs\n");
     return status;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a verification showed, as a text for a case file: which ledger it is, and how far it is the
- * cluster's own word. */
+/* The statement that `kezek-audit verify` prints for a case file. It identifies the ledger, and
+ * says up to which entry the cluster's signatures cover it. */
 #ifndef KZ_AUDIT_VERIFICATION_STATEMENT_H
 #define KZ_AUDIT_VERIFICATION_STATEMENT_H
 
@@ -9,14 +9,17 @@
 
 struct kz_statement {
     struct kz_log *log;
-    const char *finding;      /* what is wrong; NULL: nothing */
-    const uint8_t *cluster;   /* in force at the end; all zero: the ledger names none */
-    const uint8_t *root;      /* of all entries; not printed if something is wrong */
-    const char *cluster_file; /* NULL: the keys are those that the ledger names */
+    const char *finding; /* The problem that was found, or NULL if there is none. */
+    /* The cluster id at the end of the ledger, or all zeros if the ledger has none. */
+    const uint8_t *cluster;
+    /* The Merkle root of all entries. It is not printed if a problem was found. */
+    const uint8_t *root;
+    /* The path of the cluster file, or NULL if the keys came from the ledger itself. */
+    const char *cluster_file;
     const struct kz_vouched *vouched;
 };
 
-/* Prints it. Errors: those of kz_log_read(). */
+/* Prints the statement on standard output. Errors: those of kz_log_read(). */
 enum kz_status kz_statement_print(const struct kz_statement *statement, struct kz_error *error);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The resolution of a WHEN to an entry index. A time with a UTC offset is looked up directly. A
+ * local time needs a scan of the ledger, because a territory's offset can change. */
 #include "client/audit/when_option.h"
 
 #include "client/audit/audit.h"
@@ -9,46 +11,48 @@
 #include <inttypes.h>
 
 #define MINUTE_MS INT64_C(60000)
-#define AHEAD_MAX (840 * MINUTE_MS) /* of a local time: R10 */
+#define AHEAD_MAX (840 * MINUTE_MS) /* The largest UTC offset of a territory (R10). */
 
-/* ---- Finding ---- */
+/* ---- Searching by time ---- */
 
-/* The local clock of a territory, as a walk through the ledger sets it. */
+/* A territory's UTC offset, which is tracked during a scan of the ledger. */
 struct clock {
-    uint32_t territory; /* 0: the first to come */
+    uint32_t territory; /* The territory, or 0 to use the first one in the ledger. */
     int32_t utc_offset_minutes;
     bool is_fixed;
 };
 
-static void set_clock(struct clock *clock, const struct kz_read_ahead_chunk *piece, uint32_t i)
+static void set_clock(struct clock *clock, const struct kz_read_ahead_chunk *chunk, uint32_t i)
 {
     struct kz_entry entry;
     uint32_t size = 0;
-    const uint8_t *record = kz_batch_record(piece->batch, i, &size);
-    bool is_refused = piece->results[i] != KZ_RESULT_OK && piece->results[i] != KZ_RESULT_NONE;
+    const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
+    bool is_refused = chunk->results[i] != KZ_RESULT_OK && chunk->results[i] != KZ_RESULT_NONE;
     if (clock->is_fixed || is_refused || kz_record_decode(record, size, &entry) != KZ_OK) return;
     if (clock->territory == 0) clock->territory = entry.territory.territory;
     if (clock->territory == entry.territory.territory)
         clock->utc_offset_minutes = entry.territory.utc_offset_minutes;
 }
 
-/* Returns: the first entry of PIECE at or after the local time LIMIT; 0 for none. */
-static uint64_t search(const struct kz_read_ahead_chunk *piece, int64_t limit, struct clock *clock)
+/* Returns the index of the first entry of CHUNK at or after the local time LIMIT, or 0 if there is
+ * none. */
+static uint64_t search(const struct kz_read_ahead_chunk *chunk, int64_t limit, struct clock *clock)
 {
-    for (uint32_t i = 0; i < piece->batch->count; i++) {
+    for (uint32_t i = 0; i < chunk->batch->count; i++) {
         uint32_t size = 0;
-        const uint8_t *record = kz_batch_record(piece->batch, i, &size);
-        if (size < KZ_RECORD_HEADER_SIZE) continue; /* the command itself will say so */
-        if (kz_record_type(record) == KZ_TERRITORY) set_clock(clock, piece, i);
+        const uint8_t *record = kz_batch_record(chunk->batch, i, &size);
+        if (size < KZ_RECORD_HEADER_SIZE) continue; /* The command reports the bad record later. */
+        if (kz_record_type(record) == KZ_TERRITORY) set_clock(clock, chunk, i);
         if (kz_record_time(record) + clock->utc_offset_minutes * MINUTE_MS >= limit)
-            return piece->batch->first_index + i;
+            return chunk->batch->first_index + i;
     }
     return 0;
 }
 
-/* Sets CLOCK by the newest image that a follower saved before the local time LIMIT. Returns: the
- * entry behind it; the first one when there is none, or the ledger can not be read. */
-static uint64_t skip(const struct kz_source *source, int64_t limit, struct clock *clock)
+/* Initializes CLOCK from the latest state image that a mirror saved before the local time LIMIT.
+ * Returns the index of the entry after that image, or 1 if there is no such image or the ledger
+ * cannot be read. */
+static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, struct clock *clock)
 {
     uint64_t index = 0;
     struct kz_error error;
@@ -69,39 +73,40 @@ static uint64_t skip(const struct kz_source *source, int64_t limit, struct clock
     return index;
 }
 
-/* Finds the first entry at or after the local time LIMIT; the one after the last if there is none.
- */
+/* Finds the first entry at or after the local time LIMIT, or the index after the last entry if
+ * there is none. Reports any error, and returns an exit code. */
 static int find(const struct kz_source *source, const struct kz_point *point, int64_t limit,
                 uint32_t territory, uint64_t *out_index)
 {
     struct clock clock = {territory, point->utc_offset_minutes, point->has_offset};
     struct kz_error error = {.text = ""};
-    struct kz_read_ahead *feed = NULL;
+    struct kz_read_ahead *reader = NULL;
     uint64_t last = kz_log_last_index(source->log);
     if (clock.is_fixed &&
         kz_time_search_find(source->log, limit - clock.utc_offset_minutes * MINUTE_MS, out_index,
                             &error) == KZ_OK)
         return KZ_EXIT_OK;
-    uint64_t from = clock.is_fixed ? 1 : skip(source, limit, &clock);
+    uint64_t from = clock.is_fixed ? 1 : skip_to_image(source, limit, &clock);
     enum kz_status status =
-        kz_read_ahead_start(source->log, from, last, KZ_FEED_RECORDS, &feed, &error);
+        kz_read_ahead_start(source->log, from, last, KZ_FEED_RECORDS, &reader, &error);
     if (status != KZ_OK) return kz_report_error(&error);
 
     uint64_t found = 0;
-    struct kz_read_ahead_chunk piece;
-    while (found == 0 && (status = kz_read_ahead_next(feed, &piece, &error)) == KZ_OK) {
-        found = search(&piece, limit, &clock);
-        kz_read_ahead_chunk_finish(&piece);
+    struct kz_read_ahead_chunk chunk;
+    while (found == 0 && (status = kz_read_ahead_next(reader, &chunk, &error)) == KZ_OK) {
+        found = search(&chunk, limit, &clock);
+        kz_read_ahead_chunk_finish(&chunk);
     }
-    kz_read_ahead_stop(feed);
+    kz_read_ahead_stop(reader);
     if (status != KZ_OK && status != KZ_NOT_FOUND) return kz_report_error(&error);
     *out_index = found == 0 ? last + 1 : found;
     return KZ_EXIT_OK;
 }
 
-/* Says so when POINT is later than the ledger, whose last state is then no answer to it. Without an
- * offset a local time may be AHEAD_MAX ahead, so a copy that is some hours old says nothing. */
-static void tell_end(const struct kz_source *source, const struct kz_point *point)
+/* Prints a warning if POINT is after the end of the ledger, because the ledger's last state may
+ * then be outdated. A local time can be up to AHEAD_MAX ahead of UTC, so without an offset there is
+ * no warning for a copy that is only a few hours too old. */
+static void warn_if_past_end(const struct kz_source *source, const struct kz_point *point)
 {
     uint64_t next = 0;
     struct kz_error error;
@@ -109,7 +114,7 @@ static void tell_end(const struct kz_source *source, const struct kz_point *poin
     int64_t ahead = point->has_offset ? point->utc_offset_minutes * MINUTE_MS : AHEAD_MAX;
     if (kz_time_search_find(source->log, point->begin - ahead, &next, &error) == KZ_OK &&
         next > last)
-        kz_report("the ledger ends before that, at entry %" PRIu64, last);
+        kz_report("the ledger ends before that time, at entry %" PRIu64, last);
 }
 
 int kz_point_find_last(const struct kz_source *source, const struct kz_point *point,
@@ -117,7 +122,7 @@ int kz_point_find_last(const struct kz_source *source, const struct kz_point *po
 {
     uint64_t last = kz_log_last_index(source->log);
     if (point->index > last) {
-        kz_report("entry %" PRIu64 " is not there: the ledger ends at %" PRIu64, point->index,
+        kz_report("entry %" PRIu64 " does not exist: the ledger ends at %" PRIu64, point->index,
                   last);
         return KZ_EXIT_USAGE;
     }
@@ -129,10 +134,10 @@ int kz_point_find_last(const struct kz_source *source, const struct kz_point *po
     int exit_code = find(source, point, point->end, territory, &next);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (next == 1) {
-        kz_report("the ledger begins later than that");
+        kz_report("the ledger begins after that time");
         return KZ_EXIT_USAGE;
     }
-    if (next > last) tell_end(source, point);
+    if (next > last) warn_if_past_end(source, point);
     *out_index = next - 1;
     return KZ_EXIT_OK;
 }
@@ -163,7 +168,8 @@ enum kz_status kz_point_territory_of(struct kz_log *log, uint64_t number, uint32
     if (kz_record_decode(record, size, &entry) == KZ_OK && entry.type == KZ_APPLICATION)
         *out_territory = entry.application.territory;
     else
-        status = kz_error_set(error, KZ_NOT_FOUND, "entry %" PRIu64 " is no application", number);
+        status =
+            kz_error_set(error, KZ_NOT_FOUND, "entry %" PRIu64 " is not an application", number);
     kz_batch_release(batch);
     return status;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit table: every application as CSV for a spreadsheet, in words, with dates and names. */
+/* The command `kezek-audit table`, which lists all applications as CSV for a spreadsheet, with
+ * translated values, dates and kindergarten names. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "client/audit/when_option.h"
@@ -13,15 +14,17 @@
 
 #define AUTHOR_SIZE 200
 
-/* Who entered the applications, and whether a paper was shown for the category that each has. */
+/* The origin of each application: who entered it, and whether a document was shown for its current
+ * category. */
 struct origins {
     struct kz_actions deeds;
-    struct kz_action *list; /* by application number */
+    /* The actions that created the applications, sorted by application number. */
+    struct kz_action *list;
     size_t count;
     size_t capacity;
 };
 
-/* Returns: how APPLICATION came in; NULL for another number. */
+/* Returns the action that created APPLICATION, or NULL if there is no such application. */
 static struct kz_action *find(const struct origins *origins, uint64_t application)
 {
     size_t first = 0;
@@ -37,7 +40,8 @@ static struct kz_action *find(const struct origins *origins, uint64_t applicatio
     return is_found ? &origins->list[first] : NULL;
 }
 
-/* Makes room for one more. Returns: false without memory. */
+/* Ensures that the list has capacity for one more item. Returns false if there is not enough
+ * memory. */
 static bool grow(struct origins *origins)
 {
     if (origins->count < origins->capacity) return true;
@@ -49,60 +53,61 @@ static bool grow(struct origins *origins)
     return true;
 }
 
-static enum kz_status note(void *context, const struct kz_replay_step *step, struct kz_error *error)
+static enum kz_status record_origin(void *context, const struct kz_replay_step *step,
+                                    struct kz_error *error)
 {
-    struct kz_action deed;
+    struct kz_action action;
     struct origins *origins = context;
     bool has_memory = grow(origins) && kz_actions_read(&origins->deeds, step->machine, step->entry,
-                                                       step->result, step->writer, &deed);
-    if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "no memory for the table");
+                                                       step->result, step->writer, &action);
+    if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
-    if (deed.type == KZ_APPLICATION) origins->list[origins->count++] = deed;
-    struct kz_action *origin = find(origins, deed.application);
-    if (deed.type == KZ_RECLASSIFY && origin != NULL) origin->paper = deed.paper;
+    if (action.type == KZ_APPLICATION) origins->list[origins->count++] = action;
+    struct kz_action *origin = find(origins, action.application);
+    if (action.type == KZ_RECLASSIFY && origin != NULL) origin->paper = action.paper;
     return KZ_OK;
 }
 
-static void write_columns(struct kz_csv *sheet)
+static void write_columns(struct kz_csv *csv)
 {
     static const char *const columns[] = {"application",  "territory", "birth_year", "kind",
                                           "category",     "applied",   "state",      "position",
                                           "kindergarten", "last_day"};
     static const char *const more[] = {"entered", "entered_by", "paper", "child"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(sheet, "table", columns[i]);
+        kz_csv_word(csv, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
-        kz_csv_word(sheet, "journal", more[i]);
-    kz_csv_end_row(sheet);
+        kz_csv_word(csv, "journal", more[i]);
+    kz_csv_end_row(csv);
 }
 
-/* Writes how the application came into the ledger, and the child's pseudonym, by which a department
- * joins the table with its own. */
-static void write_origin(struct kz_csv *sheet, const struct kz_action *origin,
+/* Writes how the application was entered, and the child's pseudonym. A department uses the
+ * pseudonym to join this table with its own records. */
+static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
                          const struct kz_application_view *view)
 {
     char author[AUTHOR_SIZE];
     char child[2 * KZ_ID_SIZE + 1];
-    kz_describe_author(sheet->catalogue, origin, author, sizeof author);
-    kz_csv_time(sheet, origin->time, origin->utc_offset_minutes);
-    kz_csv_text(sheet, author, strlen(author));
-    kz_describe_paper(sheet, origin);
+    kz_describe_author(csv->catalogue, origin, author, sizeof author);
+    kz_csv_time(csv, origin->time, origin->utc_offset_minutes);
+    kz_csv_text(csv, author, strlen(author));
+    kz_describe_paper(csv, origin);
     kz_hex_write(view->child, KZ_ID_SIZE, child);
-    kz_csv_text(sheet, child, strlen(child));
+    kz_csv_text(csv, child, strlen(child));
 }
 
-/* Writes the name of the kindergarten NUMBER; nothing for 0. */
-static void write_kindergarten(struct kz_csv *sheet, const struct kz_machine *machine,
+/* Writes the name of the kindergarten NUMBER, or an empty cell if NUMBER is 0. */
+static void write_kindergarten(struct kz_csv *csv, const struct kz_machine *machine,
                                uint32_t number)
 {
     struct kz_kindergarten_fields fields;
     if (number != 0 && kz_actions_kindergarten(machine, number, &fields))
-        kz_csv_text(sheet, fields.name.bytes, fields.name.size);
+        kz_csv_text(csv, fields.name.bytes, fields.name.size);
     else
-        kz_csv_nothing(sheet);
+        kz_csv_nothing(csv);
 }
 
-static void write_row(struct kz_csv *sheet, const struct kz_machine *machine,
+static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
                       const struct origins *origins, const struct kz_application_view *view)
 {
     int32_t minutes = 0;
@@ -110,37 +115,37 @@ static void write_row(struct kz_csv *sheet, const struct kz_machine *machine,
     struct kz_policy_fields policy;
     if (!kz_machine_territory(machine, view->queue.territory, &territory, &policy)) return;
 
-    kz_csv_number(sheet, view->number);
-    kz_csv_text(sheet, territory.name.bytes, territory.name.size);
-    kz_csv_number(sheet, view->queue.birth_year);
-    kz_csv_word(sheet, "kind", kz_enum_name(&kz_kind_words, view->queue.kind));
-    kz_csv_word(sheet, "category", kz_enum_name(&kz_category_words, view->category));
-    kz_csv_date(sheet, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
-    kz_csv_word(sheet, "listed", kz_enum_name(&kz_application_state_words, view->state));
+    kz_csv_number(csv, view->number);
+    kz_csv_text(csv, territory.name.bytes, territory.name.size);
+    kz_csv_number(csv, view->queue.birth_year);
+    kz_csv_word(csv, "kind", kz_enum_name(&kz_kind_words, view->queue.kind));
+    kz_csv_word(csv, "category", kz_enum_name(&kz_category_words, view->category));
+    kz_csv_date(csv, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
+    kz_csv_word(csv, "listed", kz_enum_name(&kz_application_state_words, view->state));
     if (view->position != 0)
-        kz_csv_number(sheet, view->position);
+        kz_csv_number(csv, view->position);
     else
-        kz_csv_nothing(sheet);
-    write_kindergarten(sheet, machine, view->kindergarten);
+        kz_csv_nothing(csv);
+    write_kindergarten(csv, machine, view->kindergarten);
     if (view->last_day != 0)
-        kz_csv_date(sheet, view->last_day);
+        kz_csv_date(csv, view->last_day);
     else
-        kz_csv_nothing(sheet);
-    write_origin(sheet, find(origins, view->number), view);
-    kz_csv_end_row(sheet);
+        kz_csv_nothing(csv);
+    write_origin(csv, find(origins, view->number), view);
+    kz_csv_end_row(csv);
 }
 
-/* Writes the applications of TERRITORY, 0 for all. */
-static void write_table(struct kz_csv *sheet, const struct kz_machine *machine,
+/* Writes the applications of TERRITORY, or of all territories if it is 0. */
+static void write_table(struct kz_csv *csv, const struct kz_machine *machine,
                         const struct origins *origins, uint64_t territory)
 {
     uint64_t number = 0;
-    write_columns(sheet);
+    write_columns(csv);
     while ((number = kz_machine_next_application(machine, number)) != 0) {
         struct kz_application_view view;
         if (kz_machine_application(machine, number, &view) &&
             (territory == 0 || territory == view.queue.territory))
-            write_row(sheet, machine, origins, &view);
+            write_row(csv, machine, origins, &view);
     }
 }
 
@@ -165,11 +170,11 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_machine *machine = NULL;
     struct origins origins = {0};
-    exit_code = kz_replay_to(data, &at, (uint32_t)territory, note, &origins, &machine);
+    exit_code = kz_replay_to(data, &at, (uint32_t)territory, record_origin, &origins, &machine);
     if (exit_code == KZ_EXIT_OK) {
-        struct kz_csv sheet;
-        kz_csv_begin(&sheet, stdout, catalogue);
-        write_table(&sheet, machine, &origins, territory);
+        struct kz_csv csv;
+        kz_csv_begin(&csv, stdout, catalogue);
+        write_table(&csv, machine, &origins, territory);
         kz_machine_destroy(machine);
     }
     kz_actions_finish(&origins.deeds);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit found: makes a cluster of an imported or restored ledger. The same command on each
- * copy makes the same ledger (log/backup/cluster_bootstrap.h). */
+/* The command `kezek-audit found`, which bootstraps a cluster from an imported or restored ledger.
+ * Running the same command on each node's copy produces identical ledgers (see
+ * log/backup/cluster_bootstrap.h). */
 #include "client/audit/audit.h"
 #include "log/backup/cluster_bootstrap.h"
 #include "log/backup/members.h"
@@ -19,20 +20,20 @@ int kz_audit_found(const struct kz_audit_command *self, int count, char **argume
         {"--cluster-id", KZ_OPTION_TEXT, true, &cluster, 0, 0},
         {"--cluster", KZ_OPTION_TEXT, true, &members, 0, 0},
     };
-    struct kz_cluster_bootstrap founding = {.index = 0};
+    struct kz_cluster_bootstrap bootstrap = {.index = 0};
     if (!kz_options_read(self, options, 3, count, arguments, &exit_code)) return exit_code;
     struct kz_error error = {.text = ""};
-    if (kz_cluster_id_read(cluster, founding.cluster, &error) != KZ_OK ||
-        kz_members_read(members, &founding.members, &error) != KZ_OK) {
+    if (kz_cluster_id_read(cluster, bootstrap.cluster, &error) != KZ_OK ||
+        kz_members_read(members, &bootstrap.members, &error) != KZ_OK) {
         return kz_report_error(&error);
     }
     struct kz_source directory;
     exit_code = kz_audit_open(data, KZ_LOG_EXISTING, &directory);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    if (kz_cluster_bootstrap_run(&founding, data, directory.log, &error) == KZ_OK) {
+    if (kz_cluster_bootstrap_run(&bootstrap, data, directory.log, &error) == KZ_OK) {
         (void)printf("founded at entry %" PRIu64 ", term %" PRIu64 ", with %u member%s\n",
-                     founding.index, founding.term, founding.members.count,
-                     founding.members.count == 1 ? "" : "s");
+                     bootstrap.index, bootstrap.term, bootstrap.members.count,
+                     bootstrap.members.count == 1 ? "" : "s");
     } else {
         exit_code = kz_report_error(&error);
     }

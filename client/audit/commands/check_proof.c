@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit check: whether a proof is right. It needs a cluster file and no ledger. */
+/* The command `kezek-audit check`, which verifies a proof. It needs only a cluster file, and no
+ * ledger. */
 #include "client/audit/audit.h"
 #include "client/audit/saved_proof.h"
 #include "client/common/json/json_lines.h"
@@ -8,18 +9,19 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Prints the entry as an export does, without its result, which a proof says nothing of. */
+/* Prints the entry in the export format. The result is omitted, because a proof does not cover
+ * it. */
 static enum kz_status print_entry(const struct kz_entry_proof *proof, struct kz_error *error)
 {
     struct kz_entry entry;
     char line[KZ_LINE_SIZE_MAX];
     enum kz_status status = kz_record_decode(proof->record, proof->record_size, &entry);
     if (status == KZ_NEWER)
-        return kz_error_set(error, status,
-                            "the proof is right, and its entry is of a later version: use a later "
-                            "kezek-audit to read it");
+        return kz_error_set(
+            error, status,
+            "the proof is valid, but its entry has a newer format: upgrade kezek-audit to read it");
     if (status != KZ_OK)
-        return kz_error_set(error, KZ_CORRUPT, "what the proof is about is no entry of a ledger");
+        return kz_error_set(error, KZ_CORRUPT, "the proof does not contain a valid ledger entry");
     (void)kz_line_format(proof->index, 0, &entry, KZ_RESULT_NONE, line);
     (void)printf("right: the ledger has this entry\n%s\n", line);
     return KZ_OK;
@@ -30,7 +32,7 @@ static enum kz_status print_position(const struct kz_position_proof *proof, uint
 {
     struct kz_positions_queue queue;
     if (!kz_position_proof_queue(proof, &queue) || queue.kind >= KZ_KIND_END)
-        return kz_error_set(error, KZ_CORRUPT, "what the proof is about is no queue");
+        return kz_error_set(error, KZ_CORRUPT, "the proof does not describe a valid queue");
     (void)printf("right: after entry %" PRIu64 ", application %" PRIu64 " was number %" PRIu64
                  " of %" PRIu64 " waiting in territory %" PRIu32 ", birth year %u, %s\n",
                  at, proof->application, proof->position, queue.count, queue.territory,
@@ -78,7 +80,8 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
     if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
     if (status == KZ_OK) status = kz_proof_text_check(&proof, &known, &signers, &error);
-    if (status == KZ_MISMATCH) error.status = KZ_CORRUPT; /* another cluster's proves nothing */
+    /* A proof from another cluster is invalid. */
+    if (status == KZ_MISMATCH) error.status = KZ_CORRUPT;
     if (status == KZ_OK) status = print(&proof, &signers, &error);
     return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit compare: the first entry in which two ledgers differ. Terms do not count: an import
- * may have others. */
+/* The command `kezek-audit compare`, which finds the first entry at which two ledgers differ. Terms
+ * are not compared, because an import may assign different ones. */
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/common/json/json_lines.h"
@@ -9,16 +9,16 @@
 #include <stdio.h>
 #include <string.h>
 
-/* One of the two ledgers, and how far it was read. */
+/* One of the two ledgers, and the state of its reader. */
 struct side {
     const char *path;
     struct kz_source source;
     struct kz_read_ahead *feed;
-    struct kz_read_ahead_chunk piece; /* the last one read */
-    uint32_t used;                    /* entries of it */
+    struct kz_read_ahead_chunk piece; /* The chunk that was read last. */
+    uint32_t used;                    /* The number of entries already taken from that chunk. */
 };
 
-/* Begins to read the entries up to LAST. */
+/* Starts reading the entries up to LAST. Reports any error, and returns an exit code. */
 static int start(struct side *side, uint64_t last)
 {
     struct kz_error error = {.text = ""};
@@ -28,15 +28,17 @@ static int start(struct side *side, uint64_t last)
     return kz_report_error(&error);
 }
 
-/* An entry where it was read. */
-struct version {
+/* An entry of one ledger. The record points into the current chunk. */
+struct stored_entry {
     const uint8_t *record;
     uint32_t size;
     uint8_t result;
 };
 
-/* Errors: KZ_NOT_FOUND (the end), and those of kz_read_ahead_next(). */
-static enum kz_status next(struct side *side, struct version *out_version, struct kz_error *error)
+/* Takes the next entry of SIDE. Errors: those of kz_read_ahead_next(), including KZ_NOT_FOUND at
+ * the end. */
+static enum kz_status next(struct side *side, struct stored_entry *out_entry,
+                           struct kz_error *error)
 {
     if (side->piece.batch == NULL || side->used == side->piece.batch->count) {
         kz_read_ahead_chunk_finish(&side->piece);
@@ -44,39 +46,41 @@ static enum kz_status next(struct side *side, struct version *out_version, struc
         enum kz_status status = kz_read_ahead_next(side->feed, &side->piece, error);
         if (status != KZ_OK) return status;
     }
-    out_version->result = side->piece.results[side->used];
-    out_version->record = kz_batch_record(side->piece.batch, side->used++, &out_version->size);
+    out_entry->result = side->piece.results[side->used];
+    out_entry->record = kz_batch_record(side->piece.batch, side->used++, &out_entry->size);
     return KZ_OK;
 }
 
-/* A result that one of them does not know yet is no difference. */
-static bool is_same(const struct version *a, const struct version *b)
+/* Returns true if the entries are equal. A result that one ledger has not stored yet does not count
+ * as a difference. */
+static bool is_same(const struct stored_entry *a, const struct stored_entry *b)
 {
     return a->size == b->size && memcmp(a->record, b->record, a->size) == 0 &&
            (a->result == b->result || a->result == KZ_RESULT_NONE || b->result == KZ_RESULT_NONE);
 }
 
-static void print_version(const struct side *side, uint64_t index, const struct version *version)
+static void print_entry(const struct side *side, uint64_t index,
+                        const struct stored_entry *stored_entry)
 {
     struct kz_entry entry;
     char line[KZ_LINE_SIZE_MAX] = "not a record that this program knows";
-    if (kz_record_decode(version->record, version->size, &entry) == KZ_OK) {
+    if (kz_record_decode(stored_entry->record, stored_entry->size, &entry) == KZ_OK) {
         enum kz_result result =
-            kz_type_is_cluster(entry.type) ? KZ_RESULT_NONE : (enum kz_result)version->result;
+            kz_type_is_cluster(entry.type) ? KZ_RESULT_NONE : (enum kz_result)stored_entry->result;
         (void)kz_line_format(index, 0, &entry, result, line);
     }
     (void)printf("%s: %s\n", side->path, line);
 }
 
-/* Compares the entries up to LAST. */
+/* Compares the entries up to LAST, and prints the first difference. Returns an exit code. */
 static int compare_entries(struct side *a, struct side *b, uint64_t last)
 {
     struct kz_error error = {.text = ""};
     struct kz_progress_line progress = kz_progress_line_start("compared", last);
     int exit_code = KZ_EXIT_OK;
     for (uint64_t index = 1; index <= last && exit_code == KZ_EXIT_OK; index++) {
-        struct version one;
-        struct version other;
+        struct stored_entry one;
+        struct stored_entry other;
         struct side *bad = next(a, &one, &error) != KZ_OK ? a : NULL;
         if (bad == NULL && next(b, &other, &error) != KZ_OK) bad = b;
         if (bad != NULL) {
@@ -85,8 +89,8 @@ static int compare_entries(struct side *a, struct side *b, uint64_t last)
         } else if (!is_same(&one, &other)) {
             kz_progress_line_end(&progress);
             (void)printf("entry %" PRIu64 " differs\n", index);
-            print_version(a, index, &one);
-            print_version(b, index, &other);
+            print_entry(a, index, &one);
+            print_entry(b, index, &other);
             return KZ_EXIT_NOT_VERIFIED;
         }
         if (index % 4096 == 0) kz_progress_line_show(&progress, index);
@@ -95,7 +99,7 @@ static int compare_entries(struct side *a, struct side *b, uint64_t last)
     return exit_code;
 }
 
-/* Compares up to the end of the shorter ledger. */
+/* Compares the ledgers up to the end of the shorter one. Returns an exit code. */
 static int compare(struct side *a, struct side *b)
 {
     uint64_t last_a = kz_log_last_index(a->source.log);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit digest: the state's digest after an entry, as one line of hex. */
+/* The command `kezek-audit digest`, which prints the digest of the state after an entry as one line
+ * of hex digits. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "statemachine/base/hex.h"

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit journal: every entry as a row for a spreadsheet, in words. */
+/* The command `kezek-audit journal`, which writes the entry listing: a CSV file with one readable
+ * row per entry. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "client/audit/when_option.h"
@@ -9,17 +10,18 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define SHEET_ROWS 1048576 /* that Excel and LibreOffice open, with the heads of the columns */
+#define SPREADSHEET_ROWS_MAX \
+    1048576 /* The row limit of Excel and LibreOffice, including the header. */
 
 struct request {
     const char *data;
     const char *language;
     struct kz_point from;
     struct kz_point to;
-    uint64_t territory; /* 0: all */
+    uint64_t territory; /* The territory to list, or 0 for all. */
 };
 
-struct journal {
+struct entry_listing {
     struct kz_csv sheet;
     struct kz_findings notices;
     uint64_t from;
@@ -30,41 +32,43 @@ struct journal {
 static enum kz_status write_step(void *context, const struct kz_replay_step *step,
                                  struct kz_error *error)
 {
-    struct journal *journal = context;
-    struct kz_action deed;
+    struct entry_listing *entry_listing = context;
+    struct kz_action action;
     uint32_t kinds = 0;
-    if (!kz_findings_take(&journal->notices, step->machine, step->entry, step->result, step->writer,
-                          &deed, &kinds))
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the journal");
-    if (step->index < journal->from) return KZ_OK;
-    if (journal->territory != 0 && journal->territory != deed.territory) return KZ_OK;
-    kz_describe_row(&journal->sheet, step->machine, &deed, kinds);
-    journal->rows++;
+    if (!kz_findings_take(&entry_listing->notices, step->machine, step->entry, step->result,
+                          step->writer, &action, &kinds))
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry listing");
+    if (step->index < entry_listing->from) return KZ_OK;
+    if (entry_listing->territory != 0 && entry_listing->territory != action.territory) return KZ_OK;
+    kz_describe_row(&entry_listing->sheet, step->machine, &action, kinds);
+    entry_listing->rows++;
     return KZ_OK;
 }
 
 static int write(const struct kz_source *source, const struct request *request,
-                 struct journal *journal)
+                 struct entry_listing *entry_listing)
 {
     uint64_t to = 0;
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
     uint32_t territory = (uint32_t)request->territory;
-    int exit_code = kz_point_find_first(source, &request->from, territory, &journal->from);
+    int exit_code = kz_point_find_first(source, &request->from, territory, &entry_listing->from);
     if (exit_code == KZ_EXIT_OK)
         exit_code = kz_point_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    kz_describe_columns(&journal->sheet);
-    const struct kz_replay replay = {
-        .log = source->log, .to = to, .verb = "read", .on_step = write_step, .context = journal};
+    kz_describe_columns(&entry_listing->sheet);
+    const struct kz_replay replay = {.log = source->log,
+                                     .to = to,
+                                     .verb = "read",
+                                     .on_step = write_step,
+                                     .context = entry_listing};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
     kz_machine_destroy(machine);
-    if (journal->rows >= SHEET_ROWS)
-        kz_report("these are %" PRIu64
-                  " rows, and a spreadsheet opens %d: take a part of them with "
-                  "--from and --to, or --territory",
-                  journal->rows, SHEET_ROWS);
+    if (entry_listing->rows >= SPREADSHEET_ROWS_MAX)
+        kz_report("the listing has %" PRIu64 " rows, but a spreadsheet can open only %d: select "
+                                             "fewer with --from and --to, or --territory",
+                  entry_listing->rows, SPREADSHEET_ROWS_MAX);
     return KZ_EXIT_OK;
 }
 
@@ -88,10 +92,10 @@ int kz_audit_journal(const struct kz_audit_command *self, int count, char **argu
     struct kz_source source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        struct journal journal = {.territory = request.territory};
-        kz_csv_begin(&journal.sheet, stdout, catalogue);
-        exit_code = write(&source, &request, &journal);
-        kz_findings_finish(&journal.notices);
+        struct entry_listing entry_listing = {.territory = request.territory};
+        kz_csv_begin(&entry_listing.sheet, stdout, catalogue);
+        exit_code = write(&source, &request, &entry_listing);
+        kz_findings_finish(&entry_listing.notices);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit explain: why the position of an application changed, entry by entry or day by day, in
- * words. */
+/* The command `kezek-audit explain`, which describes why an application's position changed, by
+ * entry or by day. */
 #include "client/audit/audit.h"
 #include "client/audit/change_index.h"
 #include "client/audit/passed_by.h"
@@ -18,37 +18,37 @@
 
 #define TEXT_SIZE   512
 #define NUMBER_SIZE 24
-#define MANY_LINES  200 /* more than people read */
+#define MANY_LINES  200 /* With more lines than this, the command suggests --by day. */
 
 struct request {
     const char *data;
     uint64_t application;
-    uint64_t passed_by; /* 0: nobody; explain the application alone */
+    uint64_t passed_by; /* The application given with --passed-by, or 0. */
     struct kz_point from;
     struct kz_point to;
     const char *language;
     const char *format;
-    const char *by; /* NULL: entry by entry */
+    const char *by; /* The value of --by, or NULL to explain each entry. */
 };
 
 struct explanation {
     const struct kz_catalogue *catalogue;
-    uint64_t from; /* the first entry that is wanted */
+    uint64_t from; /* The index of the first entry to explain. */
     bool is_json;
-    uint64_t lines; /* printed */
+    uint64_t lines; /* The number of lines printed. */
     bool by_day;
     struct kz_daily_summary days;
 };
 
-/* ---- Words ---- */
+/* ---- Translated descriptions ---- */
 
 static void write_ratio(char out[static NUMBER_SIZE], uint32_t first_priority, uint32_t general)
 {
     (void)snprintf(out, NUMBER_SIZE, "%" PRIu32 ":%" PRIu32, first_priority, general);
 }
 
-static void say(const struct kz_catalogue *catalogue, const struct kz_move *move, bool has_between,
-                char out[static TEXT_SIZE])
+static void describe_move(const struct kz_catalogue *catalogue, const struct kz_move *move,
+                          bool has_between, char out[static TEXT_SIZE])
 {
     char count[NUMBER_SIZE];
     char old[NUMBER_SIZE];
@@ -59,10 +59,10 @@ static void say(const struct kz_catalogue *catalogue, const struct kz_move *move
     write_ratio(ratio, move->first_priority, move->general);
     kz_catalogue_say(catalogue, "category", kz_enum_name(&kz_category_words, move->category), NULL,
                      0, category, sizeof category);
-    const struct kz_filling fillings[] = {
+    const struct kz_filling placeholders[] = {
         {"n", count}, {"old", old}, {"new", ratio}, {"ratio", ratio}, {"category", category}};
-    kz_catalogue_say(catalogue, "cause", kz_cause_name(move->cause), fillings,
-                     sizeof fillings / sizeof fillings[0], out, TEXT_SIZE);
+    kz_catalogue_say(catalogue, "cause", kz_cause_name(move->cause), placeholders,
+                     sizeof placeholders / sizeof placeholders[0], out, TEXT_SIZE);
     if (!has_between) return;
 
     size_t size = strlen(out);
@@ -73,7 +73,7 @@ static void say(const struct kz_catalogue *catalogue, const struct kz_move *move
 
 /* ---- Printing ---- */
 
-/* Prints the sentence NAME: the heads of the columns, say. */
+/* Prints the translated message NAME, for example the column headings. */
 static void print_explained(const struct kz_catalogue *catalogue, const char *name)
 {
     char text[TEXT_SIZE];
@@ -92,7 +92,7 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
     json_decref(object);
 }
 
-/* Writes a position as people read it: who does not wait has none. */
+/* Formats a position, or "-" if the application is not waiting. */
 static void write_position(uint32_t position, char out[static NUMBER_SIZE])
 {
     (void)snprintf(out, NUMBER_SIZE, "%" PRIu32, position);
@@ -114,12 +114,12 @@ static void print_row(const struct kz_step *step, const struct kz_move *move, co
                  text);
 }
 
-/* Prints a move in the entry of STEP. */
+/* Prints a position change that the entry of STEP caused. */
 static void print_move(struct explanation *explanation, const struct kz_step *step,
                        const struct kz_move *move)
 {
     char text[TEXT_SIZE];
-    say(explanation->catalogue, move, kz_move_has_between(move), text);
+    describe_move(explanation->catalogue, move, kz_move_has_between(move), text);
     if (explanation->is_json) {
         print_json(step, move, text);
         return;
@@ -128,7 +128,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
     print_row(step, move, text);
 }
 
-/* Prints a day, which has COUNT causes. */
+/* Prints the summary of one day, which has COUNT causes. */
 static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_cause *causes,
                       size_t count)
 {
@@ -142,7 +142,7 @@ static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_
         char by[NUMBER_SIZE] = "";
         char text[TEXT_SIZE];
         if (causes[i].by != 0) (void)snprintf(by, sizeof by, "%+" PRId32, causes[i].by);
-        say(catalogue, &causes[i].move, causes[i].has_between, text);
+        describe_move(catalogue, &causes[i].move, causes[i].has_between, text);
         if (i == 0) (void)printf("%s  %6s  %6s  %6s  %s\n", date, before, after, by, text);
         if (i > 0) (void)printf("%34s  %s\n", by, text);
     }
@@ -173,14 +173,14 @@ static void on_move(void *context, const struct kz_step *step, const struct kz_m
         print_move(explanation, step, move);
 }
 
-/* Says what the lines do not. */
+/* Prints the daily summary if it was requested, and a note if the output is empty or very long. */
 static void finish(struct explanation *explanation)
 {
     if (explanation->by_day) print_days(explanation);
     if (explanation->is_json) return;
     if (explanation->lines == 0) print_explained(explanation->catalogue, "nothing");
     if (explanation->lines > MANY_LINES && !explanation->by_day)
-        kz_report("these were %" PRIu64 " lines. For a short list, by day and cause, add: --by day",
+        kz_report("%" PRIu64 " lines were printed. For a summary by day and cause, add: --by day",
                   explanation->lines);
 }
 
@@ -189,7 +189,7 @@ static int explain(const struct kz_source *source, const struct request *request
 {
     uint64_t to = 0;
     uint32_t territory = 0;
-    struct kz_change_index trail;
+    struct kz_change_index changes;
     struct kz_error error = {.text = ""};
     enum kz_status status =
         kz_point_territory_of(source->log, request->application, &territory, &error);
@@ -203,22 +203,23 @@ static int explain(const struct kz_source *source, const struct request *request
         exit_code = kz_point_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (explanation->from > to + 1) {
-        kz_report("nothing to explain: it would begin at entry %" PRIu64 " and end at %" PRIu64,
+        kz_report("nothing to explain: the range would begin at entry %" PRIu64
+                  " and end at %" PRIu64,
                   explanation->from, to);
         return KZ_EXIT_USAGE;
     }
-    if (kz_audit_open_trail(request->data, source->log, to, &trail, &error) != KZ_OK)
+    if (kz_audit_open_trail(request->data, source->log, to, &changes, &error) != KZ_OK)
         return kz_report_error(&error);
     if (request->passed_by != 0) {
-        exit_code = kz_passed_by_explain(source->log, &trail, request->application,
+        exit_code = kz_passed_by_explain(source->log, &changes, request->application,
                                          request->passed_by, to, explanation->catalogue);
-        kz_change_index_close(&trail);
+        kz_change_index_close(&changes);
         return exit_code;
     }
-    bool is_told =
-        kz_application_history_read(&trail, request->application, to, on_move, explanation);
-    kz_change_index_close(&trail);
-    if (!is_told && to >= request->application) {
+    bool is_found =
+        kz_application_history_read(&changes, request->application, to, on_move, explanation);
+    kz_change_index_close(&changes);
+    if (!is_found && to >= request->application) {
         kz_report("application %" PRIu64 " was refused", request->application);
         return KZ_EXIT_NOT_FOUND;
     }
@@ -260,15 +261,15 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
         return exit_code;
     }
     if (strcmp(request.format, "json") != 0 && strcmp(request.format, "table") != 0) {
-        kz_report("-o is table or json, not \"%s\"", request.format);
+        kz_report("-o must be table or json, not \"%s\"", request.format);
         return KZ_EXIT_USAGE;
     }
     if (request.by != NULL && strcmp(request.by, "day") != 0) {
-        kz_report("--by is day, not \"%s\"", request.by);
+        kz_report("--by must be day, not \"%s\"", request.by);
         return KZ_EXIT_USAGE;
     }
     if (request.by != NULL && strcmp(request.format, "json") == 0) {
-        kz_report("--by day makes a table; -o json has every entry");
+        kz_report("--by day cannot be used with -o json, which lists every entry");
         return KZ_EXIT_USAGE;
     }
     struct kz_catalogue *catalogue = kz_options_language(&request.language);

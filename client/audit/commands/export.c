@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit export: the ledger as lines of JSON. Entries that the rules judge have a result; what
- * the cluster writes for itself has none. A node that was killed may lack the results of its last
- * entries. They are worked out again, so that the exports of all nodes are equal.
+/* The command `kezek-audit export`, which writes the ledger as JSON Lines.
  *
- * Where stored results are damaged, no line has one: an import works them out again. So a ledger
- * whose entries are whole is never lost. */
+ * Entries that the rules evaluate are written with their result, and cluster entries without one. A
+ * node that was killed may not have stored the results of its last entries. These are recomputed,
+ * so that all nodes give the same export.
+ *
+ * If the stored results are corrupted, all lines are written without results, and an import
+ * recomputes them. A ledger whose entries are intact can therefore always be recovered.
+ */
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/audit/replay.h"
@@ -20,13 +23,13 @@
 
 #define BUFFER_SIZE ((size_t)1 << 20)
 
-/* The results of the entries after `applied`, worked out again. */
+/* The recomputed results of the entries after the applied index. */
 struct tail {
     uint64_t applied;
-    uint8_t *results; /* of entry applied + 1 and so on; NULL: none is needed */
+    uint8_t *results; /* The results from entry `applied` + 1 on, or NULL if none are needed. */
 };
 
-/* Lines on their way to FILE. */
+/* A buffer for the lines that are written to `file`. */
 struct writer {
     int file;
     struct tail tail;
@@ -45,9 +48,9 @@ static enum kz_status keep_result(void *context, const struct kz_replay_step *st
     return KZ_OK;
 }
 
-/* Fills TAIL for an export of entries up to TO. */
-static enum kz_status work_out_tail(struct kz_log *log, uint64_t to, struct tail *tail,
-                                    struct kz_error *error)
+/* Recomputes the results that an export up to entry TO needs and the ledger does not have. */
+static enum kz_status recompute_tail(struct kz_log *log, uint64_t to, struct tail *tail,
+                                     struct kz_error *error)
 {
     *tail = (struct tail){.applied = kz_log_applied_index(log)};
     if (to <= tail->applied) return KZ_OK;
@@ -57,14 +60,14 @@ static enum kz_status work_out_tail(struct kz_log *log, uint64_t to, struct tail
         .log = log, .to = to, .verb = "replayed", .on_step = keep_result, .context = tail};
     tail->results = malloc(to - tail->applied);
     if (tail->results == NULL) {
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the last entries' results");
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the last entries' results");
     }
     enum kz_status status = kz_replay_run(&replay, &machine, error);
     if (status == KZ_OK) kz_machine_destroy(machine);
     return status;
 }
 
-/* Returns: whether the result of every applied entry can be read. */
+/* Returns true if the results of all applied entries can be read. */
 static bool has_results(struct kz_log *log, struct kz_error *error)
 {
     uint8_t results[4096];
@@ -78,14 +81,14 @@ static bool has_results(struct kz_log *log, struct kz_error *error)
 }
 
 static enum kz_result result_of(const struct writer *writer,
-                                const struct kz_read_ahead_chunk *piece, uint32_t i,
+                                const struct kz_read_ahead_chunk *chunk, uint32_t i,
                                 const struct kz_entry *entry)
 {
-    uint64_t index = piece->batch->first_index + i;
+    uint64_t index = chunk->batch->first_index + i;
     if (kz_type_is_cluster(entry->type)) return KZ_RESULT_NONE;
     if (writer->tail.results != NULL && index > writer->tail.applied)
         return writer->tail.results[index - writer->tail.applied - 1];
-    return piece->results[i];
+    return chunk->results[i];
 }
 
 static bool flush_lines(struct writer *writer)
@@ -101,41 +104,41 @@ static bool flush_lines(struct writer *writer)
     return true;
 }
 
-static enum kz_status write_entry(struct writer *writer, const struct kz_read_ahead_chunk *piece,
+static enum kz_status write_entry(struct writer *writer, const struct kz_read_ahead_chunk *chunk,
                                   uint32_t i, struct kz_error *error)
 {
     struct kz_entry entry;
-    enum kz_status status = kz_feed_entry(piece->batch, i, &entry, error);
+    enum kz_status status = kz_feed_entry(chunk->batch, i, &entry, error);
     if (status != KZ_OK) return status;
     if (BUFFER_SIZE - writer->size <= KZ_LINE_SIZE_MAX && !flush_lines(writer)) {
-        return kz_error_set(error, KZ_IO, "cannot write the lines: %s", strerror(errno));
+        return kz_error_set(error, KZ_IO, "cannot write the export: %s", strerror(errno));
     }
     writer->size +=
-        kz_line_format(piece->batch->first_index + i, kz_batch_term(piece->batch, i), &entry,
-                       result_of(writer, piece, i, &entry), writer->bytes + writer->size);
+        kz_line_format(chunk->batch->first_index + i, kz_batch_term(chunk->batch, i), &entry,
+                       result_of(writer, chunk, i, &entry), writer->bytes + writer->size);
     writer->bytes[writer->size++] = '\n';
     return KZ_OK;
 }
 
-static enum kz_status write_all(struct writer *writer, struct kz_read_ahead *feed, uint64_t total,
+static enum kz_status write_all(struct writer *writer, struct kz_read_ahead *reader, uint64_t total,
                                 struct kz_error *error)
 {
-    struct kz_read_ahead_chunk piece;
+    struct kz_read_ahead_chunk chunk;
     struct kz_progress_line progress = kz_progress_line_start("exported", total);
     uint64_t done = 0;
     enum kz_status status = KZ_OK;
-    while ((status = kz_read_ahead_next(feed, &piece, error)) == KZ_OK) {
-        for (uint32_t i = 0; i < piece.batch->count && status == KZ_OK; i++) {
-            status = write_entry(writer, &piece, i, error);
+    while ((status = kz_read_ahead_next(reader, &chunk, error)) == KZ_OK) {
+        for (uint32_t i = 0; i < chunk.batch->count && status == KZ_OK; i++) {
+            status = write_entry(writer, &chunk, i, error);
         }
-        done += piece.batch->count;
-        kz_read_ahead_chunk_finish(&piece);
+        done += chunk.batch->count;
+        kz_read_ahead_chunk_finish(&chunk);
         kz_progress_line_show(&progress, done);
         if (status != KZ_OK) break;
     }
     kz_progress_line_end(&progress);
     if (!flush_lines(writer) && status == KZ_NOT_FOUND) {
-        return kz_error_set(error, KZ_IO, "cannot write the lines: %s", strerror(errno));
+        return kz_error_set(error, KZ_IO, "cannot write the export: %s", strerror(errno));
     }
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
@@ -143,10 +146,10 @@ static enum kz_status write_all(struct writer *writer, struct kz_read_ahead *fee
 static int export_to(int file, const struct kz_source *directory, uint64_t from, uint64_t to)
 {
     struct kz_error error = {.text = ""};
-    struct kz_read_ahead *feed = NULL;
+    struct kz_read_ahead *reader = NULL;
     struct writer *writer = malloc(sizeof *writer);
     if (writer == NULL) {
-        kz_report("no memory for the lines");
+        kz_report("not enough memory for the export");
         return KZ_EXIT_FAILED;
     }
     writer->file = file;
@@ -155,17 +158,17 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
     enum kz_status status = KZ_OK;
     enum kz_read_ahead_kind kind = KZ_FEED_RESULTS;
     if (has_results(directory->log, &error)) {
-        status = work_out_tail(directory->log, to, &writer->tail, &error);
+        status = recompute_tail(directory->log, to, &writer->tail, &error);
     } else {
-        kz_report("%s: the lines have none, and `kezek-audit import` works them out again",
+        kz_report("%s: the export has no results; `kezek-audit import` recomputes them",
                   error.text);
         kind = KZ_FEED_RECORDS;
     }
     if (status == KZ_OK)
-        status = kz_read_ahead_start(directory->log, from, to, kind, &feed, &error);
+        status = kz_read_ahead_start(directory->log, from, to, kind, &reader, &error);
     if (status == KZ_OK) {
-        status = write_all(writer, feed, to < from ? 0 : to - from + 1, &error);
-        kz_read_ahead_stop(feed);
+        status = write_all(writer, reader, to < from ? 0 : to - from + 1, &error);
+        kz_read_ahead_stop(reader);
     }
     free(writer->tail.results);
     free(writer);
@@ -173,7 +176,7 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
     return kind == KZ_FEED_RESULTS ? KZ_EXIT_OK : KZ_EXIT_NOT_VERIFIED;
 }
 
-/* Writes to OUT, which is made or emptied, or to standard output. */
+/* Exports to the file OUT, which is created or truncated, or to standard output if OUT is NULL. */
 static int export_directory(const struct kz_source *directory, uint64_t from, uint64_t to,
                             const char *out)
 {
@@ -185,7 +188,7 @@ static int export_directory(const struct kz_source *directory, uint64_t from, ui
     }
     int exit_code = export_to(file, directory, from, to);
     bool written =
-        fdatasync(file) == 0 || errno == EINVAL; /* pipes and devices can not be synced */
+        fdatasync(file) == 0 || errno == EINVAL; /* Pipes and devices cannot be synced. */
     if ((close(file) != 0 || !written) && exit_code == KZ_EXIT_OK) {
         kz_report("cannot write %s: %s", out, strerror(errno));
         exit_code = KZ_EXIT_FAILED;
@@ -203,9 +206,9 @@ static int export_range(const struct kz_source *directory, const struct kz_point
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (from <= to + 1) return export_directory(directory, from, to, out);
 
-    /* FROM may be the entry that comes next, and none later. */
-    kz_report("nothing to export: it would begin at entry %" PRIu64 " and end at %" PRIu64, from,
-              to);
+    /* An empty range is allowed above only if FROM is the entry directly after TO. */
+    kz_report("nothing to export: the range would begin at entry %" PRIu64 " and end at %" PRIu64,
+              from, to);
     return KZ_EXIT_USAGE;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit findings: what an auditor should look at, each with its entries and their authors. */
+/* The command `kezek-audit findings`, which lists the entries that an auditor should review, with
+ * their authors. */
 #include "client/replay/report/findings.h"
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
@@ -9,9 +10,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define HEAD_SIZE 200
+#define HEADING_SIZE 200
 
-struct finding {
+struct collector {
     struct kz_findings notices;
     uint64_t from;
 };
@@ -19,37 +20,37 @@ struct finding {
 static enum kz_status take_step(void *context, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
-    struct finding *finding = context;
-    struct kz_action deed;
+    struct collector *collector = context;
+    struct kz_action action;
     uint32_t kinds = 0;
-    if (step->index == finding->from) kz_findings_begin(&finding->notices);
-    if (kz_findings_take(&finding->notices, step->machine, step->entry, step->result, step->writer,
-                         &deed, &kinds))
+    if (step->index == collector->from) kz_findings_begin(&collector->notices);
+    if (kz_findings_take(&collector->notices, step->machine, step->entry, step->result,
+                         step->writer, &action, &kinds))
         return KZ_OK;
-    return kz_error_set(error, KZ_NO_MEMORY, "no memory for the findings");
+    return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
 }
 
-static void print_notice(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
-                         const struct kz_finding *notice)
+static void print_finding(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
+                          const struct kz_finding *finding)
 {
-    char text[HEAD_SIZE];
-    for (uint64_t i = 0; i < notice->count && i < KZ_FINDING_DEEDS; i++)
-        kz_describe_line(catalogue, machine, &notice->deeds[i], stdout);
-    if (notice->count <= KZ_FINDING_DEEDS) return;
+    char text[HEADING_SIZE];
+    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
+        kz_describe_line(catalogue, machine, &finding->deeds[i], stdout);
+    if (finding->count <= KZ_FINDING_DEEDS) return;
 
     char number[24];
-    (void)snprintf(number, sizeof number, "%" PRIu64, notice->count - KZ_FINDING_DEEDS);
+    (void)snprintf(number, sizeof number, "%" PRIu64, finding->count - KZ_FINDING_DEEDS);
     const struct kz_filling filling = {"n", number};
     kz_catalogue_say(catalogue, "notice", "more", &filling, 1, text, sizeof text);
     (void)printf("            %s\n", text);
 }
 
-/* Prints all notices of KIND below one head. */
+/* Prints all findings of KIND under one heading. */
 static void print_kind(const struct kz_catalogue *catalogue, const struct kz_machine *machine,
                        const struct kz_findings *notices, enum kz_finding_kind kind)
 {
     uint64_t count = 0;
-    char text[HEAD_SIZE];
+    char text[HEADING_SIZE];
     for (size_t i = 0; i < notices->count; i++)
         if (notices->list[i].kind == kind) count += notices->list[i].count;
     if (count == 0) return;
@@ -57,28 +58,28 @@ static void print_kind(const struct kz_catalogue *catalogue, const struct kz_mac
     kz_catalogue_say(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);
     (void)printf("%s: %" PRIu64 "\n", text, count);
     for (size_t i = 0; i < notices->count; i++)
-        if (notices->list[i].kind == kind) print_notice(catalogue, machine, &notices->list[i]);
+        if (notices->list[i].kind == kind) print_finding(catalogue, machine, &notices->list[i]);
     (void)printf("\n");
 }
 
 static int find(const struct kz_source *source, const struct kz_catalogue *catalogue,
-                const struct kz_point *from, const struct kz_point *to, struct finding *finding)
+                const struct kz_point *from, const struct kz_point *to, struct collector *collector)
 {
     uint64_t last = 0;
-    uint32_t territory = finding->notices.territory;
-    char text[HEAD_SIZE];
+    uint32_t territory = collector->notices.territory;
+    char text[HEADING_SIZE];
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
-    int exit_code = kz_point_find_first(source, from, territory, &finding->from);
+    int exit_code = kz_point_find_first(source, from, territory, &collector->from);
     if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(source, to, territory, &last);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     const struct kz_replay replay = {
-        .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = finding};
+        .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = collector};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
 
-    const char *end = finding->notices.count == 0 ? "nothing" : "note";
+    const char *end = collector->notices.count == 0 ? "nothing" : "note";
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
-        print_kind(catalogue, machine, &finding->notices, kind);
+        print_kind(catalogue, machine, &collector->notices, kind);
     kz_catalogue_say(catalogue, "notice", end, NULL, 0, text, sizeof text);
     (void)puts(text);
     kz_machine_destroy(machine);
@@ -109,9 +110,9 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
     struct kz_source source;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        struct finding finding = {.notices.territory = (uint32_t)territory};
-        exit_code = find(&source, catalogue, &from, &to, &finding);
-        kz_findings_finish(&finding.notices);
+        struct collector collector = {.notices.territory = (uint32_t)territory};
+        exit_code = find(&source, catalogue, &from, &to, &collector);
+        kz_findings_finish(&collector.notices);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit follow: a copy of a running cluster's ledger, checked as it grows. */
+/* The command `kezek-audit follow`, which keeps a mirror of a running cluster's ledger and verifies
+ * each new entry. */
 #include "client/audit/audit.h"
 #include "client/replay/mirror/event_loop.h"
 #include "client/replay/mirror/mirror.h"
@@ -12,24 +13,25 @@
 #include <unistd.h>
 #include <uv.h>
 
-#define LOOK_MS 200
-#define LINE_MS 30000 /* from one line to the next in a log, while it catches up */
+#define POLL_MS 200
+#define LOG_INTERVAL_MS \
+    30000 /* The interval between progress messages while catching up, if there is no terminal. */
 
-struct following {
+struct session {
     struct kz_mirror *follower;
     uv_signal_t signals[2];
     uv_timer_t timer;
-    uint64_t entries_before; /* at the last line */
-    uint32_t quiet_ms;       /* since then */
+    uint64_t entries_before; /* The applied index at the last progress message. */
+    uint32_t quiet_ms;       /* The time since the last progress message. */
     bool on_terminal;
     bool was_current;
-    bool is_reached; /* the last entry that is wanted */
+    bool is_reached; /* True once the entry given with --to has been applied. */
     int exit_code;
 };
 
-static void clear_line(const struct following *following)
+static void clear_line(const struct session *session)
 {
-    if (following->on_terminal) (void)fputs("\r\033[K", stderr);
+    if (session->on_terminal) (void)fputs("\r\033[K", stderr);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -39,18 +41,18 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
     kz_report("%s", text);
 }
 
-static void end(struct following *following)
+static void stop(struct session *session)
 {
     for (size_t i = 0; i < 2; i++)
-        uv_close((uv_handle_t *)&following->signals[i], NULL);
-    uv_close((uv_handle_t *)&following->timer, NULL);
-    kz_mirror_close(following->follower, NULL, NULL);
+        uv_close((uv_handle_t *)&session->signals[i], NULL);
+    uv_close((uv_handle_t *)&session->timer, NULL);
+    kz_mirror_close(session->follower, NULL, NULL);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
 {
     (void)number;
-    end(signal->data);
+    stop(signal->data);
 }
 
 static void write_time(int64_t time_ms, char out[static 32])
@@ -61,80 +63,81 @@ static void write_time(int64_t time_ms, char out[static 32])
     (void)strftime(out, 32, "%Y-%m-%d %H:%M:%SZ", &parts);
 }
 
-/* Shows where the copy stands: on a terminal a line that changes, in a log some that stay. */
-static void show(struct following *following)
+/* Shows the mirror's progress. A terminal gets one line that is updated continuously. Otherwise, a
+ * line is logged at intervals until the mirror has caught up. */
+static void show_progress(struct session *session)
 {
     char time[32];
-    const struct kz_machine *machine = kz_mirror_machine(following->follower);
+    const struct kz_machine *machine = kz_mirror_machine(session->follower);
     uint64_t applied = kz_machine_applied(machine);
-    bool is_current = kz_mirror_is_current(following->follower);
+    bool is_current = kz_mirror_is_current(session->follower);
     write_time(kz_machine_time(machine), time);
-    if (is_current && !following->was_current) {
-        following->was_current = true;
-        clear_line(following);
-        kz_report("%" PRIu64 " entries are here and right, the last of %s", applied, time);
+    if (is_current && !session->was_current) {
+        session->was_current = true;
+        clear_line(session);
+        kz_report("%" PRIu64 " entries are stored and verified, the last from %s", applied, time);
     }
-    following->quiet_ms += LOOK_MS;
-    if (!following->on_terminal && (is_current || following->quiet_ms < LINE_MS)) return;
-    uint64_t rate = (applied - following->entries_before) * 1000 / following->quiet_ms;
-    (void)fprintf(stderr, "%s%" PRIu64 " entries, the last of %s, %" PRIu64 " a second%s%s",
-                  following->on_terminal ? "\r" : "kezek-audit: ", applied, time, rate,
-                  is_current ? "" : ", catching up", following->on_terminal ? "\033[K" : "\n");
-    following->entries_before = applied;
-    following->quiet_ms = 0;
+    session->quiet_ms += POLL_MS;
+    if (!session->on_terminal && (is_current || session->quiet_ms < LOG_INTERVAL_MS)) return;
+    uint64_t rate = (applied - session->entries_before) * 1000 / session->quiet_ms;
+    (void)fprintf(stderr, "%s%" PRIu64 " entries, the last from %s, %" PRIu64 " per second%s%s",
+                  session->on_terminal ? "\r" : "kezek-audit: ", applied, time, rate,
+                  is_current ? "" : ", catching up", session->on_terminal ? "\033[K" : "\n");
+    session->entries_before = applied;
+    session->quiet_ms = 0;
 }
 
-static void on_look(uv_timer_t *timer)
+static void on_timer(uv_timer_t *timer)
 {
-    struct following *following = timer->data;
-    enum kz_status status = kz_mirror_stopped(following->follower, NULL);
-    enum kz_status apart = kz_mirror_apart(following->follower, NULL);
+    struct session *session = timer->data;
+    enum kz_status status = kz_mirror_stopped(session->follower, NULL);
+    enum kz_status apart = kz_mirror_apart(session->follower, NULL);
     if (status == KZ_OK && apart == KZ_MISMATCH) status = apart;
-    if (status == KZ_OK && !following->is_reached) {
-        if (apart == KZ_OK) show(following);
+    if (status == KZ_OK && !session->is_reached) {
+        if (apart == KZ_OK) show_progress(session);
         return;
     }
     if (status != KZ_OK)
-        following->exit_code =
+        session->exit_code =
             status == KZ_MISMATCH || status == KZ_CORRUPT ? KZ_EXIT_NOT_VERIFIED : KZ_EXIT_FAILED;
-    end(following);
+    stop(session);
 }
 
 static void on_reached(void *data)
 {
-    struct following *following = data;
-    following->is_reached = true;
+    struct session *session = data;
+    session->is_reached = true;
 }
 
 static int follow(const struct kz_mirror_options *given, uint64_t to)
 {
     uv_loop_t loop;
     struct kz_error error;
-    struct following following = {.on_terminal = isatty(STDERR_FILENO) == 1};
+    struct session session = {.on_terminal = isatty(STDERR_FILENO) == 1};
     struct kz_mirror_options options = *given;
     options.on_event = on_event;
-    options.context = &following;
+    options.context = &session;
 
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
-    if (kz_mirror_open(&loop, &options, &following.follower, &error) != KZ_OK) {
+    if (kz_mirror_open(&loop, &options, &session.follower, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
         return kz_report_error(&error);
     }
-    if (to > 0) kz_mirror_wait(following.follower, to, on_reached, &following);
+    if (to > 0) kz_mirror_wait(session.follower, to, on_reached, &session);
     static const int numbers[] = {SIGINT, SIGTERM};
     for (size_t i = 0; i < 2; i++) {
-        (void)uv_signal_init(&loop, &following.signals[i]);
-        following.signals[i].data = &following;
-        (void)uv_signal_start(&following.signals[i], on_signal, numbers[i]);
+        (void)uv_signal_init(&loop, &session.signals[i]);
+        session.signals[i].data = &session;
+        (void)uv_signal_start(&session.signals[i], on_signal, numbers[i]);
     }
-    (void)uv_timer_init(&loop, &following.timer);
-    following.timer.data = &following;
-    (void)uv_timer_start(&following.timer, on_look, LOOK_MS, LOOK_MS);
+    (void)uv_timer_init(&loop, &session.timer);
+    session.timer.data = &session;
+    (void)uv_timer_start(&session.timer, on_timer, POLL_MS, POLL_MS);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
     (void)uv_loop_close(&loop);
-    clear_line(&following);
-    return following.exit_code;
+    clear_line(&session);
+    return session.exit_code;
 }
 
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments)

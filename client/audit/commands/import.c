@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit import: builds a ledger from lines of JSON.
+/* The command `kezek-audit import`, which builds a ledger from a JSON Lines file.
  *
- * A line with a result was exported: it is history, and taken as it is. A line without one comes
- * from another program, so its date of application must be possible.
+ * A line with a result comes from an export, and is accepted unchanged as history. A line without a
+ * result comes from another program, so its application date must be plausible.
  *
- * The ledger is built in DIR/ledger.draft and moved to its place when it is whole, so an error in
- * the file leaves DIR empty. A line may have a result that the replay does not give. Then the
- * ledger is built with the replay's results, each such line is reported, and the exit code is 7.
+ * The ledger is built in DIR/ledger.draft and renamed when it is complete, so an error in the file
+ * leaves DIR empty. If the result on a line differs from the one that the rules give, the ledger is
+ * still built, with the results of the rules. Each such line is reported, and the exit code is
+ * 7.
  */
 #include "client/audit/audit.h"
 #include "client/audit/line_reader.h"
@@ -28,16 +29,17 @@ struct import {
     const char *file_name;
     struct kz_log *log;
     struct kz_machine *machine;
-    struct kz_batch *batch; /* lines that are not stored yet, and their results */
+    /* The entries that are not stored yet. `results` holds their results. */
+    struct kz_batch *batch;
     uint8_t results[BATCH_COUNT_MAX];
-    uint64_t index;      /* of the last entry */
-    uint64_t line_count; /* read; empty ones are passed over */
+    uint64_t index;      /* The index of the last entry. */
+    uint64_t line_count; /* The number of lines read, including blank ones. */
     uint64_t term;
     uint64_t difference_count;
     struct kz_line line;
 };
 
-/* Stores the batch and begins the next one. */
+/* Stores the batch, and starts a new one. */
 static enum kz_status store(struct import *import, struct kz_error *error)
 {
     if (import->batch != NULL && import->batch->count > 0) {
@@ -55,7 +57,7 @@ static enum kz_status store(struct import *import, struct kz_error *error)
     return KZ_OK;
 }
 
-/* Says what is wrong with the last line that was read. */
+/* Sets ERROR to a message about the line that was read last. Returns KZ_MALFORMED. */
 static enum kz_status line_error(const struct import *import, struct kz_error *error,
                                  const char *format, ...) __attribute__((format(printf, 3, 4)));
 
@@ -71,8 +73,9 @@ static enum kz_status line_error(const struct import *import, struct kz_error *e
                         import->line_count, text);
 }
 
-/* Checks a line against those before it. */
-static enum kz_status check_place(const struct import *import, struct kz_error *error)
+/* Checks that the line's index, term and time follow those of the previous line, and that the
+ * ledger starts with a `membership`. */
+static enum kz_status check_order(const struct import *import, struct kz_error *error)
 {
     const struct kz_line *line = &import->line;
     uint64_t index = import->index + 1;
@@ -93,28 +96,28 @@ static enum kz_status check_place(const struct import *import, struct kz_error *
     return KZ_OK;
 }
 
-/* Puts the line's record into the batch. */
+/* Encodes the line's record into the batch. */
 static enum kz_status add_record(struct import *import, uint64_t term, struct kz_error *error)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     size_t size = kz_record_encode(&import->line.entry, record, sizeof record);
-    if (size == 0) return line_error(import, error, "it is too large for an entry");
+    if (size == 0) return line_error(import, error, "the entry is too large");
 
-    uint8_t *room = kz_batch_add(import->batch, term, (uint32_t)size);
-    if (room == NULL) {
+    uint8_t *slot = kz_batch_add(import->batch, term, (uint32_t)size);
+    if (slot == NULL) {
         enum kz_status status = store(import, error);
         if (status != KZ_OK) return status;
-        room = kz_batch_add(import->batch, term, (uint32_t)size);
+        slot = kz_batch_add(import->batch, term, (uint32_t)size);
     }
-    memcpy(room, record, size);
+    memcpy(slot, record, size);
     return KZ_OK;
 }
 
-/* Takes the parsed line as the next entry. */
+/* Appends and applies the parsed line as the next entry. */
 static enum kz_status take_line(struct import *import, struct kz_error *error)
 {
     const struct kz_line *line = &import->line;
-    enum kz_status status = check_place(import, error);
+    enum kz_status status = check_order(import, error);
     if (status != KZ_OK) return status;
 
     uint64_t term = line->term != 0 ? line->term : import->term;
@@ -125,16 +128,18 @@ static enum kz_status take_line(struct import *import, struct kz_error *error)
     status = kz_machine_apply(import->machine, import->index + 1, &line->entry, &outcome);
     if (status == KZ_NEWER) {
         return line_error(import, error,
-                          "it begins rules %" PRIu32 ", and this program knows rules %" PRIu32,
+                          "the entry activates rules version %" PRIu32
+                          ", but this program supports only up to version %" PRIu32,
                           line->entry.version.rules, kz_rules_known());
     }
-    if (status != KZ_OK) return line_error(import, error, "the rules have no room for it");
+    if (status != KZ_OK)
+        return line_error(import, error, "the ledger cannot hold any more entries");
     import->index++;
     import->term = term;
     import->results[import->batch->count - 1] = (uint8_t)outcome.result;
     if (line->result != KZ_RESULT_NONE && line->result != outcome.result) {
         import->difference_count++;
-        kz_report("%s:%" PRIu64 ": the result is %s, and the rules give %s", import->file_name,
+        kz_report("%s:%" PRIu64 ": the result is %s, but the rules give %s", import->file_name,
                   import->line_count, kz_enum_name(&kz_result_words, line->result),
                   kz_enum_name(&kz_result_words, outcome.result));
     }
@@ -166,12 +171,12 @@ static enum kz_status read_lines(struct import *import, struct kz_line_reader *r
     kz_progress_line_end(&progress);
     if (status != KZ_NOT_FOUND) return status;
     if (import->index == 0) {
-        return kz_error_set(error, KZ_MALFORMED, "%s has no line", import->file_name);
+        return kz_error_set(error, KZ_MALFORMED, "%s contains no entries", import->file_name);
     }
     return store(import, error);
 }
 
-/* Reads all lines into the ledger of the directory PATH. */
+/* Builds a ledger in the directory PATH from all the lines. */
 static enum kz_status build(struct import *import, struct kz_line_reader *reader, const char *path,
                             struct kz_error *error)
 {
@@ -190,14 +195,14 @@ static int import_file(struct import *import, const char *data)
 {
     struct kz_error error = {.text = ""};
     struct kz_line_reader *reader = NULL;
-    struct kz_staging draft;
+    struct kz_staging staging;
     enum kz_status status = kz_line_reader_open(import->file_name, &reader, &error);
     if (status != KZ_OK) return kz_report_error(&error);
-    status = kz_staging_open(data, false, &draft, &error);
+    status = kz_staging_open(data, false, &staging, &error);
     if (status == KZ_OK) {
-        status = build(import, reader, draft.place, &error);
-        if (status == KZ_OK) status = kz_staging_keep(&draft, &error);
-        kz_staging_close(&draft);
+        status = build(import, reader, staging.place, &error);
+        if (status == KZ_OK) status = kz_staging_keep(&staging, &error);
+        kz_staging_close(&staging);
     }
     kz_line_reader_close(reader);
     if (status != KZ_OK) return kz_report_error(&error);
@@ -223,7 +228,7 @@ int kz_audit_import(const struct kz_audit_command *self, int count, char **argum
 
     struct import *import = calloc(1, sizeof *import);
     if (import == NULL) {
-        kz_report("no memory for the import");
+        kz_report("not enough memory for the import");
         return KZ_EXIT_FAILED;
     }
     import->file_name = from;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit root: the Merkle root (RFC 6962) of the first entries, as one line of hex. It hashes
- * the records themselves, and believes no hash that is stored beside them. */
+/* The command `kezek-audit root`, which prints the Merkle root (RFC 6962) of the entries up to a
+ * given one, as one line of hex digits. It hashes the records themselves, and does not trust any
+ * stored hash. */
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/audit/when_option.h"
@@ -9,7 +10,7 @@
 
 #include <stdio.h>
 
-static void add_piece(struct kz_tree *tree, const struct kz_batch *batch)
+static void add_batch(struct kz_tree *tree, const struct kz_batch *batch)
 {
     for (uint32_t i = 0; i < batch->count; i++) {
         uint32_t size = 0;
@@ -20,23 +21,24 @@ static void add_piece(struct kz_tree *tree, const struct kz_batch *batch)
     }
 }
 
-static enum kz_status work_out(struct kz_log *log, uint64_t at,
-                               uint8_t out_root[static KZ_LEAF_HASH_SIZE], struct kz_error *error)
+static enum kz_status compute_root(struct kz_log *log, uint64_t at,
+                                   uint8_t out_root[static KZ_LEAF_HASH_SIZE],
+                                   struct kz_error *error)
 {
-    struct kz_read_ahead *feed = NULL;
-    enum kz_status status = kz_read_ahead_start(log, 1, at, KZ_FEED_RECORDS, &feed, error);
+    struct kz_read_ahead *reader = NULL;
+    enum kz_status status = kz_read_ahead_start(log, 1, at, KZ_FEED_RECORDS, &reader, error);
     if (status != KZ_OK) return status;
 
     struct kz_tree tree = {0};
-    struct kz_read_ahead_chunk piece;
+    struct kz_read_ahead_chunk chunk;
     struct kz_progress_line progress = kz_progress_line_start("hashed", at);
-    while ((status = kz_read_ahead_next(feed, &piece, error)) == KZ_OK) {
-        add_piece(&tree, piece.batch);
-        kz_read_ahead_chunk_finish(&piece);
+    while ((status = kz_read_ahead_next(reader, &chunk, error)) == KZ_OK) {
+        add_batch(&tree, chunk.batch);
+        kz_read_ahead_chunk_finish(&chunk);
         kz_progress_line_show(&progress, tree.size);
     }
     kz_progress_line_end(&progress);
-    kz_read_ahead_stop(feed);
+    kz_read_ahead_stop(reader);
     if (status != KZ_NOT_FOUND) return status;
     kz_tree_root(&tree, out_root);
     return KZ_OK;
@@ -50,7 +52,7 @@ static int print_root(const struct kz_source *source, const struct kz_point *poi
 
     uint8_t root[KZ_LEAF_HASH_SIZE];
     struct kz_error error = {.text = ""};
-    if (work_out(source->log, at, root, &error) == KZ_OK) {
+    if (compute_root(source->log, at, root, &error) == KZ_OK) {
         char text[2 * KZ_LEAF_HASH_SIZE + 1];
         (void)puts(kz_hex_write(root, sizeof root, text));
     } else {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit positions: every application ever accepted and its position after an entry, as CSV.
- */
+/* The command `kezek-audit positions`, which lists every application that was ever accepted, with
+ * its position after a given entry, as CSV. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 
@@ -11,12 +11,12 @@
 #include <string.h>
 
 struct filter {
-    uint64_t territory;  /* 0: all */
-    uint64_t birth_year; /* 0: all */
-    const char *kind;    /* NULL: all */
+    uint64_t territory;  /* The territory to list, or 0 for all. */
+    uint64_t birth_year; /* The birth year to list, or 0 for all. */
+    const char *kind;    /* The kind to list, or NULL for all. */
 };
 
-/* What rows are sorted by. Kinds are in the order of their spelling. */
+/* The sort key of a row. Kinds are sorted alphabetically. */
 struct row {
     uint32_t territory;
     uint16_t birth_year;
@@ -44,14 +44,14 @@ static bool passes(const struct filter *filter, const struct kz_application_view
            strcmp(filter->kind, kz_enum_name(&kz_kind_words, view->queue.kind)) == 0;
 }
 
-/* Collects the rows that pass FILTER, sorted. Returns: how many; OUT_ROWS is NULL without memory.
- */
+/* Collects the rows that match FILTER, sorts them, and returns their number. OUT_ROWS is set to
+ * NULL if there is not enough memory. */
 static size_t collect(const struct kz_machine *machine, const struct filter *filter,
                       struct row **out_rows)
 {
-    struct kz_machine_figures figures;
-    kz_machine_figures(machine, &figures);
-    struct row *rows = calloc(figures.applications + 1, sizeof *rows);
+    struct kz_machine_figures metrics;
+    kz_machine_figures(machine, &metrics);
+    struct row *rows = calloc(metrics.applications + 1, sizeof *rows);
     *out_rows = rows;
     if (rows == NULL) return 0;
 
@@ -82,7 +82,7 @@ static int print(const struct kz_machine *machine, const struct filter *filter)
     struct row *rows = NULL;
     size_t count = collect(machine, filter, &rows);
     if (rows == NULL) {
-        kz_report("no memory for the applications");
+        kz_report("not enough memory for the applications");
         return KZ_EXIT_FAILED;
     }
     (void)puts("territory,birth_year,kind,position,application,category,state");
@@ -92,7 +92,7 @@ static int print(const struct kz_machine *machine, const struct filter *filter)
     return KZ_EXIT_OK;
 }
 
-static bool filter_is_known(const struct filter *filter)
+static bool filter_is_valid(const struct filter *filter)
 {
     struct kezek_command command = {sizeof command, .type = "application"};
     struct kezek_error error;
@@ -119,7 +119,7 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
     if (!kz_options_read(self, options, option_count, count, arguments, &exit_code)) {
         return exit_code;
     }
-    if (!filter_is_known(&filter)) return KZ_EXIT_USAGE;
+    if (!filter_is_valid(&filter)) return KZ_EXIT_USAGE;
 
     struct kz_machine *machine = NULL;
     exit_code = kz_replay_to(data, &at, (uint32_t)filter.territory, NULL, NULL, &machine);

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit proof: a text that proves an entry, or the position of an application, to whoever has
- * the cluster file. It leads to a checkpoint of the ledger: for an entry to the last one, for a
- * position to the last one with positions, which the first one after each evening and morning has.
+/* The command `kezek-audit proof`, which creates a proof of an entry or of an application's
+ * position. Anybody who has the cluster file can verify the proof.
+ *
+ * A proof of an entry refers to the ledger's last checkpoint. A proof of a position refers to the
+ * last checkpoint that includes positions, as the first checkpoint after each evening and each
+ * morning always does.
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
@@ -11,23 +14,24 @@
 #include <stdio.h>
 #include <string.h>
 
-#define AT_ONCE 4096
+#define SEARCH_COUNT 4096
 
 struct request {
     const char *data;
-    uint64_t application; /* 0: an entry is asked for */
+    /* The application whose position is to be proved, or 0 to prove an entry. */
+    uint64_t application;
     uint64_t index;
     struct kz_point at;
 };
 
 struct found {
-    uint64_t entry; /* the checkpoint's own index */
+    uint64_t entry; /* The index of the checkpoint entry itself. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
 };
 
-/* Looks for the last checkpoint in BATCH that is about an entry up to AT. Leaves in OUT_LATER the
- * entry of the first one that it passed by. */
+/* Searches BATCH backwards for a checkpoint that refers to an entry up to AT. If it skips later
+ * checkpoints, OUT_LATER receives the index that the earliest of them refers to. */
 static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
                     struct found *out_found, uint64_t *out_later)
 {
@@ -49,7 +53,8 @@ static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positio
     return false;
 }
 
-/* The id that the checkpoint names is that of the last membership before it that has one. */
+/* Finds the checkpoint's cluster id, which is in the last preceding `membership` entry that has
+ * one. */
 static enum kz_status find_cluster(struct kz_log *log, struct found *found, struct kz_error *error)
 {
     static const uint8_t none[KZ_ID_SIZE];
@@ -72,11 +77,13 @@ static enum kz_status find_cluster(struct kz_log *log, struct found *found, stru
         if (is_named) return KZ_OK;
     }
     return kz_error_set(error, KZ_CORRUPT,
-                        "entry %" PRIu64 " is bad: a checkpoint, and the ledger names no cluster",
+                        "entry %" PRIu64
+                        " is bad: it is a checkpoint, but the ledger has no cluster id",
                         found->entry);
 }
 
-/* Finds the last checkpoint about an entry up to AT. Errors: KZ_NOT_FOUND, with a sentence. */
+/* Finds the last checkpoint that refers to an entry up to AT. Errors: KZ_NOT_FOUND if there is
+ * none, and those of reading the ledger. */
 static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with_positions,
                                       struct found *out_found, struct kz_error *error)
 {
@@ -84,7 +91,7 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
     uint64_t end = kz_log_last_index(log) + 1;
 
     while (end > 1) {
-        uint64_t first = end > AT_ONCE ? end - AT_ONCE : 1;
+        uint64_t first = end > SEARCH_COUNT ? end - SEARCH_COUNT : 1;
         for (uint64_t next = first; next < end;) {
             struct kz_batch *batch = NULL;
             enum kz_status status =
@@ -103,11 +110,11 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
                             " or later",
                             later, later);
     return kz_error_set(error, KZ_NOT_FOUND,
-                        "the ledger has no checkpoint%s, so nothing can be proved by it yet",
+                        "the ledger has no checkpoint%s, so no proof can be created yet",
                         with_positions ? " with positions" : "");
 }
 
-/* ---- The two proofs ---- */
+/* ---- Proofs of entries and positions ---- */
 
 static enum kz_status prove_entry(struct kz_log *log, const struct request *request,
                                   char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
@@ -138,8 +145,8 @@ static enum kz_status prove_in(const struct kz_machine *machine, const struct fo
         struct kz_error reason = {.text = ""};
         status = kz_prove_position(positions, application, out_text, &reason);
         if (status != KZ_OK)
-            (void)kz_error_set(error, status, "%s: name a day on which it waited, with --at",
-                               reason.text);
+            (void)kz_error_set(error, status,
+                               "%s: use --at to select a day on which it was waiting", reason.text);
     }
     kz_proved_positions_destroy(positions);
     kz_waiting_release(&waiting, &kz_allocator_system);
@@ -192,7 +199,7 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
     if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
     if ((request.application == 0) == (request.index == 0)) {
-        kz_report("proof wants either --application N or --index I");
+        kz_report("proof requires either --application N or --index N");
         return KZ_EXIT_USAGE;
     }
 

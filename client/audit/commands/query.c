@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Point-in-time queries. They reuse the subcommands of `kezek`, with a local connection that
+ * answers from a replayed state instead of from the cluster. */
 #include "client/audit/commands/query.h"
 
 #include "client/audit/audit.h"
@@ -20,25 +22,26 @@ static const char *const names[] = {
 };
 #define NAME_COUNT (sizeof names / sizeof names[0])
 
-/* Finds the question that WORDS begin with, which has OUT_USED of them. */
-static const struct subcommand *find(int count, const char *const *words, int *out_used)
+/* Returns the query whose name is at the start of ARGUMENTS, or NULL if there is none. OUT_USED
+ * receives the number of arguments that the name occupies. */
+static const struct subcommand *find(int count, const char *const *arguments, int *out_used)
 {
-    const struct subcommand *found = kz_cli_find(words, count, out_used);
+    const struct subcommand *found = kz_cli_find(arguments, count, out_used);
     for (size_t i = 0; found != NULL && i < NAME_COUNT; i++) {
         if (strcmp(found->name, names[i]) == 0) return found;
     }
     return NULL;
 }
 
-bool kz_audit_is_question(int count, char **words)
+bool kz_audit_is_question(int count, char **arguments)
 {
     int used = 0;
-    return find(count, (const char *const *)words, &used) != NULL;
+    return find(count, (const char *const *)arguments, &used) != NULL;
 }
 
 size_t kz_audit_question_names(const char *out_names[static KZ_QUESTIONS_MAX])
 {
-    static_assert(NAME_COUNT <= KZ_QUESTIONS_MAX, "there is room for all names");
+    static_assert(NAME_COUNT <= KZ_QUESTIONS_MAX, "the array must hold all names");
     for (size_t i = 0; i < NAME_COUNT; i++)
         out_names[i] = names[i];
     return NAME_COUNT;
@@ -54,9 +57,9 @@ void kz_audit_print_questions(FILE *out)
     }
 }
 
-/* ---- Asking ---- */
+/* ---- Running a query ---- */
 
-/* Returns: the territory that the question is about; 0 when it is about none. */
+/* Returns the territory that the query refers to, or 0 if it refers to none. */
 static uint32_t territory_of(const struct cli *cli, const struct kz_source *source)
 {
     uint32_t territory = 0;
@@ -71,23 +74,23 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_source *sour
     return territory;
 }
 
-static struct kezek_connection *connect_past(void *data)
+static struct kezek_connection *connect_to_state(void *data)
 {
     return kz_local_connect(kz_state_query_answer, data);
 }
 
-static int ask(const struct cli *given, const struct subcommand *question,
-               const struct kz_source *source)
+static int run_query(const struct cli *given, const struct subcommand *query,
+                     const struct kz_source *source)
 {
     uint64_t at = 0;
     struct cli cli = *given;
     struct kz_point point = {0};
     struct kz_history_state state;
-    struct kz_state_query asking;
+    struct kz_state_query state_query;
     struct kz_error error = {.text = ""};
     const char *text = kz_cli_value(given, "at");
     if (text != NULL && !kz_point_parse(text, &point)) {
-        kz_report("--at is " KZ_POINT_FORMS ", not \"%s\"", text);
+        kz_report("--at must be " KZ_POINT_FORMS ", not \"%s\"", text);
         return KZ_EXIT_USAGE;
     }
     int exit_code = kz_point_find_last(source, &point, territory_of(given, source), &at);
@@ -95,39 +98,39 @@ static int ask(const struct cli *given, const struct subcommand *question,
     if (kz_history_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
 
-    kz_state_query_init(&asking, state.machine);
-    cli.connect = connect_past;
-    cli.data_of_connect = &asking;
-    exit_code = question->run(&cli, question);
-    kz_state_query_finish(&asking);
+    kz_state_query_init(&state_query, state.machine);
+    cli.connect = connect_to_state;
+    cli.data_of_connect = &state_query;
+    exit_code = query->run(&cli, query);
+    kz_state_query_finish(&state_query);
     kz_history_state_close(&state);
     return exit_code;
 }
 
-int kz_audit_question(int count, char **words)
+int kz_audit_question(int count, char **arguments)
 {
     struct cli cli;
     int used = 0;
     char usage[USAGE_SIZE];
-    if (!kz_cli_read(&cli, count, words)) return KZ_EXIT_USAGE;
+    if (!kz_cli_read(&cli, count, arguments)) return KZ_EXIT_USAGE;
 
-    struct subcommand question = *find(cli.word_count, cli.words, &used);
-    (void)snprintf(usage, sizeof usage, "%s%s--data DIR [--at WHEN]", question.usage,
-                   question.usage[0] == '\0' ? "" : " ");
-    question.usage = usage;
-    question.options = "data at";
+    struct subcommand query = *find(cli.word_count, cli.words, &used);
+    (void)snprintf(usage, sizeof usage, "%s%s--data DIR [--at WHEN]", query.usage,
+                   query.usage[0] == '\0' ? "" : " ");
+    query.usage = usage;
+    query.options = "data at";
     if (cli.help) {
-        kz_cli_print_subcommand_help(&question);
+        kz_cli_print_subcommand_help(&query);
         return KZ_EXIT_OK;
     }
-    if (!kz_cli_bind(&cli, &question, used)) return KZ_EXIT_USAGE;
+    if (!kz_cli_bind(&cli, &query, used)) return KZ_EXIT_USAGE;
     const char *data = kz_cli_value(&cli, "data");
-    if (data == NULL) return kz_cli_fail_usage(&question);
+    if (data == NULL) return kz_cli_fail_usage(&query);
 
     struct kz_source source;
     int exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code != KZ_EXIT_OK) return exit_code;
-    exit_code = ask(&cli, &question, &source);
+    exit_code = run_query(&cli, &query, &source);
     kz_source_close(&source);
     return exit_code;
 }

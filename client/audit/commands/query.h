@@ -1,23 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The questions of `kezek`, asked of an earlier state: `kezek-audit show 17 --data DIR --at …`. */
+/* Point-in-time queries, which run the query subcommands of `kezek` on an earlier state of a local
+ * ledger: `kezek-audit show 17 --data DIR --at …`. */
 #ifndef KZ_COMMANDS_QUERY_H
 #define KZ_COMMANDS_QUERY_H
 
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Returns: whether the COUNT words begin with the name of such a question. */
-bool kz_audit_is_question(int count, char **words);
+/* Returns true if the COUNT ARGUMENTS begin with the name of a supported query. */
+bool kz_audit_is_question(int count, char **arguments);
 
-/* Asks it. Returns: an exit code, those of `kezek` among them. */
-int kz_audit_question(int count, char **words);
+/* Runs the query that ARGUMENTS describe. Returns an exit code, which may be any of those of
+ * `kezek`. */
+int kz_audit_question(int count, char **arguments);
 
-/* Lists them for the help. */
+/* Lists the supported queries for the help page. */
 void kz_audit_print_questions(FILE *out);
 
 #define KZ_QUESTIONS_MAX 16
 
-/* Writes the names of all questions. Returns: how many. */
+/* Stores the names of the supported queries in OUT_NAMES, and returns their number. */
 size_t kz_audit_question_names(const char *out_names[static KZ_QUESTIONS_MAX]);
 
 #endif

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit report: what happened in the queues, as one page for everybody. One replay counts all
- * figures, and makes sure that they are true. With a cluster file, one before it finds how far the
- * cluster's nodes signed the ledger; the report ends there. */
+/* The command `kezek-audit report`, which summarizes the history of the queues in one page for the
+ * public.
+ *
+ * One replay collects the statistics and verifies the entries. With a cluster file, an earlier
+ * replay finds the last entry that the cluster's nodes signed, and by default the report ends
+ * there.
+ */
 #include "client/audit/audit.h"
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
@@ -19,57 +23,58 @@
 struct request {
     const char *data;
     const char *out;
-    const char *csv;          /* NULL: none */
-    const char *cluster_file; /* NULL: none */
+    const char *csv;          /* The path of the CSV file, or NULL for none. */
+    const char *cluster_file; /* The path of the cluster file, or NULL for none. */
     const char *language;
     struct kz_point from;
     struct kz_point to;
 };
 
-struct reading {
+struct report_collector {
     uint64_t from;
-    uint64_t signed_up_to; /* by the nodes of the cluster file */
+    uint64_t signed_up_to; /* The last index that the nodes of the cluster file signed, or 0. */
     struct kz_statistics figures;
     struct kz_findings notices;
     struct kz_checkpoint_checks *examination;
     uint64_t agreed;
-    uint8_t root[KZ_HASH_SIZE]; /* after the last entry */
+    uint8_t root[KZ_HASH_SIZE]; /* The Merkle root up to the last entry. */
 };
 
 static enum kz_status read_step(void *context, const struct kz_replay_step *step,
                                 struct kz_error *error)
 {
-    struct reading *reading = context;
-    enum kz_status status = kz_checkpoint_checks_take(reading->examination, step, error);
+    struct report_collector *collector = context;
+    enum kz_status status = kz_checkpoint_checks_take(collector->examination, step, error);
     if (status != KZ_OK) return status;
-    if (step->entry->type == KZ_DIGEST || step->entry->type == KZ_CHECKPOINT) reading->agreed++;
-    if (step->root != NULL) memcpy(reading->root, step->root, sizeof reading->root);
-    if (step->index == reading->from) {
-        kz_statistics_begin(&reading->figures);
-        kz_findings_begin(&reading->notices);
+    if (step->entry->type == KZ_DIGEST || step->entry->type == KZ_CHECKPOINT) collector->agreed++;
+    if (step->root != NULL) memcpy(collector->root, step->root, sizeof collector->root);
+    if (step->index == collector->from) {
+        kz_statistics_begin(&collector->figures);
+        kz_findings_begin(&collector->notices);
     }
-    struct kz_action deed;
+    struct kz_action action;
     uint32_t kinds = 0;
-    if (!kz_statistics_take(&reading->figures, step->machine, step->entry, step->result) ||
-        !kz_findings_take(&reading->notices, step->machine, step->entry, step->result, step->writer,
-                          &deed, &kinds))
-        return kz_error_set(error, KZ_NO_MEMORY, "no memory for the figures");
+    if (!kz_statistics_take(&collector->figures, step->machine, step->entry, step->result) ||
+        !kz_findings_take(&collector->notices, step->machine, step->entry, step->result,
+                          step->writer, &action, &kinds))
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the statistics");
     return KZ_OK;
 }
 
-/* Writes the page, or the numbers as CSV, to the file PATH, which is made or replaced. */
-static int write_file(const char *path, bool is_csv, const struct kz_report_data *findings,
+/* Writes the HTML page or, if IS_CSV is true, the statistics as CSV. The file PATH is created or
+ * replaced. */
+static int write_file(const char *path, bool is_csv, const struct kz_report_data *report_data,
                       const struct kz_catalogue *catalogue, const struct request *request)
 {
     FILE *file = fopen(path, "we");
     if (file != NULL) {
-        const struct kz_html paper = {file, catalogue};
-        struct kz_csv sheet;
+        const struct kz_html html = {file, catalogue};
+        struct kz_csv csv_writer;
         if (is_csv) {
-            kz_csv_begin(&sheet, file, catalogue);
-            kz_statistics_csv_write(&sheet, findings);
+            kz_csv_begin(&csv_writer, file, catalogue);
+            kz_statistics_csv_write(&csv_writer, report_data);
         } else {
-            kz_page_write(&paper, request->language, findings);
+            kz_page_write(&html, request->language, report_data);
         }
         /* Some write errors show only in a sync. Pipes and devices cannot be synced (EINVAL). */
         bool is_written = fflush(file) == 0 && ferror(file) == 0 &&
@@ -84,11 +89,12 @@ static int fail_report(const struct kz_error *error)
 {
     int exit_code = kz_report_error(error);
     if (exit_code == KZ_EXIT_NOT_VERIFIED)
-        kz_report("there is no report on a ledger with a bad entry; `--to` can end before it");
+        kz_report("cannot report on a ledger with a bad entry; use --to to end the report before "
+                  "that entry");
     return exit_code;
 }
 
-static int read_and_write(struct kz_log *log, uint64_t to, struct reading *reading,
+static int read_and_write(struct kz_log *log, uint64_t to, struct report_collector *collector,
                           const struct kz_catalogue *catalogue, const struct request *request)
 {
     struct kz_error error = {.text = ""};
@@ -98,36 +104,37 @@ static int read_and_write(struct kz_log *log, uint64_t to, struct reading *readi
                                      .hash = true,
                                      .verb = "read",
                                      .on_step = read_step,
-                                     .context = reading};
+                                     .context = collector};
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_finish(reading->examination, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_finish(collector->examination, &error);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return fail_report(&error);
     }
     char root[2 * KZ_HASH_SIZE + 1];
-    kz_hex_write(reading->root, sizeof reading->root, root);
-    const struct kz_report_data findings = {.figures = &reading->figures,
-                                            .machine = machine,
-                                            .agreed = reading->agreed,
-                                            .signed_up_to = reading->signed_up_to,
-                                            .notices = &reading->notices,
-                                            .root = root};
-    int exit_code = write_file(request->out, false, &findings, catalogue, request);
+    kz_hex_write(collector->root, sizeof collector->root, root);
+    const struct kz_report_data report_data = {.figures = &collector->figures,
+                                               .machine = machine,
+                                               .agreed = collector->agreed,
+                                               .signed_up_to = collector->signed_up_to,
+                                               .notices = &collector->notices,
+                                               .root = root};
+    int exit_code = write_file(request->out, false, &report_data, catalogue, request);
     if (exit_code == KZ_EXIT_OK && request->csv != NULL)
-        exit_code = write_file(request->csv, true, &findings, catalogue, request);
+        exit_code = write_file(request->csv, true, &report_data, catalogue, request);
     kz_machine_destroy(machine);
     return exit_code;
 }
 
-static enum kz_status examine_step(void *context, const struct kz_replay_step *step,
-                                   struct kz_error *error)
+static enum kz_status verify_step(void *context, const struct kz_replay_step *step,
+                                  struct kz_error *error)
 {
     return kz_checkpoint_checks_take(context, step, error);
 }
 
-/* Finds the last entry that the nodes of the cluster file signed for. What is damaged behind that
- * does not matter if it is enough up to TO. Returns: an exit code; what is wrong was reported. */
+/* Finds the last entry that the nodes of the cluster file signed. Corruption after that entry is
+ * ignored if the signatures cover everything up to TO. Reports any error, and returns an exit
+ * code. */
 static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
                        uint64_t *out_index)
 {
@@ -136,26 +143,26 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
     struct kz_machine *machine = NULL;
     if (kz_saved_proof_read_cluster(cluster_file, &known, &error) != KZ_OK)
         return kz_report_error(&error);
-    struct kz_checkpoint_checks *examination = kz_checkpoint_checks_create(&known);
-    if (examination == NULL) {
-        kz_report("no memory for the signatures");
+    struct kz_checkpoint_checks *checks = kz_checkpoint_checks_create(&known);
+    if (checks == NULL) {
+        kz_report("not enough memory for the signatures");
         return KZ_EXIT_FAILED;
     }
     const struct kz_replay replay = {.log = log,
                                      .to = kz_log_last_index(log),
                                      .hash = true,
                                      .verb = "verified",
-                                     .on_step = examine_step,
-                                     .context = examination};
+                                     .on_step = verify_step,
+                                     .context = checks};
     const struct kz_vouched *vouched =
-        kz_checkpoint_verifier_vouched(kz_checkpoint_checks_verifier(examination));
+        kz_checkpoint_verifier_vouched(kz_checkpoint_checks_verifier(checks));
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     if (status == KZ_CORRUPT && vouched->entry != 0 && vouched->checkpoint.at >= to) status = KZ_OK;
-    if (status == KZ_OK) status = kz_checkpoint_checks_finish(examination, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(examination, cluster_file, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_evaluate(checks, cluster_file, &error);
     *out_index = vouched->checkpoint.at;
     kz_machine_destroy(machine);
-    kz_checkpoint_checks_destroy(examination);
+    kz_checkpoint_checks_destroy(checks);
     return status == KZ_OK ? KZ_EXIT_OK : fail_report(&error);
 }
 
@@ -173,29 +180,30 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
     bool is_open = !request->to.is_time && request->to.index == 0;
     if (is_open && signed_up_to > 0) to = signed_up_to;
     if (from > to) {
-        kz_report("nothing to report: it would begin at entry %" PRIu64 " and end at %" PRIu64,
+        kz_report("nothing to report: the range would begin at entry %" PRIu64
+                  " and end at %" PRIu64,
                   from, to);
         return KZ_EXIT_USAGE;
     }
 
-    struct reading *reading = calloc(1, sizeof *reading);
-    if (reading != NULL) {
-        reading->from = from;
-        reading->signed_up_to = signed_up_to;
-        reading->examination = kz_checkpoint_checks_create(NULL);
+    struct report_collector *collector = calloc(1, sizeof *collector);
+    if (collector != NULL) {
+        collector->from = from;
+        collector->signed_up_to = signed_up_to;
+        collector->examination = kz_checkpoint_checks_create(NULL);
     }
-    if (reading == NULL || reading->examination == NULL) {
-        kz_report("no memory for the figures");
+    if (collector == NULL || collector->examination == NULL) {
+        kz_report("not enough memory for the statistics");
         exit_code = KZ_EXIT_FAILED;
     } else {
-        exit_code = read_and_write(source->log, to, reading, catalogue, request);
+        exit_code = read_and_write(source->log, to, collector, catalogue, request);
     }
-    if (reading != NULL) {
-        kz_checkpoint_checks_destroy(reading->examination);
-        kz_statistics_finish(&reading->figures);
-        kz_findings_finish(&reading->notices);
+    if (collector != NULL) {
+        kz_checkpoint_checks_destroy(collector->examination);
+        kz_statistics_finish(&collector->figures);
+        kz_findings_finish(&collector->notices);
     }
-    free(reading);
+    free(collector);
     return exit_code;
 }
 

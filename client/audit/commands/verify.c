@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-audit verify: checks every byte that counts, and applies the rules again.
+/* The command `kezek-audit verify`, which checks the integrity of a whole ledger and applies the
+ * rules again. It verifies the following:
  *
- * 1. Every stored entry agrees with its checksum, and has the term that the table of terms gives.
- * 2. The memberships are those of the table; entry 1 is one.
- * 3. Every stored result is what the rules give.
- * 4. Every signature is that of the entry's content, by the key that its actor had then.
- * 5. Every checkpoint is signed by a majority, and by what it says the ledger is what it was then
- *    (client/replay/proof/checkpoint_verifier.h). What somebody's proof has is in the ledger.
- * 6. The identity file, if there is one, is whole. */
+ * 1. Every stored entry matches its checksum, and has the term that the term index lists for it.
+ * 2. The `membership` entries are exactly those in the table of memberships, and entry 1 is one of
+ *    them.
+ * 3. Every stored result equals the result that the rules give.
+ * 4. Every signature matches its entry's content, and was made with the key that the actor had at
+ *    that time.
+ * 5. Every checkpoint is signed by a majority and matches the ledger (see
+ *    client/replay/proof/checkpoint_verifier.h). If a saved proof is given, the ledger matches it
+ *    too.
+ * 6. The identity file, if there is one, is intact.
+ */
 #include "client/audit/audit.h"
 #include "client/audit/author_counts.h"
 #include "client/audit/checkpoint_checks.h"
@@ -24,15 +29,16 @@
 
 struct request {
     const char *data;
-    const char *cluster_file; /* NULL: none */
+    const char *cluster_file; /* The path of the cluster file, or NULL for none. */
     bool by_actor;
 };
 
 struct verification {
     struct kz_checkpoint_checks *examination;
-    const struct kz_checkpoint_verifier *examiner; /* its own */
+    /* The verifier that belongs to the checkpoint checks. */
+    const struct kz_checkpoint_verifier *examiner;
     struct kz_saved_proof kept;
-    uint8_t root[KZ_HASH_SIZE]; /* of all entries */
+    uint8_t root[KZ_HASH_SIZE]; /* The Merkle root of all entries. */
     const uint64_t *memberships;
     uint32_t memberships_left;
     struct kz_signatures *signatures;
@@ -44,8 +50,9 @@ static enum kz_status bad(struct kz_error *error, uint64_t index, const char *wh
     return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: %s", index, what);
 }
 
-/* Checks the key now, and the signature later, with others. An unknown actor has no key to
- * compare: the rules refuse its entry, or there was no actor yet. */
+/* Checks the entry's key at once, and queues its signature for verification in a batch. An unknown
+ * actor has no key to compare with. In that case, either the rules refuse the entry or the ledger
+ * has no actors yet. */
 static enum kz_status check_signature(struct verification *verification,
                                       const struct kz_replay_step *step, struct kz_error *error)
 {
@@ -58,8 +65,8 @@ static enum kz_status check_signature(struct verification *verification,
                              kz_checkpoint_verifier_cluster(verification->examiner), error);
 }
 
-static enum kz_status examine(struct verification *verification, const struct kz_replay_step *step,
-                              struct kz_error *error)
+static enum kz_status check_checkpoints(struct verification *verification,
+                                        const struct kz_replay_step *step, struct kz_error *error)
 {
     kz_saved_proof_take(&verification->kept, step,
                         kz_checkpoint_verifier_vouched(verification->examiner));
@@ -78,7 +85,7 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     bool is_listed =
         verification->memberships_left > 0 && *verification->memberships == step->index;
     if (is_membership != is_listed) {
-        return bad(error, step->index, "the table of memberships differs");
+        return bad(error, step->index, "it does not match the table of memberships");
     }
     if (is_listed) {
         verification->memberships++;
@@ -87,11 +94,11 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     enum kz_status status = kz_authors_count(&verification->authors, step, error);
     if (status == KZ_OK && step->entry->signature.key_size > 0)
         status = check_signature(verification, step, error);
-    return status == KZ_OK ? examine(verification, step, error) : status;
+    return status == KZ_OK ? check_checkpoints(verification, step, error) : status;
 }
 
-/* Replays the ledger. What is left of the signatures and positions is checked last; an entry with a
- * wrong one is before whatever stopped the replay. */
+/* Replays the ledger, and then completes the pending checks of positions and signatures. Their
+ * errors take precedence, because they concern entries before the one that stopped the replay. */
 static enum kz_status replay_all(struct kz_log *log, struct verification *verification,
                                  struct kz_error *error)
 {
@@ -110,27 +117,27 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
     return of_positions == KZ_OK ? status : of_positions;
 }
 
-/* Compares the entry that somebody kept. So an edit is named where the ledger alone shows only a
- * range. FOUND is what the replay gave. */
-static enum kz_status compare_kept(struct kz_log *log, const struct kz_saved_proof *kept,
-                                   enum kz_status found, struct kz_error *error)
+/* Compares the entry in the saved proof with the ledger. This can identify a modified entry where
+ * the ledger's checkpoints identify only a range. FOUND is the status of the replay. */
+static enum kz_status compare_saved_proof(struct kz_log *log, const struct kz_saved_proof *saved,
+                                          enum kz_status found, struct kz_error *error)
 {
     struct kz_error before = *error;
     struct kz_error named;
     if (found != KZ_OK && found != KZ_CORRUPT) return found;
-    enum kz_status status = kz_saved_proof_compare(kept, log, &named);
+    enum kz_status status = kz_saved_proof_compare(saved, log, &named);
     if (status == KZ_OK) return found;
     if (found == KZ_OK) return kz_error_set(error, status, "%s", named.text);
     return kz_error_set(error, found, "%s; %s", before.text, named.text);
 }
 
-/* Checks all of the ledger, and what others know of it. */
+/* Verifies the whole ledger, and checks it against the saved proof and the cluster file. */
 static enum kz_status check_ledger(struct kz_log *log, struct verification *verification,
                                    const struct request *request, struct kz_error *error)
 {
     verification->memberships = kz_log_memberships(log, &verification->memberships_left);
     enum kz_status status = replay_all(log, verification, error);
-    status = compare_kept(log, &verification->kept, status, error);
+    status = compare_saved_proof(log, &verification->kept, status, error);
     if (status != KZ_OK) return status;
 
     const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(verification->examiner);
@@ -159,7 +166,8 @@ static void print_counts(struct kz_log *log, const struct verification *verifica
     kz_authors_print(&verification->authors, request->by_actor, stdout);
 }
 
-/* Prints what was found, or FINDING, which is wrong. */
+/* Prints the outcome of the verification. FINDING describes the problem, or is NULL if the ledger
+ * is valid. */
 static enum kz_status print_findings(struct kz_log *log, const struct verification *verification,
                                      const struct request *request, const char *finding,
                                      struct kz_error *error)
@@ -197,19 +205,20 @@ static int verify(const struct request *request, struct verification *verificati
     return exit_code;
 }
 
-/* Verifies with the keys of KNOWN, NULL for those that the ledger names. */
+/* Runs the verification with the node keys in KNOWN or, if that is NULL, with the keys in the
+ * ledger. */
 static int run(const struct request *request, const struct kz_trusted_cluster *known,
-               const struct kz_saved_proof *kept)
+               const struct kz_saved_proof *saved)
 {
     int exit_code = KZ_EXIT_FAILED;
     struct verification verification = {.examination = kz_checkpoint_checks_create(known),
                                         .signatures = kz_signatures_create(),
-                                        .kept = *kept};
+                                        .kept = *saved};
     if (verification.examination != NULL && verification.signatures != NULL) {
         verification.examiner = kz_checkpoint_checks_verifier(verification.examination);
         exit_code = verify(request, &verification);
     } else {
-        kz_report("no memory");
+        kz_report("out of memory");
     }
     kz_authors_finish(&verification.authors);
     kz_signatures_destroy(verification.signatures);
@@ -217,9 +226,9 @@ static int run(const struct request *request, const struct kz_trusted_cluster *k
     return exit_code;
 }
 
-/* Reads the proof that somebody kept, and checks who signed it. */
-static enum kz_status read_kept(const char *path, const struct kz_trusted_cluster *known,
-                                struct kz_proof_text *out_proof, struct kz_error *error)
+/* Reads the saved proof, and verifies its signatures. */
+static enum kz_status read_saved_proof(const char *path, const struct kz_trusted_cluster *known,
+                                       struct kz_proof_text *out_proof, struct kz_error *error)
 {
     struct kz_signers signers;
     struct kz_error reason = {.text = ""};
@@ -236,12 +245,12 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     struct request request = {.data = NULL};
     struct kz_trusted_cluster known;
     struct kz_proof_text proof;
-    struct kz_saved_proof kept = {.proof = &proof};
+    struct kz_saved_proof saved = {.proof = &proof};
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
         {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
         {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},
-        {"--checkpoint", KZ_OPTION_TEXT, false, &kept.path, 0, 0},
+        {"--checkpoint", KZ_OPTION_TEXT, false, &saved.path, 0, 0},
         {"--by", KZ_OPTION_TEXT, false, &by, 0, 0}};
     size_t option_count = sizeof options / sizeof options[0];
     if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
@@ -249,17 +258,18 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
 
     request.by_actor = strcmp(by, "actor") == 0;
     if (!request.by_actor && strcmp(by, "role") != 0) {
-        kz_report("--by is role or actor, not \"%s\"", by);
+        kz_report("--by must be role or actor, not \"%s\"", by);
         return KZ_EXIT_USAGE;
     }
     bool is_known = request.cluster_file != NULL;
-    if (kept.path != NULL && !is_known) {
-        kz_report("--checkpoint needs --cluster-file, which says who may have signed it");
+    if (saved.path != NULL && !is_known) {
+        kz_report("--checkpoint needs --cluster-file, which has the keys to verify it with");
         return KZ_EXIT_USAGE;
     }
     enum kz_status status = KZ_OK;
     if (is_known) status = kz_saved_proof_read_cluster(request.cluster_file, &known, &error);
-    if (status == KZ_OK && kept.path != NULL) status = read_kept(kept.path, &known, &proof, &error);
+    if (status == KZ_OK && saved.path != NULL)
+        status = read_saved_proof(saved.path, &known, &proof, &error);
     if (status != KZ_OK) return kz_report_error(&error);
-    return run(&request, is_known ? &known : NULL, &kept);
+    return run(&request, is_known ? &known : NULL, &saved);
 }

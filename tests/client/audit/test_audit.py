@@ -145,8 +145,8 @@ class Import(audit.Case):
         entries = [MEMBERSHIP, TERRITORY | {"result": "invalid"}, application(3, 7),
                    application(4, 7, result="ok")]
         outcome = self.import_text(7, lines_of(*entries))
-        self.assertIn("lines.jsonl:2: the result is invalid, and the rules give ok", outcome.error)
-        self.assertIn("lines.jsonl:4: the result is ok, and the rules give duplicate", outcome.error)
+        self.assertIn("lines.jsonl:2: the result is invalid, but the rules give ok", outcome.error)
+        self.assertIn("lines.jsonl:4: the result is ok, but the rules give duplicate", outcome.error)
         self.assertNotIn("lines.jsonl:3", outcome.error)
         results = [json.loads(line).get("result") for line in self.export().splitlines()]
         self.assertEqual(results, [None, "ok", "ok", "duplicate"])
@@ -530,7 +530,7 @@ class Digests(audit.Case):
         self.verify(0, version | {"rules": 1})
         data = self.place / "later"
         outcome = self.import_text(1, lines_of(*self.entries, version | {"rules": 99}), data)
-        self.assertIn("begins rules 99, and this program knows rules", outcome.error)
+        self.assertIn("activates rules version 99, but this program supports only up to version", outcome.error)
         self.assertFalse((data / "ledger").exists())
 
 
@@ -585,7 +585,7 @@ class Forgery(audit.Case):
         self.write_over(head, self.seal(bytes(data), 0))
         for command in ("verify", "digest", "positions"):
             error = self.expect(7, command, "--data", self.data).error
-            self.assertIn("entry 25 is bad: its result is duplicate, and the rules give ok", error)
+            self.assertIn("entry 25 is bad: its result is duplicate, but the rules give ok", error)
         self.assert_differs_from_the_copy_at(25)
 
     def test_damaged_results_lose_no_entry(self):

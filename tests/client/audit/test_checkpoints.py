@@ -211,7 +211,7 @@ class Checkpoints(audit.Case):
         self.assertIn(f"keys        learned from the ledger, beginning with those that {self.cluster_file} names\n", said)
 
     def assert_unknown(self):
-        self.assert_bad(f"other nodes signed entry {len(self.lines)}, ", self.lines)
+        self.assert_bad(f"entry {len(self.lines)} was signed by nodes whose membership ", self.lines)
 
     def test_who_is_away_breaks_no_chain_of_single_changes(self):
         self.replace([2, 3], standbys=[4])
@@ -234,8 +234,8 @@ class Checkpoints(audit.Case):
 
     def test_members_that_no_earlier_ones_signed_are_refused(self):
         self.replace([4, 5, 6])
-        self.assert_bad(f"other nodes signed entry {len(self.lines)}, and no majority of the earlier ones signed that "
-                        "they are members. Get a new cluster file: `kezek cluster describe`", self.lines)
+        self.assert_bad(f"entry {len(self.lines)} was signed by nodes whose membership no majority of the earlier nodes "
+                        "has signed. Get a newer cluster file with `kezek cluster describe`", self.lines)
         self.assertIn(f"signed      entries 1 to {self.second}, ", self.verify(7, self.lines).out)
         second.write(self.cluster_file, second.cluster_file(CLUSTER, self.signers[3:]))
         self.verify(0, self.lines)
@@ -317,7 +317,7 @@ class Checkpoints(audit.Case):
     def test_what_the_rules_do_not_give_is_named(self):
         for name, value, says in (("state", "ab" * 16, "disagrees on the state"),
                                   ("results", "ab" * 32, "disagrees on the results"),
-                                  ("positions", "ab" * 32, "gives other positions")):
+                                  ("positions", "ab" * 32, "disagrees on the positions")):
             line = second.signed_by(CLUSTER, self.lines[self.first] | {name: value}, self.signers[:3])
             with self.subTest(name):
                 self.assert_bad(f"entry {self.first + 1} is bad: the replay {says}",
@@ -330,7 +330,7 @@ class Checkpoints(audit.Case):
         self.add({"time": START, "type": "version", "rules": 3})
         self.checkpoint(signers=strangers)
         self.expect(0, "verify", "--data", self.build(self.lines))
-        self.assert_bad("no checkpoint of this ledger is signed by a majority of the nodes that", self.lines)
+        self.assert_bad("no checkpoint of this ledger is signed by a majority of the nodes in", self.lines)
 
     def test_a_bad_ledger_says_what_is_still_signed(self):
         outcome = self.verify(7, self.changed(self.first + 2, evidence="77" * 16))
@@ -340,7 +340,7 @@ class Checkpoints(audit.Case):
         self.assertIn(f"found       {found}", outcome.out)
         self.assertIn(f"signed      entries 1 to {self.first}, ", outcome.out)
         self.assertIn(f"not signed  entries {self.first + 1} to {len(self.lines)}: nothing shows", outcome.out)
-        self.assertIn("`kezek-audit compare` with another one", outcome.out)
+        self.assertIn("`kezek-audit compare` with another copy", outcome.out)
 
     # ---- A proof that somebody kept ----
 
@@ -351,14 +351,14 @@ class Checkpoints(audit.Case):
         self.verify(0, self.lines, "--checkpoint", kept)
         lines = self.changed(6, evidence="77" * 16)
         self.assert_first_range(lines, "--checkpoint", kept)
-        self.assert_bad(f"; entry 6 is bad: {kept} proves that the nodes signed another", lines, "--checkpoint", kept)
+        self.assert_bad(f"; entry 6 is bad: {kept} proves that the nodes signed a different entry", lines, "--checkpoint", kept)
         self.expect(2, "verify", "--data", self.build(self.lines), "--checkpoint", kept)
 
     def test_missing_last_entries_are_shown_by_a_kept_checkpoint(self):
         kept = self.place / "kept"
         second.write(kept, second.note(CLUSTER, self.lines[self.second]))
         self.verify(0, self.lines, "--checkpoint", kept)
-        self.assert_bad(f"the ledger ends with entry {self.first + 1}, and the nodes signed {self.second} entries",
+        self.assert_bad(f"the ledger ends with entry {self.first + 1}, but the nodes signed {self.second} entries",
                         self.lines[:self.first + 1], "--checkpoint", kept)
 
     def test_two_checkpoints_that_disagree_are_told(self):
@@ -388,7 +388,7 @@ class Checkpoints(audit.Case):
                 said = self.check(0, text).out
                 self.assertIn(f"application {application} was number {place} of {len(queue[3])} waiting", said)
         outcome = self.expect(1, "proof", "--data", data, "--application", len(self.lines))
-        self.assertIn(f"was not waiting after entry {self.second}: name a day on which it waited, with --at", outcome.error)
+        self.assertIn(f"was not waiting after entry {self.second}: use --at to select a day on which it was waiting", outcome.error)
         text = self.expect(0, "proof", "--data", data, "--application", 4, "--at", self.first).out
         self.assertIn(f"after entry {self.first}, application 4 was number 1 of 4 waiting", self.check(0, text).out)
         outcome = self.expect(1, "proof", "--data", data, "--application", 4, "--at", self.first - 1)

@@ -77,12 +77,12 @@ class Points(audit.Case):
                      "2024-02-28T10:00+24:00", "2024-02-28T10:00z"):
             self.expect(2, "digest", "--data", self.data, "--at", text)
         outcome = self.expect(2, "digest", "--data", self.data, "--at", "2024-02-27")
-        self.assertIn("the ledger begins later than that", outcome.error)
+        self.assertIn("the ledger begins after that time", outcome.error)
 
     def test_a_time_after_the_ledger_gets_its_last_state_and_a_note(self):
         outcome = self.expect(0, "digest", "--data", self.data, "--at", "2031-01-01")
         self.assertEqual(outcome.out, self.expect(0, "digest", "--data", self.data).out)
-        self.assertIn("the ledger ends before that, at entry 9", outcome.error)
+        self.assertIn("the ledger ends before that time, at entry 9", outcome.error)
 
 
 if __name__ == "__main__":

@@ -143,7 +143,7 @@ class Signatures(audit.Case):
 
     def test_a_signature_is_for_one_cluster(self):
         self.lines[0] = MEMBERSHIP | {"cluster": "c2" * 16}
-        self.assertIn("entry 4 is bad: its signature is not that of its content", self.verify(7).error)
+        self.assertIn("entry 4 is bad: its signature does not match its content", self.verify(7).error)
 
     def test_the_key_is_the_one_that_the_actor_had_then(self):
         new = Key(self.place / "new", "ed25519")

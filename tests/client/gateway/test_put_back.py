@@ -58,7 +58,7 @@ class PutBack(unittest.TestCase):
         follower = self.begin("follower", portal.AUDIT, "follow", "--data", town.directory / "followed")
         watch = self.begin("watch", portal.KEZEK, "watch", "--from", 1)
         page = Stream(town, f"?application={number}")
-        town.wait_for(lambda: "entries are here and right" in self.said("follower"))
+        town.wait_for(lambda: "entries are stored and verified" in self.said("follower"))
         town.wait_for(lambda: f'"index":{lost},' in self.said("watch"))
         town.wait_for(lambda: town.get("/readyz")[1] == b"ready\n")
 

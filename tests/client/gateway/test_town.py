@@ -73,7 +73,7 @@ class Town(unittest.TestCase):
             done = subprocess.run([TOWN, "--port", str(port - 1)], capture_output=True, text=True)
             self.assertEqual(done.returncode, 1)
             self.assertRegex(done.stderr, r"127.0.0.1:\d+ is in use")
-        for words, code, said in ((["--port", "x"], 2, "--port: a number from"), (["here"], 2, "here: is no option")):
+        for words, code, said in ((["--port", "x"], 2, "--port must be a number from"), (["here"], 2, "unknown option here")):
             done = subprocess.run([TOWN, *words], capture_output=True, text=True)
             self.assertEqual(done.returncode, code)
             self.assertIn(said, done.stderr)

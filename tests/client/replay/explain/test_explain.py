@@ -163,7 +163,7 @@ class Explanations(audit.Case):
         words = "explain", "--data", self.data, "--application", last - 1
         long = self.expect(0, *words)
         self.assertEqual(len(long.out.splitlines()), 1 + 201)
-        self.assertIn("these were 201 lines", long.error)
+        self.assertIn("201 lines were printed", long.error)
         short = self.expect(0, *words, *long.error.split("add: ")[1].split())
         self.assertIn("  -200  Children ahead left the queue: 200\n", short.out)
         self.assertEqual((len(short.out.splitlines()), short.error), (3, ""))
@@ -174,14 +174,14 @@ class Explanations(audit.Case):
         self.import_entries(entries)
         refused = next(e["index"] for e in entries if e["type"] == "application" and e["result"] != "ok")
         for code, arguments, sentence in (
-            (4, ["--application", 1], "entry 1 is no application"),
+            (4, ["--application", 1], "entry 1 is not an application"),
             (4, ["--application", refused], f"application {refused} was refused"),
             (4, ["--application", 401], "there is no application 401: the ledger ends at 400"),
-            (2, ["--application", refused, "--from", 399, "--to", 397], "it would begin at entry 399 and end at 397"),
+            (2, ["--application", refused, "--from", 399, "--to", 397], "the range would begin at entry 399 and end at 397"),
             (2, ["--application", refused, "--lang", "de"], '--lang is kk, ru or en, not "de"'),
-            (2, ["--application", refused, "-o", "csv"], '-o is table or json, not "csv"'),
-            (2, ["--application", refused, "--by", "year"], '--by is day, not "year"'),
-            (2, ["--application", refused, "--by", "day", "-o", "json"], "-o json has every entry"),
+            (2, ["--application", refused, "-o", "csv"], '-o must be table or json, not "csv"'),
+            (2, ["--application", refused, "--by", "year"], '--by must be day, not "year"'),
+            (2, ["--application", refused, "--by", "day", "-o", "json"], "--by day cannot be used with -o json"),
         ):
             self.assertIn(sentence, self.expect(code, "explain", "--data", self.data, *arguments).error)
 

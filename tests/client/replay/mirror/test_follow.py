@@ -34,7 +34,7 @@ class Follow(City):
 
     def test_it_starts_from_an_image_also_after_a_crash(self):
         for _ in range(3):
-            self.follower.start("--image-every", "1000").wait_for("entries are here and right")
+            self.follower.start("--image-every", "1000").wait_for("entries are stored and verified")
             self.apply()
             cluster.wait_for(lambda: list((self.follower.data / "state").glob("image-*")), what="an image")
             self.follower.kill()
@@ -65,7 +65,7 @@ class Follow(City):
         self.assertRegex(self.follower.log(), r"state/image-1: .*check this disk")
 
     def test_it_changes_to_another_node_when_its_own_is_killed(self):
-        self.follower.start().wait_for("entries are here and right")
+        self.follower.start().wait_for("entries are stored and verified")
         for _ in range(2):
             node = self.nodes[int(self.follower.log().rsplit("connected to node ", 1)[1][0])]
             node.kill()
@@ -85,7 +85,7 @@ class Follow(City):
         (given / "kezek.cluster").write_text(self.run_program(KEZEK, "cluster", "describe"))
         self.follower.cluster = ["--cluster-file", str(given / "kezek.cluster"), "--key", str(self.nodes.directory / "own" / "key")]
         (self.nodes.directory / "own").mkdir()
-        self.follower.start().wait_for("entries are here and right")
+        self.follower.start().wait_for("entries are stored and verified")
         away = given.rename(self.nodes.directory / "away")
         own = int(self.follower.log().rsplit("connected to node ", 1)[1][0])
         for number, old in enumerate(sorted((1, 2, 3), key=lambda each: each == own), 4):
@@ -102,7 +102,7 @@ class Follow(City):
 
     def test_questions_are_answered_while_it_follows(self):
         self.apply()
-        self.follower.start("--image-every", "1000").wait_for("entries are here and right")
+        self.follower.start("--image-every", "1000").wait_for("entries are stored and verified")
         cluster.wait_for(lambda: list((self.follower.data / "state").glob("image-*")), what="an image")
         self.apply()
         children = json.loads(self.run_program(KEZEK, "queue", "1", "2023", "ordinary", "-o", "json"))["applications"]
@@ -128,9 +128,9 @@ class Follow(City):
         process = subprocess.Popen([KEZEK_AUDIT, "follow", "--data", str(self.follower.data), "--endpoints", self.nodes.endpoints], stderr=end)
         os.close(end)
         said = ""
-        while re.search(r"\r\d+ entries, the last of \d{4}-\d\d-\d\d [0-9:]{8}Z, \d+ a second\x1b", said) is None:
+        while re.search(r"\r\d+ entries, the last from \d{4}-\d\d-\d\d [0-9:]{8}Z, \d+ per second\x1b", said) is None:
             said += os.read(terminal, 4096).decode()
-        self.assertRegex(said, r"kezek-audit: \d+ entries are here and right")
+        self.assertRegex(said, r"kezek-audit: \d+ entries are stored and verified")
         process.terminate()
         self.assertEqual(process.wait(cluster.PATIENCE_S), 0)
 
@@ -145,7 +145,7 @@ class Follow(City):
         self.addCleanup(disk.unmount)
         self.addCleanup(self.follower.kill)
         self.follower.data = disk.path / "copy"
-        self.follower.start().wait_for("entries are here and right")
+        self.follower.start().wait_for("entries are stored and verified")
         disk.fill()
         for _ in range(20):
             self.apply()

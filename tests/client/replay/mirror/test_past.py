@@ -44,7 +44,7 @@ class Past(City):
         self.run_program(KEZEK, "kindergarten", "set", "7", "--territory", "1", "--name", "Күншуақ", "--open", "false")
         self.run_program(KEZEK, "territory", "set", "1", "--name", "Semey", "--utc-offset-minutes", "360")
         self.apply(300)
-        self.follower.wait_for("entries are here and right")
+        self.follower.wait_for("entries are stored and verified")
         later, answers_later = self.ask_all()
         self.follower.end()
         self.assertEqual(self.follower.start("--to", str(later)).wait(), 0, self.follower.log())
@@ -64,7 +64,7 @@ class Dates(Case):
             nodes.start().wait_ready()
             follower = self.follow(nodes).start("--image-every", "100")
             cluster.wait_for(lambda: list((follower.data / "state").glob("image-*")), what="an image")
-            follower.wait_for("entries are here and right")
+            follower.wait_for("entries are stored and verified")
             follower.end()
             nodes.stop()
             for entry in entries[300::50]:

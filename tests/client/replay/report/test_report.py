@@ -277,7 +277,7 @@ class Reports(audit.Case):
         ledger.write_bytes(ledger.read_bytes().replace(name, name[::-1]))
         outcome = self.expect(7, "report", "--data", self.data, "--out", page)
         self.assertIn("entry 2 is damaged", outcome.error)
-        self.assertIn("`--to` can end before it", outcome.error)
+        self.assertIn("use --to to end the report before that entry", outcome.error)
         self.assertFalse(page.exists())
 
 
