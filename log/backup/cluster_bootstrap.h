@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a cluster of a ledger that was imported or copied, or is a survivor's. One `membership` is
- * appended, with the next term and the last entry's time, so the same founding on each copy makes
- * the same ledger. A town that lost all its administrators' keys gets one anew: R41 allows an
- * `actor` directly behind it. Then kezekd starts on each copy, and gives its directory its own id.
+/* Bootstraps a new cluster from an existing ledger: an import, a copy, or the ledger of a surviving
+ * node.
  *
- * It can be run again after a crash: the identity is written last, and the entry is appended once.
+ * The bootstrap appends one `membership` entry with the next term and the last entry's time. The
+ * same bootstrap therefore produces the same ledger on every copy. If all administrator keys were
+ * lost, it can also create a new administrator, because rule R41 allows an `actor` entry directly
+ * after that membership. kezekd is then started on each copy, and writes its own node id to the
+ * directory.
+ *
+ * A bootstrap can be repeated after a crash: the identity is written last, and the entries are
+ * appended only once.
  */
 #ifndef KZ_BACKUP_CLUSTER_BOOTSTRAP_H
 #define KZ_BACKUP_CLUSTER_BOOTSTRAP_H
@@ -12,37 +17,41 @@
 #include "log/log.h"
 
 struct kz_cluster_bootstrap {
-    /* All zero: it follows from the ledger's last entry and the members, so that the same founding
-     * gives the same number everywhere, and another one another. */
+    /* The new cluster's id. If it is all zero, it is derived from the ledger's last entry and the
+     * members, so that equal bootstraps get the same id and different ones get different ids. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_membership_fields members;
-    const uint8_t *administrator; /* the hash of a key, KZ_HASH_SIZE bytes; NULL: none is made */
-    uint32_t actor;               /* the administrator's number */
-    uint64_t index;               /* of the membership */
+    /* The KZ_HASH_SIZE bytes of the new administrator's key hash, or NULL to create none. */
+    const uint8_t *administrator;
+    uint32_t actor; /* The new administrator's actor number. */
+    uint64_t index; /* The index of the new `membership` entry. */
     uint64_t term;
 };
 
-/* Fills cluster, index and term for a founding of LOG, which may end with this membership already.
- * Errors: KZ_NOT_FOUND (an empty ledger); KZ_USAGE: LOG is of the cluster that has the given
- * number, and two with one number would run side by side; those of kz_log_read(). */
-enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *founding,
+/* Fills in the cluster id, the index and the term of BOOTSTRAP. LOG may already end with the
+ * entries of this bootstrap.
+ * Errors: KZ_NOT_FOUND (the ledger is empty), KZ_USAGE (the requested id is that of LOG's current
+ * cluster, so two clusters could run with the same id), and those of kz_log_read(). */
+enum kz_status kz_cluster_bootstrap_prepare(struct kz_cluster_bootstrap *bootstrap,
                                             struct kz_log *log, struct kz_error *error);
 
-/* Checks that LOG has the entries of FOUNDING, which is prepared. Errors: KZ_NOT_FOUND (it does
- * not; ERROR may be unset), KZ_IO, KZ_NO_MEMORY. */
-enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *founding,
+/* Checks whether LOG already has the entries of BOOTSTRAP, which must have been prepared.
+ * Errors: KZ_NOT_FOUND (it does not; ERROR may be unset), KZ_IO, KZ_NO_MEMORY. */
+enum kz_status kz_cluster_bootstrap_find(const struct kz_cluster_bootstrap *bootstrap,
                                          struct kz_log *log, struct kz_error *error);
 
-/* Founds the ledger LOG of DIRECTORY. Errors: KZ_EXISTS (a node's directory, or founded before),
- * those of kz_cluster_bootstrap_prepare(), of the log and the small files. */
-enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *founding,
+/* Bootstraps a cluster from LOG, which is the ledger in DIRECTORY.
+ * Errors: KZ_EXISTS (DIRECTORY belongs to a node, or was bootstrapped before), and those of
+ * kz_cluster_bootstrap_prepare(), kz_log_append() and kz_identity_write(). */
+enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
                                         const char *directory, struct kz_log *log,
                                         struct kz_error *error);
 
-/* Its two steps: appends its entries unless they are there; writes vote and identity. */
-enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *founding,
+/* The two steps of a bootstrap. The first appends its entries unless LOG already has them. The
+ * second writes the identity file, with the new cluster id and term. */
+enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error);
-enum kz_status kz_cluster_bootstrap_sign(const struct kz_cluster_bootstrap *founding,
+enum kz_status kz_cluster_bootstrap_sign(const struct kz_cluster_bootstrap *bootstrap,
                                          const char *directory, struct kz_error *error);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Compares two ledgers to find where they diverge, and counts the commands after that point. */
 #include "log/backup/divergence.h"
 
 #include <string.h>
@@ -10,8 +11,8 @@ static uint64_t term_at(const struct kz_log *log, uint64_t index)
     return kz_terms_find(runs, count, index);
 }
 
-/* Reads entry INDEX into OUT_BATCH, which the caller releases. A damaged entry leaves it untouched
- * and is not an error. */
+/* Reads entry INDEX into OUT_BATCH, which the caller releases. A corrupted entry is not an error,
+ * and leaves OUT_BATCH unchanged. */
 static enum kz_status read_one(struct kz_log *log, uint64_t index, struct kz_batch **out_batch,
                                struct kz_error *error)
 {
@@ -35,7 +36,8 @@ static enum kz_status compare(struct kz_log *one, struct kz_log *other, uint64_t
     return status;
 }
 
-/* Ledgers that parted never meet again, as each entry has its time. So halving finds the place. */
+/* Two ledgers that have diverged never have an equal entry again, because each entry has a
+ * timestamp. A binary search therefore finds the point. */
 enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other, uint64_t last,
                                         uint64_t *out_shared, struct kz_error *error)
 {

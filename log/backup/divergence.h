@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where two ledgers part, and what people wrote into each of them afterwards.
+/* Finds the point at which two ledgers diverge, and counts the commands that each received
+ * afterwards.
  *
- * Terms do not tell which is the better one. Nodes that were put back from backups elect a leader,
- * so they have a higher term than a copy that has the lost day. */
+ * Terms do not show which ledger should be kept. Nodes that were restored from old backups elect a
+ * leader, so their term is higher than that of a copy that still has the lost entries.
+ */
 #ifndef KZ_BACKUP_DIVERGENCE_H
 #define KZ_BACKUP_DIVERGENCE_H
 
 #include "log/log.h"
 
-/* Finds the last index, up to LAST, at which both have the same entry; 0: none. A damaged entry
- * counts by its term. Errors: KZ_IO, KZ_NO_MEMORY. */
+/* Finds the last index, up to LAST, at which both ledgers have the same entry. OUT_SHARED is 0 if
+ * there is none. If an entry is corrupted, only the terms are compared.
+ * Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_divergence_point_find(struct kz_log *one, struct kz_log *other, uint64_t last,
                                         uint64_t *out_shared, struct kz_error *error);
 
-/* Counts the entries after SHARED, up to LAST, that are commands: they have a request id. Damaged
- * entries are not counted. Errors: KZ_IO, KZ_NO_MEMORY. */
+/* Counts the commands, which are the entries with a request id, after SHARED and up to LAST.
+ * Corrupted entries are not counted. Errors: KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_divergence_point_count_commands(struct kz_log *log, uint64_t shared,
                                                   uint64_t last, uint64_t *out_count,
                                                   struct kz_error *error);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Switches the effective user and group between root and the owner of a directory. */
 #include "log/backup/file_owner.h"
 
 #include "log/files/directory.h"
@@ -10,12 +11,13 @@
 
 enum kz_status kz_file_owner_become(const char *directory, struct kz_error *error)
 {
-    struct stat owned;
+    struct stat info;
     if (getuid() != 0) return KZ_OK;
-    if (stat(directory, &owned) != 0)
+    if (stat(directory, &info) != 0)
         return errno == ENOENT ? KZ_OK : kz_file_fail("read", directory, error);
-    /* A container may not know that user. Then root's files are as good as any. */
-    if (setegid(owned.st_gid) == 0 && seteuid(owned.st_uid) != 0) kz_file_owner_end();
+    /* The switch can fail in a container that does not map that user. The files then belong to
+     * root, which is acceptable there. */
+    if (setegid(info.st_gid) == 0 && seteuid(info.st_uid) != 0) kz_file_owner_end();
     return KZ_OK;
 }
 

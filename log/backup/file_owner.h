@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whom the files belong to that root makes in the directory of a node, which is another user's. */
+/* Lets root act as the owner of a node's directory, so that the files that it creates there belong
+ * to the node's user. */
 #ifndef KZ_BACKUP_FILE_OWNER_H
 #define KZ_BACKUP_FILE_OWNER_H
 
 #include "statemachine/base/status.h"
 
-/* Makes new files belong to the owner of DIRECTORY, if root runs this program and the directory is
- * there. Only what the owner may do can be done meanwhile. Errors: KZ_IO. */
+/* Sets the effective user and group to those of DIRECTORY, if the process runs as root and the
+ * directory exists. Until kz_file_owner_end(), the process has only that owner's permissions.
+ * Errors: KZ_IO. */
 enum kz_status kz_file_owner_become(const char *directory, struct kz_error *error);
 
-/* Is root again, if it was. */
+/* Restores root's privileges, if the process was started as root. */
 void kz_file_owner_end(void);
 
 #endif

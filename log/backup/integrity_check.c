@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Scans a whole ledger in chunks, decodes each record, and optionally copies the entries. */
 #include "log/backup/integrity_check.h"
 
 #include "log/backup/progress_line.h"
@@ -10,9 +11,10 @@
 #define CHUNK_COUNT 4096
 #define CHUNK_SIZE  (4u << 20)
 
-struct survey {
+struct scan {
     struct kz_log *log;
-    struct kz_ledger_copy *copy; /* NULL: nowhere */
+    /* The destination of the entries, or NULL if they are only checked. */
+    struct kz_ledger_copy *copy;
     struct kz_ledger_end end;
     struct kz_progress_line progress;
     uint8_t results[CHUNK_COUNT];
@@ -23,7 +25,7 @@ static uint32_t larger(uint32_t a, uint32_t b)
     return a > b ? a : b;
 }
 
-/* Notes ENTRY as the last one, if it is a record. */
+/* Decodes the record of ENTRY, and updates END with it. */
 static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied *entry,
                             struct kz_error *error)
 {
@@ -39,48 +41,50 @@ static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied *e
         return KZ_OK;
     }
     return kz_error_set(error, status == KZ_NEWER ? KZ_NEWER : KZ_CORRUPT,
-                        "entry %" PRIu64 " is no record: %s", entry->index, kz_status_text(status));
+                        "entry %" PRIu64 " is not a valid record: %s", entry->index,
+                        kz_status_text(status));
 }
 
-/* Reads the results of the COUNT entries from FIRST on; those past the applied index have none. */
-static enum kz_status read_results(struct survey *survey, uint64_t first, uint32_t count,
+/* Reads the results of COUNT entries from FIRST on. Entries after the applied index get
+ * KZ_RESULT_NONE. */
+static enum kz_status read_results(struct scan *scan, uint64_t first, uint32_t count,
                                    struct kz_error *error)
 {
-    uint64_t applied = kz_log_applied_index(survey->log);
+    uint64_t applied = kz_log_applied_index(scan->log);
     uint64_t have = applied >= first ? applied - first + 1 : 0;
     if (have > count) have = count;
-    memset(survey->results, KZ_RESULT_NONE, count);
+    memset(scan->results, KZ_RESULT_NONE, count);
     if (have == 0) return KZ_OK;
-    return kz_log_read_results(survey->log, first, (uint32_t)have, survey->results, error);
+    return kz_log_read_results(scan->log, first, (uint32_t)have, scan->results, error);
 }
 
-static enum kz_status take_batch(struct survey *survey, const struct kz_batch *batch,
-                                 struct kz_error *error)
+static enum kz_status check_batch(struct scan *scan, const struct kz_batch *batch,
+                                  struct kz_error *error)
 {
     uint64_t first = batch->first_index;
-    enum kz_status status = read_results(survey, first, batch->count, error);
+    enum kz_status status = read_results(scan, first, batch->count, error);
     for (uint32_t i = 0; i < batch->count && status == KZ_OK; i++) {
         struct kz_copied entry = {
-            .index = first + i, .term = kz_batch_term(batch, i), .result = survey->results[i]};
+            .index = first + i, .term = kz_batch_term(batch, i), .result = scan->results[i]};
         entry.record = kz_batch_record(batch, i, &entry.size);
-        status = check(&survey->end, &entry, error);
-        if (status == KZ_OK && survey->copy != NULL)
-            status = kz_ledger_copy_add(survey->copy, &entry, error);
+        status = check(&scan->end, &entry, error);
+        if (status == KZ_OK && scan->copy != NULL)
+            status = kz_ledger_copy_add(scan->copy, &entry, error);
     }
     return status;
 }
 
-static enum kz_status run(struct survey *survey, struct kz_error *error)
+static enum kz_status run(struct scan *scan, struct kz_error *error)
 {
-    uint64_t last = kz_log_last_index(survey->log);
+    uint64_t last = kz_log_last_index(scan->log);
     enum kz_status status = KZ_OK;
     for (uint64_t next = 1; next <= last && status == KZ_OK;) {
         struct kz_batch *batch = NULL;
-        status = kz_log_read(survey->log, next, CHUNK_COUNT, CHUNK_SIZE, &batch, error);
+        status = kz_log_read(scan->log, next, CHUNK_COUNT, CHUNK_SIZE, &batch, error);
         if (status != KZ_OK) break;
-        status = take_batch(survey, batch, error);
+        status = check_batch(scan, batch, error);
         next = kz_batch_end(batch);
-        kz_progress_line_show(&survey->progress, next - 1);
+        kz_progress_line_show(&scan->progress, next - 1);
         kz_batch_release(batch);
     }
     return status;
@@ -90,15 +94,16 @@ enum kz_status kz_integrity_check_run(struct kz_log *log, const char *verb,
                                       struct kz_ledger_copy *copy, struct kz_ledger_end *out_end,
                                       struct kz_error *error)
 {
-    struct survey *survey = calloc(1, sizeof *survey);
-    if (survey == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory to read a ledger");
+    struct scan *scan = calloc(1, sizeof *scan);
+    if (scan == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to read the ledger");
 
-    survey->log = log;
-    survey->copy = copy;
-    survey->progress = kz_progress_line_start(verb, kz_log_last_index(log));
-    enum kz_status status = run(survey, error);
-    kz_progress_line_end(&survey->progress);
-    if (status == KZ_OK) *out_end = survey->end;
-    free(survey);
+    scan->log = log;
+    scan->copy = copy;
+    scan->progress = kz_progress_line_start(verb, kz_log_last_index(log));
+    enum kz_status status = run(scan, error);
+    kz_progress_line_end(&scan->progress);
+    if (status == KZ_OK) *out_end = scan->end;
+    free(scan);
     return status;
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Validates incoming entries, and appends them to a new ledger in large batches. */
 #include "log/backup/ledger_copy.h"
 
 #include "statemachine/base/assert.h"
@@ -12,11 +13,13 @@
 
 struct kz_ledger_copy {
     struct kz_log *log;
-    struct kz_batch *batch; /* what is not stored yet */
+    struct kz_batch *batch; /* The entries that have not been written yet. */
     uint64_t last_index;
     uint64_t last_term;
-    bool is_tail;          /* an entry without a result came: none has one from there on */
-    uint32_t result_count; /* so many of the batch, from its beginning, have one */
+    /* True once an entry without a result has arrived. No later entry may have a result. */
+    bool is_tail;
+    /* The number of entries at the beginning of the batch that have a result. */
+    uint32_t result_count;
     uint8_t results[BATCH_COUNT];
 };
 
@@ -24,7 +27,8 @@ enum kz_status kz_ledger_copy_create(const char *directory, struct kz_ledger_cop
                                      struct kz_error *error)
 {
     struct kz_ledger_copy *copy = calloc(1, sizeof *copy);
-    if (copy == NULL) return kz_error_set(error, KZ_NO_MEMORY, "no memory for a copy");
+    if (copy == NULL)
+        return kz_error_set(error, KZ_NO_MEMORY, "not enough memory to copy the ledger");
 
     enum kz_status status = kz_log_open(directory, KZ_LOG_CREATE, 0, &copy->log, error);
     if (status != KZ_OK) {
@@ -73,8 +77,8 @@ enum kz_status kz_ledger_copy_finish(struct kz_ledger_copy *copy, struct kz_erro
     return status;
 }
 
-static enum kz_status bad(struct kz_error *error, enum kz_status status, uint64_t index,
-                          const char *what)
+static enum kz_status reject(struct kz_error *error, enum kz_status status, uint64_t index,
+                             const char *what)
 {
     return kz_error_set(error, status, "entry %" PRIu64 " %s", index, what);
 }
@@ -84,23 +88,24 @@ static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_c
 {
     struct kz_entry decoded;
     if (entry->index != copy->last_index + 1) {
-        return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " came where %" PRIu64 " is next",
+        return kz_error_set(error, KZ_CORRUPT,
+                            "entry %" PRIu64 " arrived where entry %" PRIu64 " was expected",
                             entry->index, copy->last_index + 1);
     }
     if (entry->term == 0 || entry->term < copy->last_term) {
-        return bad(error, KZ_CORRUPT, entry->index, "has a term before the previous one's");
+        return reject(error, KZ_CORRUPT, entry->index, "has a lower term than the previous entry");
     }
     enum kz_status status = kz_record_decode(entry->record, entry->size, &decoded);
     if (status == KZ_NEWER) {
-        return bad(error, status, entry->index, "is of a later format than this program knows");
+        return reject(error, status, entry->index, "has a newer format than this program supports");
     }
-    if (status != KZ_OK) return bad(error, KZ_CORRUPT, entry->index, "is no record");
+    if (status != KZ_OK) return reject(error, KZ_CORRUPT, entry->index, "is not a valid record");
     if (entry->index == 1 && decoded.type != KZ_MEMBERSHIP) {
-        return bad(error, KZ_CORRUPT, 1, "is not a membership");
+        return reject(error, KZ_CORRUPT, 1, "is not a membership");
     }
     if (entry->result == KZ_RESULT_NONE) return KZ_OK;
     if (entry->result >= KZ_RESULT_END || copy->is_tail)
-        return bad(error, KZ_CORRUPT, entry->index, "has a result that can not be");
+        return reject(error, KZ_CORRUPT, entry->index, "has an invalid result");
     return KZ_OK;
 }
 
@@ -110,14 +115,14 @@ enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_c
     enum kz_status status = check(copy, entry, error);
     if (status != KZ_OK) return status;
 
-    uint8_t *room = kz_batch_add(copy->batch, entry->term, entry->size);
-    if (room == NULL) {
+    uint8_t *buffer = kz_batch_add(copy->batch, entry->term, entry->size);
+    if (buffer == NULL) {
         status = kz_ledger_copy_finish(copy, error);
         if (status != KZ_OK) return status;
-        room = kz_batch_add(copy->batch, entry->term, entry->size);
-        KZ_ASSERT(room != NULL);
+        buffer = kz_batch_add(copy->batch, entry->term, entry->size);
+        KZ_ASSERT(buffer != NULL);
     }
-    memcpy(room, entry->record, entry->size);
+    memcpy(buffer, entry->record, entry->size);
     copy->is_tail = entry->result == KZ_RESULT_NONE;
     if (!copy->is_tail) copy->results[copy->result_count++] = entry->result;
     copy->last_index = entry->index;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Moves a directory's ledger files to DIR/before-restore-N. The identity is first replaced by a
+ * blank one, so that no node can start on a partly moved directory. */
 #include "log/backup/move_aside.h"
 
 #include "log/files/node_files.h"
@@ -11,7 +13,7 @@
 
 #define FOLDERS_MAX 1000
 
-/* And the identity. */
+/* The files and folders that are moved, in addition to the identity. */
 static const char *const parts[] = {"ledger", "journal", "reached", "state", "trail"};
 
 #define PART_COUNT (sizeof parts / sizeof parts[0])
@@ -30,13 +32,15 @@ static enum kz_status make_folder(const char *directory, char out_path[static KZ
         enum kz_status status = kz_path_join(directory, name, out_path, error);
         if (status != KZ_OK) return status;
         if (mkdir(out_path, 0700) == 0) return KZ_OK;
-        if (errno != EEXIST) return kz_file_fail("make", out_path, error);
+        if (errno != EEXIST) return kz_file_fail("create", out_path, error);
     }
-    return kz_error_set(error, KZ_IO, "%s has %d folders before-restore-…: remove old ones",
+    return kz_error_set(error, KZ_IO,
+                        "%s already has %d folders named before-restore-…: remove the old ones",
                         directory, FOLDERS_MAX);
 }
 
-/* Moves the file NAME of DIRECTORY, if there is one, into FOLDER, which is made first. */
+/* Moves the file NAME, if it exists, from DIRECTORY into FOLDER. If FOLDER is an empty string, a
+ * new folder is created first and its path is stored there. */
 static enum kz_status move(const char *directory, const char *name,
                            char folder[static KZ_PATH_SIZE], struct kz_error *error)
 {
@@ -53,8 +57,9 @@ static enum kz_status move(const char *directory, const char *name,
     return status == KZ_OK ? kz_directory_sync(folder, error) : status;
 }
 
-/* Returns: whether DIRECTORY has the identity that makes kezekd refuse it: nobody's. */
-static bool is_nobodys(const char *directory)
+/* Returns true if DIRECTORY has a blank identity, with neither a node id nor a cluster id. kezekd
+ * refuses to start in such a directory. */
+static bool has_blank_identity(const char *directory)
 {
     struct kz_identity identity;
     struct kz_vote vote;
@@ -65,14 +70,14 @@ static bool is_nobodys(const char *directory)
 enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH_SIZE],
                              struct kz_error *error)
 {
-    const struct kz_identity nobody = {.id = 0};
-    const struct kz_vote none = {.term = 0};
+    const struct kz_identity blank = {.id = 0};
+    const struct kz_vote no_vote = {.term = 0};
     enum kz_status status = KZ_OK;
 
     out_path[0] = '\0';
-    if (!is_nobodys(directory)) {
+    if (!has_blank_identity(directory)) {
         status = move(directory, "identity", out_path, error);
-        if (status == KZ_OK) status = kz_identity_write(directory, &nobody, &none, error);
+        if (status == KZ_OK) status = kz_identity_write(directory, &blank, &no_vote, error);
     }
     for (size_t i = 0; i < PART_COUNT && status == KZ_OK; i++)
         status = move(directory, parts[i], out_path, error);

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What stands in the way of a new ledger in a node's directory. Nothing of it is deleted: it goes
- * to a folder of its own, DIR/before-restore-N, which is a ledger's directory again. */
+/* Moves the old content of a node's directory out of the way of a restored ledger. Nothing is
+ * deleted. The files go to a new folder, DIR/before-restore-N, which is itself a valid ledger
+ * directory. */
 #ifndef KZ_BACKUP_MOVE_ASIDE_H
 #define KZ_BACKUP_MOVE_ASIDE_H
 
 #include "log/files/directory.h"
 
-/* Returns: whether the file NAME tells that its directory is a node's, or a follower's. */
+/* Returns true if a file called NAME shows that its directory belongs to a node or a mirror. */
 bool kz_move_aside_is_own(const char *name);
 
-/* Moves ledger, identity and all that belongs to them out of DIRECTORY, which this process has
- * locked. OUT_PATH is where they are; empty if there were none. The lock and the node's key stay.
- * Whenever this is interrupted, kezekd refuses to start there. Errors: KZ_IO, KZ_NO_SPACE. */
+/* Moves the ledger, the identity and all related files out of DIRECTORY, which this process must
+ * have locked. The lock file and the node's key stay. OUT_PATH receives the new folder's path, or
+ * an empty string if there was nothing to move. If the move is interrupted at any point, kezekd
+ * refuses to start in DIRECTORY.
+ * Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_move_aside(const char *directory, char out_path[static KZ_PATH_SIZE],
                              struct kz_error *error);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Draws a progress line on the terminal, and overwrites it in place. */
 #include "log/backup/progress_line.h"
 
 #include <inttypes.h>

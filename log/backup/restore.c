@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Restores a ledger into a data directory, either in place or from another directory. It refuses to
+ * replace a ledger that has commands which the source lacks. */
 #include "log/backup/restore.h"
 
 #include "log/backup/divergence.h"
@@ -13,17 +15,19 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define RULES_WITH_FOUNDERS 4 /* R41 */
+/* The version of the rules from which a bootstrap may create an administrator (R41). */
+#define RULES_WITH_RECOVERY 4
 
-/* ---- Who the new cluster is ---- */
+/* ---- Defining the new cluster ---- */
 
 static bool is_same_text(struct kz_text a, struct kz_text b)
 {
     return a.size == b.size && memcmp(a.bytes, b.bytes, a.size) == 0;
 }
 
-/* Takes the voters of FORMER. Their keys stay behind: a new machine has a new one. */
-static void take_voters(struct kz_membership_fields *members,
+/* Copies the voters of FORMER to MEMBERS. Their keys are left out, because each new machine has a
+ * new key. */
+static void copy_voters(struct kz_membership_fields *members,
                         const struct kz_membership_fields *former)
 {
     for (uint8_t i = 0; i < former->count; i++) {
@@ -34,78 +38,77 @@ static void take_voters(struct kz_membership_fields *members,
     }
 }
 
-/* Notes what SOURCE's ledger ends with; FOUNDING's own entry counts for nothing there. */
-static enum kz_status note_end(struct kz_restore *restoring, struct kz_log *log,
+/* Records the last entry of the source ledger LOG. The entries of this bootstrap are ignored if LOG
+ * already has them. */
+static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
                                struct kz_error *error)
 {
     uint32_t size = 0;
     struct kz_batch *last = NULL;
-    uint64_t index = restoring->founding.index - 1;
+    uint64_t index = restore->founding.index - 1;
     uint64_t applied = kz_log_applied_index(log);
     enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &last, error);
     if (status != KZ_OK) return status;
-    restoring->end =
-        (struct kz_ledger_end){.index = index,
-                               .term = kz_batch_term(last, 0),
-                               .time = kz_record_time(kz_batch_record(last, 0, &size))};
-    restoring->open_count = index > applied ? index - applied : 0;
+    restore->end = (struct kz_ledger_end){.index = index,
+                                          .term = kz_batch_term(last, 0),
+                                          .time = kz_record_time(kz_batch_record(last, 0, &size))};
+    restore->open_count = index > applied ? index - applied : 0;
     kz_batch_release(last);
     return KZ_OK;
 }
 
-enum kz_status kz_restore_begin(struct kz_restore *restoring, struct kz_source *out_source,
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
                                 struct kz_error *error)
 {
-    struct kz_cluster_bootstrap *founding = &restoring->founding;
-    enum kz_status status = kz_source_open(restoring->source, KZ_LOG_READ_ONLY, out_source, error);
+    struct kz_cluster_bootstrap *bootstrap = &restore->founding;
+    enum kz_status status = kz_source_open(restore->source, KZ_LOG_READ_ONLY, out_source, error);
     if (status != KZ_OK) return status;
 
     struct kz_log *log = out_source->log;
-    status = kz_log_read_members(log, &restoring->former, &restoring->former_index,
-                                 &restoring->former_batch, error);
-    if (founding->members.count == 0) take_voters(&founding->members, &restoring->former);
-    if (status == KZ_OK && founding->members.count == 0) {
+    status = kz_log_read_members(log, &restore->former, &restore->former_index,
+                                 &restore->former_batch, error);
+    if (bootstrap->members.count == 0) copy_voters(&bootstrap->members, &restore->former);
+    if (status == KZ_OK && bootstrap->members.count == 0) {
         status = kz_error_set(error, KZ_USAGE,
-                              "the ledger names no nodes: name those of the new cluster with "
+                              "the ledger names no nodes: list the nodes of the new cluster with "
                               "--cluster 1=ADDR:PORT,2=ADDR:PORT,…");
     }
-    if (status == KZ_OK) status = kz_cluster_bootstrap_prepare(founding, log, error);
-    if (status == KZ_OK) status = note_end(restoring, log, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_prepare(bootstrap, log, error);
+    if (status == KZ_OK) status = read_end(restore, log, error);
     if (status != KZ_OK) kz_source_close(out_source);
     return status;
 }
 
-void kz_restore_finish(struct kz_restore *restoring)
+void kz_restore_finish(struct kz_restore *restore)
 {
-    kz_batch_release(restoring->former_batch);
-    restoring->former_batch = NULL;
+    kz_batch_release(restore->former_batch);
+    restore->former_batch = NULL;
 }
 
-/* Gives the new administrator a number that nobody has. Errors: KZ_USAGE: the ledger's rules know
- * no way to one. */
-static enum kz_status number_administrator(struct kz_cluster_bootstrap *founding,
+/* Assigns an unused actor number to the new administrator. Errors: KZ_USAGE (the ledger's version
+ * of the rules does not allow a bootstrap to create an administrator). */
+static enum kz_status number_administrator(struct kz_cluster_bootstrap *bootstrap,
                                            const struct kz_ledger_end *end, struct kz_error *error)
 {
-    if (founding->administrator == NULL) return KZ_OK;
-    founding->actor = end->actor < UINT32_MAX ? end->actor + 1 : 1;
-    if (end->rules >= RULES_WITH_FOUNDERS) return KZ_OK;
-    return kz_error_set(
-        error, KZ_USAGE,
-        "--administrator: the ledger has version %" PRIu32
-        " of the rules, and such an administrator comes with version %d. Restore it "
-        "without this option, start all nodes, which brings the new version, stop "
-        "them, and type this again with the node's own directory",
-        end->rules, RULES_WITH_FOUNDERS);
+    if (bootstrap->administrator == NULL) return KZ_OK;
+    bootstrap->actor = end->actor < UINT32_MAX ? end->actor + 1 : 1;
+    if (end->rules >= RULES_WITH_RECOVERY) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE,
+                        "--administrator: the ledger has version %" PRIu32
+                        " of the rules, but this option needs version %d. Restore it without this "
+                        "option, start all nodes so that they upgrade the rules, stop them, and "
+                        "run this command again on the node's own directory",
+                        end->rules, RULES_WITH_RECOVERY);
 }
 
-/* Returns whether STATUS means that a file could not be read, so that its content is unknown. A
- * restore replaces a file that is missing or damaged, but never an unreadable one. */
+/* Returns true if STATUS means that a file could not be read, so that its content is unknown. A
+ * restore replaces a file that is missing or corrupted, but never an unreadable one. */
 static bool is_unreadable(enum kz_status status)
 {
     return status == KZ_IO || status == KZ_NO_MEMORY || status == KZ_NO_SPACE;
 }
 
-/* ---- SOURCE is DATA ---- */
+/* ---- Restoring in place ---- */
 
 static bool is_same_directory(const char *a, const char *b)
 {
@@ -115,127 +118,136 @@ static bool is_same_directory(const char *a, const char *b)
            one.st_ino == other.st_ino;
 }
 
-/* Returns: whether a lone node is to be alone with the same address. It needs nobody to go on. */
-static bool is_alone(const struct kz_restore *restoring, const struct kz_identity *identity)
+/* Returns true if the ledger belongs to a single-node cluster, and the new cluster is the same node
+ * at the same address. That node can simply continue, so there is nothing to restore. */
+static bool is_same_single_node(const struct kz_restore *restore,
+                                const struct kz_identity *identity)
 {
-    const struct kz_member *present = &restoring->former.members[0];
-    const struct kz_member *wanted = &restoring->founding.members.members[0];
-    return identity->id != 0 && restoring->founding.administrator == NULL &&
-           restoring->former.count == 1 && restoring->founding.members.count == 1 &&
-           present->id == wanted->id && is_same_text(present->peer, wanted->peer);
+    const struct kz_member *existing = &restore->former.members[0];
+    const struct kz_member *wanted = &restore->founding.members.members[0];
+    return identity->id != 0 && restore->founding.administrator == NULL &&
+           restore->former.count == 1 && restore->founding.members.count == 1 &&
+           existing->id == wanted->id && is_same_text(existing->peer, wanted->peer);
 }
 
-/* Adds the membership to the ledger of DATA, which nobody can start meanwhile. */
-static enum kz_status found_in_place(struct kz_restore *restoring, struct kz_source *source,
-                                     struct kz_error *error)
+/* Appends the new membership to the ledger in DATA. The identity is blank in the meantime, so that
+ * no node can start there. */
+static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_source *source,
+                                         struct kz_error *error)
 {
-    const char *data = restoring->data;
-    const struct kz_identity nobody = {.id = 0};
-    const struct kz_vote none = {.term = 0};
-    struct kz_identity identity = nobody;
-    struct kz_vote vote = none;
+    const char *data = restore->data;
+    const struct kz_identity blank = {.id = 0};
+    const struct kz_vote no_vote = {.term = 0};
+    struct kz_identity identity = blank;
+    struct kz_vote vote = no_vote;
     enum kz_status status = kz_identity_read(data, &identity, &vote, error);
     if (is_unreadable(status)) return status;
     bool has_identity = status == KZ_OK;
-    if (is_alone(restoring, &identity)) {
+    if (is_same_single_node(restore, &identity)) {
         uint32_t count = 0;
         const struct kz_term_run *runs = kz_log_term_runs(source->log, &count);
-        restoring->was_done = true;
-        restoring->founding.index = restoring->former_index;
-        restoring->founding.term = kz_terms_find(runs, count, restoring->former_index);
-        memcpy(restoring->founding.cluster, identity.cluster, KZ_ID_SIZE);
+        restore->was_done = true;
+        restore->founding.index = restore->former_index;
+        restore->founding.term = kz_terms_find(runs, count, restore->former_index);
+        memcpy(restore->founding.cluster, identity.cluster, KZ_ID_SIZE);
         return KZ_OK;
     }
     kz_log_close(source->log);
     source->log = NULL;
-    /* An older copy of the ledger is good enough where nothing newer is left. */
+    /* The high-water mark is removed, because an older copy of the ledger is acceptable when
+     * nothing newer is left. */
     status = kz_reached_forget(data, error);
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_EXISTING, 0, &source->log, error);
-    if (status == KZ_OK) status = kz_identity_write(data, &nobody, &none, error);
+    if (status == KZ_OK) status = kz_identity_write(data, &blank, &no_vote, error);
     if (status != KZ_OK) return status;
 
-    status = kz_cluster_bootstrap_append(&restoring->founding, source->log, error);
-    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restoring->founding, data, error);
+    status = kz_cluster_bootstrap_append(&restore->founding, source->log, error);
+    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restore->founding, data, error);
     if (has_identity) (void)kz_identity_write(data, &identity, &vote, NULL);
     return status;
 }
 
-/* ---- SOURCE is not DATA ---- */
+/* ---- Restoring from another directory ---- */
 
-/* Returns: the last entry of PRESENT that somebody may miss. What an earlier restore appended
- * counts for nothing until a node has opened it (IDENTITY has its id then). */
-static uint64_t find_last(const struct kz_log *present, const struct kz_identity *identity)
+/* Returns the index of the last entry in EXISTING whose loss would matter. The entries that an
+ * earlier restore appended do not count until a node has opened the ledger, which gives IDENTITY a
+ * node id. */
+static uint64_t find_last(const struct kz_log *existing, const struct kz_identity *identity)
 {
     uint32_t run_count = 0;
     uint32_t membership_count = 0;
-    uint64_t last = kz_log_last_index(present);
-    const struct kz_term_run *runs = kz_log_term_runs(present, &run_count);
-    const uint64_t *memberships = kz_log_memberships(present, &membership_count);
-    bool is_founding = identity->id == 0 && last > 1 && membership_count > 0 &&
-                       memberships[membership_count - 1] + 1 >= last &&
-                       runs[run_count - 1].first_index == memberships[membership_count - 1];
-    return is_founding ? memberships[membership_count - 1] - 1 : last;
+    uint64_t last = kz_log_last_index(existing);
+    const struct kz_term_run *runs = kz_log_term_runs(existing, &run_count);
+    const uint64_t *memberships = kz_log_memberships(existing, &membership_count);
+    bool ends_with_bootstrap = identity->id == 0 && last > 1 && membership_count > 0 &&
+                               memberships[membership_count - 1] + 1 >= last &&
+                               runs[run_count - 1].first_index == memberships[membership_count - 1];
+    return ends_with_bootstrap ? memberships[membership_count - 1] - 1 : last;
 }
 
-/* Compares the ledger PRESENT of DATA with SOURCE, which is to take its place. No command that may
- * have been acknowledged is left behind unasked. Entries that the nodes wrote by themselves give
- * way to commands that SOURCE alone has: the new cluster's clock writes them again. */
-static enum kz_status compare(const struct kz_restore *restoring, struct kz_log *source,
-                              struct kz_log *present, const struct kz_identity *identity,
-                              struct kz_error *error)
+/* Checks that SOURCE may replace the EXISTING ledger in DATA. A command that may have been
+ * acknowledged is never discarded without the operator's decision. Entries that the nodes wrote by
+ * themselves are discarded in favour of commands that only SOURCE has, because the new cluster
+ * writes the scheduled entries again. */
+static enum kz_status check_replaceable(const struct kz_restore *restore, struct kz_log *source,
+                                        struct kz_log *existing, const struct kz_identity *identity,
+                                        struct kz_error *error)
 {
     uint32_t count = 0;
-    const char *data = restoring->data;
-    const struct kz_ledger_end *end = &restoring->end;
-    const struct kz_term_run *runs = kz_log_term_runs(present, &count);
-    uint64_t last = find_last(present, identity);
+    const char *data = restore->data;
+    const struct kz_ledger_end *end = &restore->end;
+    const struct kz_term_run *runs = kz_log_term_runs(existing, &count);
+    uint64_t last = find_last(existing, identity);
     uint64_t term = kz_terms_find(runs, count, last);
     bool is_newer = term > end->term || (term == end->term && last > end->index);
-    /* A later leader may have replaced entries that have no result. */
-    uint64_t counted = term < end->term ? kz_log_applied_index(present) : last;
+    /* If SOURCE has a later term, its leader may have replaced the entries without a result, so
+     * they are not counted. */
+    uint64_t counted = term < end->term ? kz_log_applied_index(existing) : last;
     uint64_t shared = 0;
-    uint64_t here = 0;
-    uint64_t there = 0;
+    uint64_t existing_count = 0;
+    uint64_t source_count = 0;
     enum kz_status status = kz_divergence_point_find(
-        source, present, last < end->index ? last : end->index, &shared, error);
+        source, existing, last < end->index ? last : end->index, &shared, error);
     if (status == KZ_OK)
-        status = kz_divergence_point_count_commands(present, shared, counted, &here, error);
+        status =
+            kz_divergence_point_count_commands(existing, shared, counted, &existing_count, error);
     if (status == KZ_OK)
-        status = kz_divergence_point_count_commands(source, shared, end->index, &there, error);
+        status =
+            kz_divergence_point_count_commands(source, shared, end->index, &source_count, error);
     if (status != KZ_OK) return status;
 
-    if (here == 0 && (there > 0 || !is_newer)) return KZ_OK;
-    if (there > 0) {
+    if (existing_count == 0 && (source_count > 0 || !is_newer)) return KZ_OK;
+    if (source_count > 0) {
         return kz_error_set(
             error, KZ_EXISTS,
-            "both ledgers went on after entry %" PRIu64 ", and only one can be restored. Commands "
+            "the ledgers diverge after entry %" PRIu64 ", and only one can be restored. Commands "
             "since then: %" PRIu64 " in %s, %" PRIu64 " in %s. To keep those in %s, restore it on "
-            "all machines. To forget them, first type: mv %s/ledger %s/ledger.old",
-            shared, there, restoring->source, here, data, data, data, data);
+            "all machines. To discard them, first run: mv %s/ledger %s/ledger.old",
+            shared, source_count, restore->source, existing_count, data, data, data, data);
     }
-    return kz_error_set(
-        error, KZ_EXISTS,
-        "%s has newer entries: it ends with entry %" PRIu64 " of term %" PRIu64
-        ", and %s with entry %" PRIu64 " of term %" PRIu64
-        ". Restore %s, or a copy of it, on all machines. If its entries are to be forgotten, "
-        "move them away first: mv %s/ledger %s/ledger.old",
-        data, last, term, restoring->source, end->index, end->term, data, data, data);
+    return kz_error_set(error, KZ_EXISTS,
+                        "%s has newer entries: it ends with entry %" PRIu64 " of term %" PRIu64
+                        ", and %s with entry %" PRIu64 " of term %" PRIu64
+                        ". Restore %s, or a copy of it, on all machines. To discard its entries, "
+                        "first run: mv %s/ledger %s/ledger.old",
+                        data, last, term, restore->source, end->index, end->term, data, data, data);
 }
 
-/* Looks at the ledger that DATA holds, unless it is missing or damaged. */
-static enum kz_status look_at_present(struct kz_restore *restoring, struct kz_log *source,
-                                      struct kz_error *error)
+/* Checks whether the ledger in DATA may be replaced, or already has the result of this restore. A
+ * missing or corrupted ledger may always be replaced. */
+static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *source,
+                                     struct kz_error *error)
 {
-    const char *data = restoring->data;
-    const struct kz_cluster_bootstrap *founding = &restoring->founding;
-    struct kz_log *present = NULL;
+    const char *data = restore->data;
+    const struct kz_cluster_bootstrap *bootstrap = &restore->founding;
+    struct kz_log *existing = NULL;
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote;
     struct kz_error reason = {.text = ""};
     enum kz_status status = kz_identity_read(data, &identity, &vote, error);
     if (is_unreadable(status)) return status;
 
-    status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &present, &reason);
+    status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &existing, &reason);
     if (status == KZ_NOT_FOUND || status == KZ_CORRUPT || status == KZ_MALFORMED ||
         status == KZ_MISMATCH)
         return KZ_OK;
@@ -246,62 +258,64 @@ static enum kz_status look_at_present(struct kz_restore *restoring, struct kz_lo
                             reason.text, data, data);
     }
 
-    status = kz_cluster_bootstrap_find(founding, present, error);
-    restoring->was_done = status == KZ_OK;
+    status = kz_cluster_bootstrap_find(bootstrap, existing, error);
+    restore->was_done = status == KZ_OK;
     if (status == KZ_NOT_FOUND) {
-        status = compare(restoring, source, present, &identity, error);
-    } else if (status == KZ_OK && memcmp(identity.cluster, founding->cluster, KZ_ID_SIZE) != 0) {
-        status = kz_cluster_bootstrap_sign(founding, data, error);
+        status = check_replaceable(restore, source, existing, &identity, error);
+    } else if (status == KZ_OK && memcmp(identity.cluster, bootstrap->cluster, KZ_ID_SIZE) != 0) {
+        status = kz_cluster_bootstrap_sign(bootstrap, data, error);
     }
-    kz_log_close(present);
+    kz_log_close(existing);
     return status;
 }
 
-/* Copies the whole of LOG into the draft, founds the cluster there, and gives it DATA's place. */
-static enum kz_status fill(struct kz_restore *restoring, const struct kz_staging *draft,
-                           struct kz_log *log, struct kz_error *error)
+/* Copies all of LOG into the draft, bootstraps the cluster there, and replaces DATA's ledger with
+ * the draft. */
+static enum kz_status build_and_install(struct kz_restore *restore, const struct kz_staging *draft,
+                                        struct kz_log *log, struct kz_error *error)
 {
     struct kz_ledger_copy *copy = NULL;
     struct kz_ledger_end end;
-    struct kz_cluster_bootstrap *founding = &restoring->founding;
+    struct kz_cluster_bootstrap *bootstrap = &restore->founding;
     enum kz_status status = kz_ledger_copy_create(draft->place, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
-    if (status == KZ_OK) status = number_administrator(founding, &end, error);
+    if (status == KZ_OK) status = number_administrator(bootstrap, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
     if (status == KZ_OK)
-        status = kz_cluster_bootstrap_append(founding, kz_ledger_copy_log(copy), error);
+        status = kz_cluster_bootstrap_append(bootstrap, kz_ledger_copy_log(copy), error);
     kz_ledger_copy_destroy(copy);
-    if (status == KZ_OK) status = kz_move_aside(draft->path, restoring->moved_to, error);
+    if (status == KZ_OK) status = kz_move_aside(draft->path, restore->moved_to, error);
     if (status == KZ_OK) status = kz_staging_keep(draft, error);
-    if (status == KZ_OK) status = kz_cluster_bootstrap_sign(founding, draft->path, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_sign(bootstrap, draft->path, error);
     return status;
 }
 
-static enum kz_status copy_to_data(struct kz_restore *restoring, struct kz_log *log,
+static enum kz_status copy_to_data(struct kz_restore *restore, struct kz_log *log,
                                    struct kz_error *error)
 {
     struct kz_staging draft;
-    enum kz_status status = kz_staging_open(restoring->data, true, &draft, error);
+    enum kz_status status = kz_staging_open(restore->data, true, &draft, error);
     if (status != KZ_OK) return status;
 
-    status = look_at_present(restoring, log, error);
-    if (status == KZ_OK && !restoring->was_done) status = fill(restoring, &draft, log, error);
+    status = check_existing(restore, log, error);
+    if (status == KZ_OK && !restore->was_done)
+        status = build_and_install(restore, &draft, log, error);
     kz_staging_close(&draft);
     return status;
 }
 
-enum kz_status kz_restore_run(struct kz_restore *restoring, struct kz_source *source,
+enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *source,
                               struct kz_error *error)
 {
     struct kz_ledger_end end;
-    bool is_in_place = is_same_directory(restoring->source, restoring->data);
-    enum kz_status status = kz_file_owner_become(restoring->data, error);
+    bool is_in_place = is_same_directory(restore->source, restore->data);
+    enum kz_status status = kz_file_owner_become(restore->data, error);
     if (status == KZ_OK && is_in_place) {
         status = kz_integrity_check_run(source->log, "checked", NULL, &end, error);
-        if (status == KZ_OK) status = number_administrator(&restoring->founding, &end, error);
-        if (status == KZ_OK) status = found_in_place(restoring, source, error);
+        if (status == KZ_OK) status = number_administrator(&restore->founding, &end, error);
+        if (status == KZ_OK) status = bootstrap_in_place(restore, source, error);
     } else if (status == KZ_OK) {
-        status = copy_to_data(restoring, source->log, error);
+        status = copy_to_data(restore, source->log, error);
     }
     kz_file_owner_end();
     kz_source_close(source);

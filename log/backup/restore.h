@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a node of a new cluster from any ledger: a snapshot, what a lost cluster's node or a
- * follower left. The last entries may have no results. Nobody knows whether they were committed, so
- * they are kept: those that were acknowledged are among them, and the others were never refused.
+/* Restores any ledger as the data directory of a node in a new cluster. The source can be a
+ * snapshot, or the ledger of a mirror or of a lost cluster's node.
  *
- *   SOURCE is not DATA    the ledger is copied into a draft, what DATA holds is moved aside
- *                         (move_aside.h), the draft takes its place
- *   SOURCE is DATA        the new membership is added to the ledger that is there
+ * The source's last entries may have no results, and it is unknown whether they were committed.
+ * They are kept, because some may have been acknowledged and none of them was reported as refused.
+ *
+ * If SOURCE and DATA are different directories, the ledger is copied into a draft, DATA's old
+ * content is moved aside (move_aside.h), and the draft replaces it. If they are the same, the new
+ * membership is appended to the existing ledger.
  *
  * Invariants:
  * 1. All of SOURCE is read and checked before anything in DATA changes.
- * 2. Nothing is deleted. Whenever this is interrupted, the same call completes it, and kezekd does
- *    not start on DATA meanwhile.
- * 3. The same call on other machines makes the same ledger. Once it is done, it does nothing. */
+ * 2. Nothing is deleted. After an interruption, the same call completes the restore, and kezekd
+ *    does not start on DATA until then.
+ * 3. The same call on other machines produces the same ledger. Repeating a completed restore
+ *    changes nothing.
+ */
 #ifndef KZ_BACKUP_RESTORE_H
 #define KZ_BACKUP_RESTORE_H
 
@@ -23,27 +27,34 @@
 struct kz_restore {
     const char *source;
     const char *data;
-    struct kz_cluster_bootstrap founding; /* without members: the voters that the ledger names */
+    /* The new cluster. If it has no members, the voters of the ledger's last membership are
+     * used. */
+    struct kz_cluster_bootstrap founding;
 
-    /* What the caller can tell: */
-    struct kz_ledger_end end;           /* of SOURCE */
-    uint64_t open_count;                /* so many last entries have no result */
-    bool was_done;                      /* DATA is of that cluster already */
-    char moved_to[KZ_PATH_SIZE];        /* what DATA held; empty: nothing */
-    struct kz_membership_fields former; /* who had the ledger last; count 0: nobody is named */
+    /* The remaining members are outputs, which the caller can report to the user. */
+    struct kz_ledger_end end; /* The last entry of SOURCE. */
+    /* The number of entries at the end of SOURCE that have no result. */
+    uint64_t open_count;
+    bool was_done; /* True if DATA already belongs to the new cluster. */
+    /* The folder to which DATA's old content was moved, or an empty string if there was none. */
+    char moved_to[KZ_PATH_SIZE];
+    /* The last membership in SOURCE. Its count is 0 if the ledger names no members. */
+    struct kz_membership_fields former;
     uint64_t former_index;
-    struct kz_batch *former_batch; /* has their texts */
+    struct kz_batch *former_batch; /* The batch that holds the texts of `former`. */
 };
 
-/* Opens SOURCE, fills `founding` and `former`. Errors: those of kz_source_open() and
- * kz_cluster_bootstrap_prepare(), KZ_USAGE (the ledger names no members). */
-enum kz_status kz_restore_begin(struct kz_restore *restoring, struct kz_source *out_source,
+/* Opens the source ledger, reads its last membership, and prepares the bootstrap.
+ * Errors: KZ_USAGE (neither the caller nor the ledger names any members), and those of
+ * kz_source_open() and kz_cluster_bootstrap_prepare(). */
+enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
                                 struct kz_error *error);
 
-/* Does it, and closes SOURCE. Errors: KZ_EXISTS (DATA is no node's directory, or has entries that
- * would be missed), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
-enum kz_status kz_restore_run(struct kz_restore *restoring, struct kz_source *source,
+/* Performs the restore, and closes SOURCE.
+ * Errors: KZ_EXISTS (DATA is neither empty nor a node's directory, or it has entries that would be
+ * lost), KZ_LOCKED, KZ_CORRUPT, KZ_NO_SPACE, KZ_IO. */
+enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *source,
                               struct kz_error *error);
-void kz_restore_finish(struct kz_restore *restoring);
+void kz_restore_finish(struct kz_restore *restore);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Locks and opens a ledger directory for a tool, with advice for the user if that fails. */
 #include "log/backup/source_ledger.h"
 
 #include "log/files/directory.h"
@@ -8,8 +9,9 @@
 
 static enum kz_status refuse_reading(const char *path, struct kz_error *error)
 {
-    return kz_error_set(
-        error, KZ_IO, "you may not read %s. Its owner lets you with: chmod -R a+rX %s", path, path);
+    return kz_error_set(error, KZ_IO,
+                        "no permission to read %s. Its owner can grant it with: chmod -R a+rX %s",
+                        path, path);
 }
 
 enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source,
@@ -19,13 +21,13 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
     struct kz_source source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger", name, error);
     if (status != KZ_OK) return status;
-    /* Before the lock, which would leave a file in a directory that is something else. */
+    /* This check precedes locking, which would leave a lock file in an unrelated directory. */
     int missing = access(name, R_OK | X_OK) == 0 ? 0 : errno;
     if (missing == EACCES) return refuse_reading(path, error);
     if (missing == ENOENT || missing == ENOTDIR) {
         return kz_error_set(error, KZ_NOT_FOUND,
-                            "%s holds no ledger: name the directory of a stopped node, a copy of "
-                            "it, a snapshot that was saved to its end, or an import",
+                            "%s holds no ledger: specify the directory of a stopped node, a copy "
+                            "of one, a complete snapshot, or an import",
                             path);
     }
     status = kz_directory_lock(path, false, &source.lock, error);
@@ -46,11 +48,12 @@ enum kz_status kz_source_open_growing(const char *path, struct kz_source *out_so
     struct kz_source source = {.path = path, .lock = -1};
     enum kz_status status = kz_path_join(path, "ledger/lock.mdb", name, error);
     if (status != KZ_OK) return status;
-    /* Who writes the ledger has to see that it is read: pages would be used again meanwhile. */
+    /* A reader must register in LMDB's lock file. Otherwise the writer would reuse pages while they
+     * are being read. */
     if (access(name, W_OK) != 0)
         return kz_error_set(error, KZ_LOCKED,
-                            "%s is being written, and you may not write to it: read a copy, which "
-                            "`kezek snapshot save` makes",
+                            "%s is in use, and reading it now requires write permission: make a "
+                            "copy with `kezek snapshot save`, and read the copy",
                             path);
     status = kz_log_open(path, KZ_LOG_READ_ONLY, 0, &source.log, error);
     if (status == KZ_OK) *out_source = source;

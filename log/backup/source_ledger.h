@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A directory that holds a ledger, and that this process holds: a stopped node's, a copy of one, a
- * snapshot, an import. */
+/* An open ledger directory that a tool works on: the directory of a stopped node, a copy of one, a
+ * snapshot or an import. */
 #ifndef KZ_BACKUP_SOURCE_LEDGER_H
 #define KZ_BACKUP_SOURCE_LEDGER_H
 
 #include "log/log.h"
 
 struct kz_source {
-    const char *path; /* the caller's */
+    const char *path; /* The directory's path. The string belongs to the caller. */
     int lock;
     struct kz_log *log;
 };
@@ -17,8 +17,9 @@ struct kz_source {
 enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source,
                               struct kz_error *error);
 
-/* Opens the ledger of PATH to read from while another process adds to it. It holds what was there
- * then. Errors: those of kz_log_open(). */
+/* Opens the ledger in PATH for reading, without locking the directory, while another process
+ * appends to it. The getters describe the ledger as it was at opening.
+ * Errors: KZ_LOCKED (this user may not write to LMDB's lock file), and those of kz_log_open(). */
 enum kz_status kz_source_open_growing(const char *path, struct kz_source *out_source,
                                       struct kz_error *error);
 void kz_source_close(struct kz_source *source);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Creates, installs and removes the draft DIR/ledger.draft, in which a new ledger is built. */
 #include "log/backup/staging_directory.h"
 
 #include "log/backup/move_aside.h"
@@ -11,10 +12,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PLACE "ledger.draft"
+#define DRAFT_NAME "ledger.draft"
 
-/* Looks for a file in PATH, if that is there, which a draft neither makes nor leaves behind when it
- * is interrupted. With MAY_BE_NODE one of a node's own files allows all others. */
+/* Checks that PATH does not exist, or holds only files that an interrupted run can leave behind.
+ * With MAY_BE_NODE, any content is accepted if one of the files shows that it is a node's
+ * directory. */
 static enum kz_status check_free(const char *path, bool may_be_node, struct kz_error *error)
 {
     DIR *directory = opendir(path);
@@ -22,8 +24,8 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
     if (directory == NULL) {
         return kz_error_set(error, KZ_IO, "cannot open %s: %s", path, strerror(errno));
     }
-    /* lost+found: the directory is a disk of its own. */
-    static const char *const allowed[] = {"lock", PLACE, "lost+found"};
+    /* lost+found exists if the directory is the root of a file system. */
+    static const char *const allowed[] = {"lock", DRAFT_NAME, "lost+found"};
     enum kz_status status = KZ_OK;
     enum kz_status listed = KZ_OK;
     bool is_node = false;
@@ -36,8 +38,9 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
         }
         is_node = may_be_node && kz_move_aside_is_own(name);
         if (!is_allowed && status == KZ_OK) {
-            status = kz_error_set(error, KZ_EXISTS, "%s is not empty: it has %s. Name a new folder",
-                                  path, name);
+            status = kz_error_set(error, KZ_EXISTS,
+                                  "%s is not empty: it contains %s. Specify a new directory", path,
+                                  name);
         }
     }
     (void)closedir(directory);
@@ -62,11 +65,11 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
                                struct kz_error *error)
 {
     struct kz_staging directory = {.path = path, .lock = -1};
-    int size = snprintf(directory.place, sizeof directory.place, "%s/" PLACE, path);
+    int size = snprintf(directory.place, sizeof directory.place, "%s/" DRAFT_NAME, path);
     if (size < 0 || (size_t)size >= sizeof directory.place) {
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long", path);
     }
-    /* Before the lock too, which would leave a file of its name in any directory. */
+    /* The check also precedes locking, which would leave a lock file in an unrelated directory. */
     enum kz_status status = check_free(path, may_be_node, error);
     if (status == KZ_OK) status = kz_directory_lock(path, true, &directory.lock, error);
     if (status != KZ_OK) return status;

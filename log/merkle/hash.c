@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* OpenSSL 3 calls these functions of its own deprecated and asks for EVP_DigestInit_ex2() and its
- * like. For records of some hundred bytes those take a third longer, and can run out of memory. */
+/* Merkle leaf and node hashes, computed with OpenSSL or, for full groups, with AVX-512.
+ *
+ * OpenSSL 3 deprecates SHA256_Init() and the related functions in favour of the EVP interface. They
+ * are used anyway, because for records of a few hundred bytes EVP takes a third longer, and it can
+ * run out of memory.
+ */
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include "log/merkle/hash.h"
 

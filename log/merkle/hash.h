@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Hashes of the Merkle tree (RFC 6962, section 2.1): of a leaf SHA-256(0x00 ‖ record), of an inner
- * node SHA-256(0x01 ‖ left ‖ right). */
+/* The hash functions of the Merkle tree (RFC 6962, section 2.1). A leaf's hash is SHA-256(0x00 ‖
+ * record), and an inner node's hash is SHA-256(0x01 ‖ left ‖ right). */
 #ifndef KZ_MERKLE_HASH_H
 #define KZ_MERKLE_HASH_H
 
@@ -12,7 +12,8 @@
 
 enum kz_hash_prefix { KZ_HASH_LEAF, KZ_HASH_NODE };
 
-/* A record, or the two hashes below a node. */
+/* The bytes to hash, without the prefix: a leaf's record, or the hashes of a node's two
+ * children. */
 struct kz_hash_input {
     const uint8_t *bytes;
     uint32_t size;
@@ -20,13 +21,13 @@ struct kz_hash_input {
 
 void kz_hash_leaf(const uint8_t *record, size_t size, uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Hashes the node above LEFT and RIGHT. OUT_HASH may be one of them. */
+/* Computes the hash of the parent of LEFT and RIGHT. OUT_HASH may be the same buffer as either. */
 void kz_hash_node(const uint8_t left[static KZ_LEAF_HASH_SIZE],
                   const uint8_t right[static KZ_LEAF_HASH_SIZE],
                   uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or nodes; a whole group is quicker than each alone.
- * OUT_HASHES may be where the inputs are. */
+/* Hashes COUNT ≤ KZ_HASH_GROUP leaves or nodes. A full group can be hashed faster than its inputs
+ * one by one. OUT_HASHES may overlap the inputs. */
 void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *inputs, uint32_t count,
                    uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE]);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Hashes the position tree, and builds and verifies proofs of positions. */
 #include "log/merkle/positions.h"
 
 #include "log/merkle/tree.h"
@@ -8,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of each list the roots of 2^7 applications and more are kept. */
-#define PIECE_LEVEL 7
-#define PIECE       (1U << PIECE_LEVEL)
+/* For each queue's list, only the roots of subtrees with at least 2^7 applications are cached. */
+#define CHUNK_LEVEL 7
+#define CHUNK_COUNT (1U << CHUNK_LEVEL)
 
 static void hash_application(uint64_t application, uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
 {
@@ -19,7 +20,7 @@ static void hash_application(uint64_t application, uint8_t out_hash[static KZ_LE
     kz_hash_leaf(leaf, sizeof leaf, out_hash);
 }
 
-/* Hashes the list of COUNT applications, or a part of it. */
+/* Computes the Merkle root of COUNT applications, which are a queue's list or a part of it. */
 static void hash_list(const uint64_t *applications, uint64_t count,
                       uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
@@ -32,7 +33,7 @@ static void hash_list(const uint64_t *applications, uint64_t count,
     kz_tree_root(&tree, out_root);
 }
 
-/* Makes the leaf of QUEUE, whose list has this ROOT, and hashes it. */
+/* Encodes and hashes the leaf of QUEUE, whose list has this ROOT. */
 static void hash_queue(const struct kz_positions_queue *queue,
                        const uint8_t root[static KZ_LEAF_HASH_SIZE],
                        uint8_t out_leaf[static KZ_POSITIONS_LEAF_SIZE],
@@ -71,7 +72,7 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
     kz_tree_root(&tree, out_root);
 }
 
-/* ---- Proving ---- */
+/* ---- Building proofs ---- */
 
 struct list {
     const struct kz_positions_queue *queue;
@@ -90,8 +91,8 @@ static enum kz_status read_list(void *data, unsigned level, uint64_t number,
 {
     const struct list *list = data;
 
-    if (level >= PIECE_LEVEL)
-        memcpy(out_hash, kz_kept_tree_at(&list->pieces, level - PIECE_LEVEL, number),
+    if (level >= CHUNK_LEVEL)
+        memcpy(out_hash, kz_kept_tree_at(&list->pieces, level - CHUNK_LEVEL, number),
                KZ_LEAF_HASH_SIZE);
     else
         hash_list(list->queue->applications + (number << level), UINT64_C(1) << level, out_hash);
@@ -105,14 +106,14 @@ static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
     return KZ_OK;
 }
 
-static void keep(struct kz_kept_positions *kept, struct list *list)
+static void cache_list(struct kz_kept_positions *kept, struct list *list)
 {
     const struct kz_positions_queue *queue = list->queue;
     const struct kz_subtrees subtrees = {read_list, list};
     uint8_t hash[KZ_LEAF_HASH_SIZE];
 
-    for (uint64_t i = 0; i < queue->count >> PIECE_LEVEL; i++) {
-        hash_list(queue->applications + (i << PIECE_LEVEL), PIECE, hash);
+    for (uint64_t i = 0; i < queue->count >> CHUNK_LEVEL; i++) {
+        hash_list(queue->applications + (i << CHUNK_LEVEL), CHUNK_COUNT, hash);
         kz_kept_tree_add(&list->pieces, hash);
     }
     enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
@@ -129,7 +130,7 @@ struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_que
     kept->count = count;
     for (uint32_t i = 0; i < count; i++) {
         kept->lists[i].queue = &queues[i];
-        keep(kept, &kept->lists[i]);
+        cache_list(kept, &kept->lists[i]);
     }
     return kept;
 }
@@ -171,7 +172,7 @@ void kz_kept_positions_prove(struct kz_kept_positions *kept, uint32_t number, ui
     KZ_ASSERT(status == KZ_OK);
 }
 
-/* ---- Checking ---- */
+/* ---- Verifying proofs ---- */
 
 bool kz_position_proof_queue(const struct kz_position_proof *proof,
                              struct kz_positions_queue *out_queue)

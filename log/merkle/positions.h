@@ -1,22 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One hash for the positions of all waiting applications, and the proof of one of them.
+/* The position tree: one Merkle root for the positions of all waiting applications, and proofs of a
+ * single position.
  *
- *                 positions                     a tree of the queues
+ *                 positions                  the tree of all queues
  *            ┌────────┴────────┐
- *      queue 1 2019 …    queue 1 2020 …         a leaf for each: 48 bytes
+ *      queue 1 2019 …    queue 1 2020 …      one leaf of 48 bytes for each queue
  *            │
- *        its list                               a tree of its own: leaf p − 1 is the number of the
- *      ┌─────┴─────┐                            application at position p, 8 bytes
+ *        its list                            one tree per queue; leaf p − 1 is the 8-byte
+ *      ┌─────┴─────┐                         number of the application at position p
  *    1007        1002
  *
- *   a queue's leaf   0   4 territory
- *                    4   2 birth year
- *                    6   1 kind (enum kz_kind)
- *                    7   1 zero
- *                    8   8 count of waiting applications
- *                   16  32 root of its list
+ * The leaf of a queue has this layout:
  *
- * Both are trees of RFC 6962, so a position is proved by two ordinary inclusion proofs. */
+ *   OFFSET SIZE FIELD
+ *        0    4 territory
+ *        4    2 birth year
+ *        6    1 kind (enum kz_kind)
+ *        7    1 zero
+ *        8    8 number of waiting applications
+ *       16   32 root of the queue's list
+ *
+ * Both levels are RFC 6962 trees, so a position is proved by two ordinary inclusion proofs.
+ */
 #ifndef KZ_MERKLE_POSITIONS_H
 #define KZ_MERKLE_POSITIONS_H
 
@@ -24,7 +29,7 @@
 
 #define KZ_POSITIONS_LEAF_SIZE 48
 
-/* A queue with COUNT > 0 waiting applications, in the order of calling. */
+/* A queue with COUNT > 0 waiting applications, listed in calling order. */
 struct kz_positions_queue {
     uint32_t territory;
     uint16_t birth_year;
@@ -33,50 +38,53 @@ struct kz_positions_queue {
     const uint64_t *applications;
 };
 
-/* Hashes the list of QUEUE, and then the queue's leaf. Two hashes for each application. */
+/* Computes the hash of QUEUE's leaf, which includes the root of its list. Costs two hashes per
+ * application. */
 void kz_positions_hash(const struct kz_positions_queue *queue,
                        uint8_t out_hash[static KZ_LEAF_HASH_SIZE]);
 
-/* Works out the root of COUNT QUEUES. They stand in the order of (territory, birth year, kind:
- * correctional before ordinary), those without waiting applications left out. Without any queue the
- * root is the SHA-256 of nothing. Two hashes for each application. */
+/* Computes the root of the position tree for COUNT QUEUES. They must be sorted by territory, birth
+ * year and kind (correctional before ordinary), and queues without waiting applications must be
+ * left out. If COUNT is 0, the root is the SHA-256 of the empty string. Costs two hashes per
+ * application. */
 void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
                        uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 struct kz_position_proof {
     uint64_t application;
-    uint64_t position; /* from 1 */
-    uint64_t queue;    /* the number of its queue's leaf, from 0 */
+    uint64_t position; /* The application's position in its queue, starting at 1. */
+    /* The number of the queue's leaf in the tree of all queues, starting at 0. */
+    uint64_t queue;
     uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
     struct kz_proof in_list;
     struct kz_proof in_queues;
 };
 
-/* The hashes of all positions, kept for many proofs: up to a byte for each application, and 200 for
- * each queue. One thread at a time. */
+/* A position tree whose hashes are cached, for building many proofs. It takes up to one byte per
+ * application and 200 bytes per queue. It is not thread-safe. */
 struct kz_kept_positions;
 
-/* Hashes COUNT > 0 QUEUES in the same order. They must outlive the result. As much work as the
- * root. */
+/* Builds the cached tree for COUNT > 0 QUEUES, sorted as for kz_positions_root(). QUEUES must
+ * outlive the tree. The cost is the same as that of kz_positions_root(). */
 struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_queue *queues,
                                                    uint32_t count);
-void kz_kept_positions_destroy(struct kz_kept_positions *kept); /* NULL is fine */
+void kz_kept_positions_destroy(struct kz_kept_positions *kept); /* KEPT may be NULL. */
 
-/* Works out the root, as kz_positions_root() does. O(log COUNT). */
+/* Computes the same root as kz_positions_root(). O(log COUNT). */
 void kz_kept_positions_root(struct kz_kept_positions *kept,
                             uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
-/* Proves that the application at POSITION (from 1) of the queue NUMBER (from 0) stands there. Up
- * to 500 hashes. */
+/* Builds the proof for the application at POSITION (starting at 1) in the queue NUMBER (starting at
+ * 0). Costs up to 500 hashes. */
 void kz_kept_positions_prove(struct kz_kept_positions *kept, uint32_t number, uint64_t position,
                              struct kz_position_proof *out_proof);
 
-/* Returns: whether PROOF is right where COUNT queues have this ROOT. */
+/* Returns true if PROOF is valid for a position tree with COUNT queues and this ROOT. */
 bool kz_position_proof_is_right(const struct kz_position_proof *proof, uint64_t count,
                                 const uint8_t root[static KZ_LEAF_HASH_SIZE]);
 
-/* Reads the queue's leaf of PROOF. `applications` of OUT_QUEUE is NULL. Returns: false if it is no
- * such leaf. */
+/* Decodes the queue's leaf in PROOF to OUT_QUEUE, whose `applications` is set to NULL. Returns
+ * false if the leaf is malformed. */
 bool kz_position_proof_queue(const struct kz_position_proof *proof,
                              struct kz_positions_queue *out_queue);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Builds and verifies RFC 6962 inclusion proofs without recursion, and implements the tree of
+ * cached subtree roots. */
 #include "log/merkle/proof.h"
 
 #include "statemachine/base/memory.h"
@@ -8,10 +10,11 @@
 
 #define SIZE_MAX_TREE (UINT64_C(1) << 63)
 
-/* ---- Building ---- */
+/* ---- Building proofs ---- */
 
-/* Hashes the SIZE leaves from FIRST on. They are one side of a node, so their first part is the
- * largest complete subtree that fits, and so on. */
+/* Computes the root of the SIZE leaves from FIRST on, which must be all the leaves under one node.
+ * The range therefore splits into complete subtrees of decreasing size, one for each bit that is
+ * set in SIZE. */
 static enum kz_status hash_range(const struct kz_subtrees *subtrees, uint64_t first, uint64_t size,
                                  uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
 {
@@ -44,8 +47,8 @@ enum kz_status kz_proof_root(const struct kz_subtrees *subtrees, uint64_t size,
     return status;
 }
 
-/* PATH(m, D[n]) of section 2.1.1, from the leaf up to the root: on each level the sibling of the
- * node above the leaf. The last node of a level may have none. */
+/* Computes PATH(m, D[n]) of RFC 6962, section 2.1.1, from the leaf up to the root. Each level
+ * contributes the sibling of the leaf's ancestor. The last node of a level may have no sibling. */
 enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t leaf, uint64_t size,
                                 struct kz_proof *out_proof)
 {
@@ -53,7 +56,7 @@ enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t lea
 
     KZ_ASSERT(leaf < size && size < SIZE_MAX_TREE);
     for (uint64_t width = 1; width < size; width *= 2) {
-        uint64_t first = ((leaf / width) ^ 1) * width; /* of the sibling's leaves */
+        uint64_t first = ((leaf / width) ^ 1) * width; /* The sibling's first leaf. */
         if (first >= size) continue;
         uint64_t count = size - first < width ? size - first : width;
         enum kz_status status = hash_range(subtrees, first, count, proof.hashes[proof.count++]);
@@ -63,10 +66,10 @@ enum kz_status kz_proof_include(const struct kz_subtrees *subtrees, uint64_t lea
     return KZ_OK;
 }
 
-/* ---- Checking ---- */
+/* ---- Verifying proofs ---- */
 
-/* The same way up. NODE and LAST are the numbers of the node above the leaf and of the last one on
- * its level. */
+/* Follows the same path as kz_proof_include(). On each level, NODE is the number of the leaf's
+ * ancestor, and LAST is the number of the level's last node. */
 bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t size,
                        const uint8_t hash[static KZ_LEAF_HASH_SIZE],
                        const uint8_t root[static KZ_LEAF_HASH_SIZE])
@@ -87,9 +90,9 @@ bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t siz
     return used == proof->count && memcmp(found, root, sizeof found) == 0;
 }
 
-/* ---- A kept tree ---- */
+/* ---- The tree of cached subtree roots ---- */
 
-static uint8_t *place_of(const struct kz_kept_tree *tree, unsigned level, uint64_t number)
+static uint8_t *slot_of(const struct kz_kept_tree *tree, unsigned level, uint64_t number)
 {
     return tree->hashes[((2 * number + 1) << level) - 1];
 }
@@ -104,17 +107,17 @@ void kz_kept_tree_add(struct kz_kept_tree *tree, const uint8_t leaf[static KZ_LE
 {
     uint64_t number = tree->size;
 
-    if ((number & (number - 1)) == 0) /* room for twice as many leaves */
+    if ((number & (number - 1)) == 0) /* The array is full, so double it. */
         tree->hashes = kz_memory_resize(tree->hashes, (4 * number + 1) * sizeof *tree->hashes);
-    memcpy(place_of(tree, 0, number), leaf, KZ_LEAF_HASH_SIZE);
+    memcpy(slot_of(tree, 0, number), leaf, KZ_LEAF_HASH_SIZE);
     for (unsigned level = 0; (number & 1) != 0; level++, number /= 2)
-        kz_hash_node(place_of(tree, level, number - 1), place_of(tree, level, number),
-                     place_of(tree, level + 1, number / 2));
+        kz_hash_node(slot_of(tree, level, number - 1), slot_of(tree, level, number),
+                     slot_of(tree, level + 1, number / 2));
     tree->size++;
 }
 
 const uint8_t *kz_kept_tree_at(const struct kz_kept_tree *tree, unsigned level, uint64_t number)
 {
     KZ_ASSERT(number < tree->size >> level);
-    return place_of(tree, level, number);
+    return slot_of(tree, level, number);
 }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Thin wrappers around OpenSSL's SHA-256 and its constant-time comparison. */
 #include "log/merkle/sha256.h"
 
 #include "statemachine/base/assert.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Eight-lane SHA-256, written with the compiler's vector extensions and compiled for AVX-512. */
 #include "log/merkle/sha256_avx512.h"
 
 #include <string.h>
@@ -13,7 +14,7 @@
 
 #define ROTATE(x, bits) ((x) >> (bits) | (x) << (32 - (bits)))
 
-/* One word of each message. */
+/* A vector with one 32-bit word from each of the eight messages. */
 typedef uint32_t words __attribute__((vector_size(4 * KZ_HASH_GROUP)));
 
 static const uint32_t first_state[8] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
@@ -28,7 +29,8 @@ static const uint32_t constants[64] = {
     0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
     0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2};
 
-/* Section 6.2.2, with its names. The block W becomes the schedule, sixteen words at a time. */
+/* The compression function, with the names of FIPS 180-4, section 6.2.2. The block W is overwritten
+ * by the message schedule, of which it holds sixteen words at a time. */
 WITH_VECTORS static void compress(words state[static 8], words w[static 16])
 {
     words a = state[0], b = state[1], c = state[2], d = state[3];
@@ -51,7 +53,8 @@ WITH_VECTORS static void compress(words state[static 8], words w[static 16])
         state[i] += last[i];
 }
 
-/* Section 5.1.1: pads a message, and puts it into LANE of two BLOCKS. Returns: its last block. */
+/* Pads a message (FIPS 180-4, section 5.1.1), and stores it in LANE of the two BLOCKS. Returns the
+ * number of its last block, 0 or 1. */
 static unsigned pad(uint8_t prefix, const struct kz_hash_input *input, unsigned lane,
                     words blocks[static 32])
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* SHA-256 (FIPS 180-4) of eight short messages at once, each in one lane of AVX-512's vectors.
- * OpenSSL hashes one at a time. On Xeons without instructions for SHA-256 that takes five times as
- * long, and a third of a busy node's time. */
+/* SHA-256 (FIPS 180-4) of eight short messages at once, each in one lane of an AVX-512 vector.
+ * OpenSSL hashes one message at a time. On Xeon processors without SHA instructions, that takes
+ * five times as long, and uses a third of a busy node's time. */
 #ifndef KZ_MERKLE_SHA256_AVX512_H
 #define KZ_MERKLE_SHA256_AVX512_H
 
@@ -9,10 +9,12 @@
 
 #include <stdbool.h>
 
-#define KZ_LANES_SIZE_MAX 118 /* with prefix and padding two blocks, as an application is */
+/* The largest input, in bytes, that fits into two SHA-256 blocks together with its prefix and
+ * padding. The record of an application is within this limit. */
+#define KZ_LANES_SIZE_MAX 118
 
-/* Hashes PREFIX ‖ bytes of each of INPUTS; what it writes for a longer one is no hash. Returns:
- * false if this processor can not. */
+/* Hashes PREFIX followed by the bytes of each of INPUTS. The output for an input longer than
+ * KZ_LANES_SIZE_MAX is meaningless. Returns false if the processor does not support AVX-512. */
 bool kz_lanes_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
                    uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE]);
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Parses the paths of tiles. Only the canonical spelling of each path is accepted. */
 #include "log/merkle/tile_path.h"
 
 #include <string.h>
 
-/* Reads a decimal number of DIGITS digits; 0: as many as there are, without a zero before them.
- * Returns: what follows; NULL when there is no such number, or when it is above MAX. */
+/* Parses a decimal number of exactly DIGITS digits or, if DIGITS is 0, of any length without
+ * leading zeros. Returns a pointer to the text after it, or NULL if there is no such number or it
+ * exceeds MAX. */
 static const char *read_number(const char *text, const char *end, unsigned digits, uint32_t max,
                                uint32_t *out_number)
 {
@@ -19,11 +21,12 @@ static const char *read_number(const char *text, const char *end, unsigned digit
     return next;
 }
 
-/* Reads "x001/x234/067". */
-static const char *read_place(const char *text, const char *end, uint64_t *out_number)
+/* Parses a tile number in groups of three digits, such as "x001/x234/067". Returns a pointer to the
+ * text after it, or NULL if it is malformed. */
+static const char *read_tile_number(const char *text, const char *end, uint64_t *out_number)
 {
     uint64_t number = 0;
-    for (unsigned i = 0; i < 6; i++) { /* 10^18 tiles */
+    for (unsigned i = 0; i < 6; i++) { /* Six groups are enough for 10^18 tiles. */
         uint32_t group = 0;
         bool is_last = text == end || *text != 'x';
         text = read_number(is_last ? text : text + 1, end, 3, 999, &group);
@@ -53,7 +56,7 @@ bool kz_tile_parse(const char *path, size_t size, struct kz_tile *out_tile)
         if (path == NULL || path == end || *path++ != '/') return false;
         tile.level = level;
     }
-    path = read_place(path, end, &tile.number);
+    path = read_tile_number(path, end, &tile.number);
     if (path == NULL) return false;
     if (path != end) {
         if (end - path < 4 || memcmp(path, ".p/", 3) != 0) return false;

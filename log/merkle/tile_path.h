@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The names of tiles as files of a web server (C2SP tlog-tiles). */
+/* A parser for the URL paths of Merkle tiles and entry bundles (C2SP tlog-tiles). */
 #ifndef KZ_MERKLE_TILE_PATH_H
 #define KZ_MERKLE_TILE_PATH_H
 
@@ -9,16 +9,19 @@
 
 #define KZ_TILE_WIDTH 256
 
-/* One tile, or one bundle of entries. */
+/* Identifies one tile of hashes, or one bundle of entries. */
 struct kz_tile {
-    bool is_bundle;  /* of records, beside the leaves' tile of the same number */
-    unsigned level;  /* tile level; 0 of a bundle */
-    uint64_t number; /* from 0 */
-    uint32_t width;  /* 256, or fewer hashes at the tree's right edge */
+    /* True for an entry bundle, which holds the records of the level-0 tile with the same
+     * number. */
+    bool is_bundle;
+    unsigned level;  /* The tile level. It is 0 for a bundle. */
+    uint64_t number; /* The tile's number within its level, starting at 0. */
+    /* The number of hashes or entries: 256, or fewer at the right edge of the tree. */
+    uint32_t width;
 };
 
-/* Reads the SIZE characters at PATH: what stands behind "/tile/" in an address, "0/x001/234.p/17"
- * or "entries/000". Returns: false when it names no tile. */
+/* Parses the SIZE characters at PATH, which are the part of a URL after "/tile/", such as
+ * "0/x001/234.p/17" or "entries/000". Returns false if they are not a valid tile path. */
 bool kz_tile_parse(const char *path, size_t size, struct kz_tile *out_tile);
 
 #endif

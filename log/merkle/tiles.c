@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Merkle tiles, implemented as a cached tree over the roots of all full tiles, and a running root
+ * of the remaining leaves. */
 #include "log/merkle/tiles.h"
 
 #include "log/merkle/tree.h"
@@ -7,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TILE_LEVEL 8 /* a full tile's root stands on this level of the tree */
+#define TILE_LEVEL 8 /* The level of the tree on which the root of a full tile of leaves lies. */
 
 struct kz_tiles {
     kz_tiles_read_leaves *read_leaves;
     void *data;
-    struct kz_kept_tree full; /* its leaves are the roots of all full tiles of leaves */
-    struct kz_tree last;      /* the leaves behind them */
+    struct kz_kept_tree full; /* The tree whose leaves are the roots of all full tiles of leaves. */
+    struct kz_tree last;      /* The leaves after the last full tile. */
 };
 
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data)
@@ -37,7 +39,7 @@ uint64_t kz_tiles_size(const struct kz_tiles *tiles)
     return tiles->full.size * KZ_TILE_WIDTH + tiles->last.size;
 }
 
-/* ---- Growing ---- */
+/* ---- Adding leaves ---- */
 
 void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
 {
@@ -70,7 +72,7 @@ void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF
     kz_tree_root(&whole, out_root);
 }
 
-/* ---- Reading ---- */
+/* ---- Reading subtrees and tiles ---- */
 
 static enum kz_status read_subtree(void *data, unsigned level, uint64_t number,
                                    uint8_t out_hash[static KZ_LEAF_HASH_SIZE])

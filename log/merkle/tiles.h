@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The hashes of a growing Merkle tree, in tiles of 256 (C2SP tlog-tiles): any proof, and any tile,
- * without hashing the whole tree again.
+/* The hashes of a growing Merkle tree, arranged in tiles of 256 (C2SP tlog-tiles). It provides any
+ * tile or proof without hashing the whole tree again.
  *
- *   tile level 2                        o …             the root of 256² leaves each
- *   tile level 1    o   o   o …                         the root of 256 leaves each
+ *   tile level 2    o …                                 each hash is the root of 256² leaves
+ *   tile level 1    o   o   o …                         each hash is the root of 256 leaves
  *   tile level 0    256 leaves | 256 leaves | …
  *
- * Invariant: the roots of 256 leaves, and of all larger subtrees, are kept here: 64 bytes for 256
- * leaves, and up to twice as many after they grew. The leaves are read from where they are stored.
+ * Invariant: the roots of all complete subtrees with 256 or more leaves are kept in memory. They
+ * take 64 bytes per 256 leaves, and up to twice that just after their array has grown. The leaves
+ * themselves are read through a callback.
  *
- * One thread at a time. */
+ * This module is not thread-safe.
+ */
 #ifndef KZ_MERKLE_TILES_H
 #define KZ_MERKLE_TILES_H
 
@@ -20,34 +22,35 @@
 
 struct kz_tiles;
 
-/* Reads the hashes of COUNT ≤ 256 leaves from the leaf FIRST, from 0, on. */
+/* A callback that reads the hashes of COUNT ≤ 256 leaves from the leaf number FIRST on. Leaves are
+ * numbered from 0. */
 typedef enum kz_status kz_tiles_read_leaves(void *data, uint64_t first, uint32_t count,
                                             uint8_t (*out)[KZ_LEAF_HASH_SIZE]);
 
-/* Returns: an empty tree. DATA is passed to READ_LEAVES. */
+/* Returns an empty tree. DATA is passed to READ_LEAVES. */
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data);
-void kz_tiles_destroy(struct kz_tiles *tiles); /* NULL is fine */
+void kz_tiles_destroy(struct kz_tiles *tiles); /* TILES may be NULL. */
 
-/* Adds the next leaf, which is stored already or will be before it is asked for. */
+/* Adds the next leaf. The callback must be able to read it before a tile or proof needs it. */
 void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
-/* Adds 256 leaves of which only the ROOT is at hand, to a tree of full tiles: what kz_tiles_read()
- * gave for tile level 1. */
+/* Adds a full tile of 256 leaves, given only its ROOT, as kz_tiles_read() returns it for tile level
+ * 1. The tree's size must be a multiple of 256. */
 void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE]);
 
-uint64_t kz_tiles_size(const struct kz_tiles *tiles); /* in leaves */
+uint64_t kz_tiles_size(const struct kz_tiles *tiles); /* Returns the number of leaves. */
 
-/* Works out the root of the whole tree, which is not empty. Reads no leaves. */
+/* Computes the root of the whole tree, which must not be empty. No leaves are read. */
 void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
-/* Returns: where proofs about the tree read from, as long as TILES. They may be about any size up
- * to its own. */
+/* Returns a source of subtree roots for the functions in proof.h. It is valid as long as TILES is,
+ * and serves proofs for any tree size up to the current one. */
 struct kz_subtrees kz_tiles_subtrees(struct kz_tiles *tiles);
 
-/* ---- As files of a web server ---- */
+/* ---- Serving tiles over HTTP ---- */
 
-/* Copies the hashes of TILE. Errors: KZ_NOT_FOUND when the tree has not so many; those of the
- * leaves. */
+/* Copies the hashes of TILE to OUT. Errors: KZ_NOT_FOUND (the tree does not have all of the tile's
+ * hashes yet), and those of the callback that reads the leaves. */
 enum kz_status kz_tiles_read(struct kz_tiles *tiles, const struct kz_tile *tile,
                              uint8_t (*out)[KZ_LEAF_HASH_SIZE]);
 

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Maintains the roots of a Merkle tree's complete subtrees, and combines them into the tree's
+ * root. */
 #include "log/merkle/tree.h"
 
 #include "log/merkle/sha256.h"
 
 #include <string.h>
 
-/* Adds the ROOT of 2^LEVEL leaves, of which the tree has a multiple. As a binary counter carries:
- * two subtrees of one size become one of the next. */
+/* Adds the ROOT of a subtree of 2^LEVEL leaves. The tree's size must be a multiple of 2^LEVEL. Two
+ * subtrees of equal size merge into one of twice the size, like a carry in a binary counter. */
 static void add_subtree(struct kz_tree *tree, unsigned level, const uint8_t *root)
 {
     uint64_t size = tree->size + (UINT64_C(1) << level);
@@ -23,7 +25,7 @@ void kz_tree_add(struct kz_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SI
     add_subtree(tree, 0, leaf);
 }
 
-/* Puts the COUNT nodes above pairs of HASHES in the place of their first half. */
+/* Hashes COUNT pairs of adjacent HASHES, and stores their parents in the first COUNT elements. */
 static void join_pairs(uint8_t (*hashes)[KZ_LEAF_HASH_SIZE], size_t count)
 {
     for (size_t first = 0; first < count; first += KZ_HASH_GROUP) {

@@ -14,16 +14,17 @@
 
 #define UNKNOWN_PATH "a memory-mapped file"
 #define CHUNK_SIZE   1024
-/* btrfs refuses writes while it still reports free space. */
+/* A disk with fewer free bytes than this counts as full, because btrfs refuses writes while it
+ * still reports free space. */
 #define FULL_BYTES (UINT64_C(4) << 20)
 
 struct mapping {
-    uint64_t offset; /* of the address in the file */
+    uint64_t offset; /* The file offset that the address corresponds to. */
     bool is_writable;
 };
 
-/* Parses LINE of /proc/self/maps: "START-END rwxs OFFSET DEVICE INODE PATH". Returns whether it
- * maps a file at ADDRESS. */
+/* Parses a LINE of /proc/self/maps: "START-END rwxs OFFSET DEVICE INODE PATH". Returns true if it
+ * describes a file that is mapped at ADDRESS. */
 static bool parse_mapping(const char *line, uint64_t address, struct mapping *out_mapping)
 {
     char *rest = NULL;
@@ -38,7 +39,7 @@ static bool parse_mapping(const char *line, uint64_t address, struct mapping *ou
     return true;
 }
 
-/* Returns whether a file is mapped at ADDRESS. If so, LINE is its line of /proc/self/maps. */
+/* Returns true if a file is mapped at ADDRESS. LINE then holds its line of /proc/self/maps. */
 static bool find_mapping(uint64_t address, char line[static PATH_MAX], struct mapping *out_mapping)
 {
     char chunk[CHUNK_SIZE];
@@ -99,6 +100,6 @@ void kz_bus_error_exit(const struct kz_bus_error *error)
         mempcpy(message, program_invocation_short_name, strnlen(program_invocation_short_name, 64));
     end = stpcpy(stpcpy(stpcpy(end, action), error->path), reason);
     ssize_t written = write(STDERR_FILENO, message, (size_t)(end - message));
-    (void)written; /* there is no other place for the message */
+    (void)written; /* A failure to write to standard error cannot be reported anywhere. */
     _exit(EXIT_FAILURE);
 }

@@ -12,13 +12,13 @@
 
 enum kz_bus_cause {
     KZ_BUS_BEYOND_END,
-    KZ_BUS_READ_FAILED, /* also when the cause cannot be determined */
+    KZ_BUS_READ_FAILED, /* The page could not be read, or the cause cannot be determined. */
     KZ_BUS_WRITE_FAILED,
 };
 
 struct kz_bus_error {
     enum kz_bus_cause cause;
-    char path[PATH_MAX]; /* of the mapped file; a description if the file is unknown */
+    char path[PATH_MAX]; /* The path of the mapped file, or a description if the file is unknown. */
 };
 
 /* Determines why an access to ADDRESS raised SIGBUS. Reads /proc/self/maps. */
@@ -27,8 +27,8 @@ void kz_bus_error_examine(const void *address, struct kz_bus_error *out_error);
 /* Writes a message about a failed read or write to standard error, and exits with code 1. */
 __attribute__((noreturn)) void kz_bus_error_exit(const struct kz_bus_error *error);
 
-/* Returns whether the file system that holds PATH has almost no free space. It explains a failure
- * that came without an errno of its own. */
+/* Returns true if the file system that holds PATH has almost no free space. Callers use this to
+ * explain a failure that has no specific errno. */
 bool kz_disk_is_full(const char *path);
 
 #endif

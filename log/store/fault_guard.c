@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The signal and assertion handlers that abandon an LMDB read of a corrupted or unreadable page. */
 #include "log/store/fault_guard.h"
 
 #include "log/store/bus_error.h"
@@ -12,23 +13,24 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define ROW_SIZE_MAX 8192 /* of all tables */
+#define ROW_SIZE_MAX 8192 /* An upper bound on the size of a row in any table, in bytes. */
 
-static _Thread_local sigjmp_buf *begin; /* of this thread's read; NULL: it reads nothing */
+/* The jump target of this thread's current guarded read, or NULL outside such a read. */
+static _Thread_local sigjmp_buf *current_guard;
 
 enum jump { JUMP_NONE, JUMP_CORRUPT, JUMP_UNREADABLE };
 
-static struct sigaction before_segv;
-static struct sigaction before_bus;
+static struct sigaction previous_segv;
+static struct sigaction previous_bus;
 
 static void jump_back(enum jump reason)
 {
-    sigjmp_buf *place = begin;
-    begin = NULL;
-    if (place != NULL) siglongjmp(*place, (int)reason);
+    sigjmp_buf *target = current_guard;
+    current_guard = NULL;
+    if (target != NULL) siglongjmp(*target, (int)reason);
 }
 
-/* If this returns, LMDB prints the text and aborts. */
+/* Handles a failed assertion in LMDB. If this function returns, LMDB prints TEXT and aborts. */
 static void on_assertion(MDB_env *environment, const char *text)
 {
     (void)environment;
@@ -36,7 +38,8 @@ static void on_assertion(MDB_env *environment, const char *text)
     jump_back(JUMP_CORRUPT);
 }
 
-/* Returns if ADDRESS is beyond the end of its file. Otherwise the disk has failed or is full. */
+/* Handles a SIGBUS at ADDRESS, and returns only if the address is beyond the end of its file.
+ * Otherwise the disk has failed or is full, and the read is abandoned or the process exits. */
 static void check_disk(const void *address)
 {
     struct kz_bus_error error;
@@ -46,42 +49,44 @@ static void check_disk(const void *address)
     kz_bus_error_exit(&error);
 }
 
-/* Outside a guarded read, the wrong address is used again, and the previous handler gets the
- * signal. It also gets a signal that a process sent, which says nothing about the pages. */
+/* Handles SIGSEGV and SIGBUS. Outside a guarded read, it restores the previous handler and returns,
+ * so that the access faults again and reaches that handler. A signal that was sent by a process
+ * says nothing about the pages, and is also passed on to the previous handler. */
 static void on_signal(int number, siginfo_t *info, void *context)
 {
-    const struct sigaction *before = number == SIGSEGV ? &before_segv : &before_bus;
+    const struct sigaction *previous = number == SIGSEGV ? &previous_segv : &previous_bus;
     bool is_sent = info->si_code <= 0;
 
     (void)context;
     if (number == SIGBUS && info->si_code == BUS_ADRERR) check_disk(info->si_addr);
     if (!is_sent) jump_back(JUMP_CORRUPT);
-    (void)sigaction(number, before, NULL);
+    (void)sigaction(number, previous, NULL);
     if (is_sent) (void)syscall(SYS_rt_tgsigqueueinfo, getpid(), gettid(), number, info);
 }
 
-/* Takes the signal NUMBER over from whoever has it. */
-static void take(int number, struct sigaction *out_before)
+/* Installs on_signal() for the signal NUMBER, and saves the previous handler in OUT_PREVIOUS. */
+static void install_handler(int number, struct sigaction *out_previous)
 {
-    struct sigaction before;
+    struct sigaction previous;
     const struct sigaction action = {.sa_sigaction = on_signal,
                                      .sa_flags = SA_NODEFER | SA_SIGINFO};
-    (void)sigaction(number, &action, &before);
-    if (before.sa_sigaction != on_signal) *out_before = before;
+    (void)sigaction(number, &action, &previous);
+    if (previous.sa_sigaction != on_signal) *out_previous = previous;
 }
 
 void kz_guard_watch(MDB_env *environment)
 {
     static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
     (void)pthread_mutex_lock(&mutex);
-    take(SIGSEGV, &before_segv);
-    take(SIGBUS, &before_bus);
+    install_handler(SIGSEGV, &previous_segv);
+    install_handler(SIGBUS, &previous_bus);
     (void)pthread_mutex_unlock(&mutex);
     (void)mdb_env_set_assert(environment, on_assertion);
 }
 
-/* Reads a byte from each page of VALUE, whose place a damaged page may state wrongly: it may
- * end behind its page, which the sanitizer must not mind. Nobody reads a row that is too large. */
+/* Reads a byte from each page of VALUE, so that a fault happens while the guard is active. A
+ * corrupted page can specify a value that extends beyond the page, which AddressSanitizer must not
+ * report. A row that is too large is skipped, because callers reject it without reading it. */
 __attribute__((no_sanitize("address"))) static void touch(const MDB_val *value)
 {
     const volatile uint8_t *bytes = value->mv_data;
@@ -91,29 +96,29 @@ __attribute__((no_sanitize("address"))) static void touch(const MDB_val *value)
 
 int kz_guarded_get(MDB_cursor *cursor, MDB_val *key, MDB_val *value, MDB_cursor_op operation)
 {
-    sigjmp_buf place;
-    switch (sigsetjmp(place, 0)) {
+    sigjmp_buf target;
+    switch (sigsetjmp(target, 0)) {
     case JUMP_NONE: break;
     case JUMP_UNREADABLE: return EIO;
     default: return MDB_CORRUPTED;
     }
-    begin = &place;
+    current_guard = &target;
     int code = mdb_cursor_get(cursor, key, value, operation);
     if (code == MDB_SUCCESS) touch(value);
-    begin = NULL;
+    current_guard = NULL;
     return code;
 }
 
 int kz_guarded_open(MDB_txn *txn, const char *name, unsigned flags, MDB_dbi *out_table)
 {
-    sigjmp_buf place;
-    switch (sigsetjmp(place, 0)) {
+    sigjmp_buf target;
+    switch (sigsetjmp(target, 0)) {
     case JUMP_NONE: break;
     case JUMP_UNREADABLE: return EIO;
     default: return MDB_CORRUPTED;
     }
-    begin = &place;
+    current_guard = &target;
     int code = mdb_dbi_open(txn, name, flags, out_table);
-    begin = NULL;
+    current_guard = NULL;
     return code;
 }

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Grows LMDB's data file ahead of its writes, and inspects LMDB's list of free pages and its table
+ * of readers. */
 #include "log/store/free_space.h"
 
 #include "log/store/fault_guard.h"
@@ -11,15 +13,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define TABLE_OF_FREE 0 /* LMDB's own table, which its tool mdb_stat reads too */
-#define FIRST_PAGE    2 /* the two before it are LMDB's meta pages */
-#define FILE_STEP_MIN (UINT64_C(256) << 10)
-#define FILE_STEP_MAX (UINT64_C(64) << 20)
+/* The handle of LMDB's internal table of free pages, which the tool mdb_stat also reads. */
+#define FREE_PAGE_TABLE 0
+#define FIRST_PAGE      2 /* The first data page. Pages 0 and 1 are LMDB's meta pages. */
+#define FILE_STEP_MIN   (UINT64_C(256) << 10)
+#define FILE_STEP_MAX   (UINT64_C(64) << 20)
 
 /* ---- Free pages ---- */
 
-/* A row holds the count of its pages, then their numbers, the highest first. Returns: false when
- * ROW has another size. */
+/* Reads the page count of a ROW in the list of free pages. A row holds the count, followed by the
+ * page numbers in descending order. Returns false if the row's size does not match the count. */
 static bool read_count(const MDB_val *row, size_t *out_count)
 {
     if (row->mv_size < sizeof *out_count) return false;
@@ -27,7 +30,7 @@ static bool read_count(const MDB_val *row, size_t *out_count)
     return *out_count == row->mv_size / sizeof *out_count - 1;
 }
 
-/* Marks the pages of ROW in MARKS, one bit each. Returns: false when ROW is damaged. */
+/* Sets one bit in MARKS for each page in ROW. Returns false if ROW is corrupted. */
 static bool mark(const MDB_val *row, uint64_t last_page, uint8_t *marks)
 {
     const uint8_t *bytes = row->mv_data;
@@ -52,7 +55,7 @@ int kz_free_pages_check(const struct kz_store *store, MDB_txn *txn)
     MDB_cursor *cursor = NULL;
     uint64_t last_page = kz_store_used_bytes(store) / store->page_size - 1;
     uint8_t *marks = calloc(1, last_page / 8 + 1);
-    int code = marks == NULL ? ENOMEM : mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    int code = marks == NULL ? ENOMEM : mdb_cursor_open(txn, FREE_PAGE_TABLE, &cursor);
     while (code == MDB_SUCCESS) {
         code = kz_guarded_get(cursor, &key, &row, MDB_NEXT);
         if (code == MDB_SUCCESS && !mark(&row, last_page, marks)) code = MDB_CORRUPTED;
@@ -62,8 +65,8 @@ int kz_free_pages_check(const struct kz_store *store, MDB_txn *txn)
     return code == MDB_NOTFOUND ? MDB_SUCCESS : code;
 }
 
-/* Counts the pages that the transactions FIRST … END − 1 freed, and stops at COUNT_MAX or more.
- * Returns: an LMDB code. */
+/* Counts the pages that the transactions FIRST … END − 1 freed, and stops once the count reaches
+ * COUNT_MAX. Returns an LMDB code. */
 static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_max,
                       uint64_t *out_count)
 {
@@ -71,7 +74,7 @@ static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_m
     MDB_val key = {sizeof number, &number};
     MDB_val row;
     MDB_cursor *cursor = NULL;
-    int code = mdb_cursor_open(txn, TABLE_OF_FREE, &cursor);
+    int code = mdb_cursor_open(txn, FREE_PAGE_TABLE, &cursor);
     if (code != MDB_SUCCESS) return code;
 
     *out_count = 0;
@@ -95,11 +98,13 @@ static int count_free(MDB_txn *txn, size_t first, uint64_t end, uint64_t count_m
 
 struct oldest {
     int64_t process;
-    uint64_t transaction; /* the last one that it sees; UINT64_MAX: nobody reads */
+    /* The transaction that the reader sees, or UINT64_MAX if there is no reader. */
+    uint64_t transaction;
 };
 
-/* LINE is "process thread transaction", the thread in hexadecimal. The heading has no numbers, and
- * a place that nobody uses has a dash for the transaction: both are skipped. */
+/* The callback for mdb_reader_list(), which keeps the oldest reader in CONTEXT. LINE is "process
+ * thread transaction", with the thread in hexadecimal. The heading, which has no numbers, and
+ * unused slots, which have a dash for the transaction, are skipped. */
 static int compare_line(const char *line, void *context)
 {
     struct oldest *oldest = context;
@@ -142,15 +147,15 @@ enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_re
     return KZ_OK;
 }
 
-/* ---- Reserving ---- */
+/* ---- Reserving space ---- */
 
 static uint64_t smaller(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
 }
 
-/* Makes the data file SIZE bytes long, with blocks where the file system can reserve them. Returns:
- * 0 or an errno. */
+/* Extends the data file to SIZE bytes, and allocates its blocks if the file system supports that.
+ * Returns 0 or an errno. */
 static int extend(const struct kz_store *store, uint64_t old_size, uint64_t size)
 {
     if (fallocate(store->file, 0, (off_t)old_size, (off_t)(size - old_size)) == 0) return 0;
@@ -158,8 +163,8 @@ static int extend(const struct kz_store *store, uint64_t old_size, uint64_t size
     return ftruncate(store->file, (off_t)size) == 0 ? 0 : errno;
 }
 
-/* Makes the data file at least NEED bytes long, from HAVE bytes, and STEP longer if there is space.
- * Returns: 0 or an errno; ENOSPC at the end of the map too. */
+/* Grows the data file from HAVE bytes to at least NEED bytes, and by STEP more if there is space.
+ * Returns 0 or an errno, which is also ENOSPC if NEED exceeds the map. */
 static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint64_t step)
 {
     if (need > store->map_size) return ENOSPC;
@@ -168,23 +173,25 @@ static int grow(const struct kz_store *store, uint64_t have, uint64_t need, uint
     return kz_lmdb_status(code) == KZ_NO_SPACE ? extend(store, have, need) : code;
 }
 
-/* Counts the bytes of the free pages that the next write may use, until there are SIZE. Returns: an
- * LMDB code. */
+/* Counts the bytes in the free pages that the next write may reuse, and stops once they exceed
+ * SIZE. Returns an LMDB code. */
 static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_t *out_bytes)
 {
     MDB_txn *txn = NULL;
     uint64_t count = 0;
     int code = kz_lmdb_begin_read(store, &txn);
     if (code != MDB_SUCCESS) return code;
-    uint64_t end = oldest_reader(store).transaction; /* TXN, unless there is an older one */
+    /* TXN itself is a reader, so this is its number unless there is an older reader. */
+    uint64_t end = oldest_reader(store).transaction;
     code = count_free(txn, 0, end, size / store->page_size + 1, &count);
     mdb_txn_abort(txn);
     if (code == MDB_SUCCESS) *out_bytes = count * store->page_size;
     return code;
 }
 
-/* Reserves NEED bytes when the full reserve is no longer available. Returns: an LMDB code. */
-static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
+/* Finds NEED bytes of space when the file cannot grow enough to hold the full reserve as well.
+ * Returns an LMDB code. */
+static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;
     int code = count_free_bytes(store, need + store->room, &free);
@@ -192,7 +199,8 @@ static int take_from_room(struct kz_store *store, uint64_t have, uint64_t used, 
     uint64_t end = smaller(used + need, store->map_size);
     store->has_room = free >= need + store->room;
     if (free < need) return grow(store, have, end, 0);
-    /* LMDB may take a page behind the end and give it back unwritten: the file must reach it. */
+    /* LMDB may allocate a page after the end of the file and free it without writing it. The file
+     * must still extend to that page. */
     return end <= have || ftruncate(store->file, (off_t)end) == 0 ? 0 : errno;
 }
 
@@ -203,15 +211,17 @@ enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, stru
     uint64_t have = (uint64_t)file.st_size;
     uint64_t used = kz_store_used_bytes(store);
     if (used > have || used < store->used_before) {
-        return kz_error_set(error, KZ_CORRUPT, "ledger %s: the first pages of its file are damaged",
+        return kz_error_set(error, KZ_CORRUPT,
+                            "ledger %s: the first two pages of its data file are damaged",
                             store->path);
     }
     store->used_before = used;
 
-    uint64_t need = 2 * size + 32 * store->page_size; /* LMDB copies each page that it changes */
+    /* The factor allows for LMDB's copy of each page that it changes. */
+    uint64_t need = 2 * size + 32 * store->page_size;
     uint64_t step = smaller(used / 8 > FILE_STEP_MIN ? used / 8 : FILE_STEP_MIN, FILE_STEP_MAX);
     int code = grow(store, have, used + need + store->room, step);
     store->has_room = code == 0;
-    if (kz_lmdb_status(code) == KZ_NO_SPACE) code = take_from_room(store, have, used, need);
+    if (kz_lmdb_status(code) == KZ_NO_SPACE) code = take_from_reserve(store, have, used, need);
     return code == 0 ? KZ_OK : kz_lmdb_fail(store, code, error);
 }

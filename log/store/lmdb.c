@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Converts LMDB's errors to statuses, and works around a race at the start of a read
+ * transaction. */
 #include "log/store/lmdb.h"
 
 #include "statemachine/base/assert.h"
@@ -19,15 +21,16 @@ enum kz_status kz_lmdb_status(int code)
     case MDB_VERSION_MISMATCH: return KZ_NEWER;
     case MDB_PANIC: return KZ_POISONED;
     case MDB_CORRUPTED:
-    case MDB_NOTFOUND: /* of a row of LMDB's own; for our rows the caller has looked before */
+    case MDB_NOTFOUND: /* An internal row is missing; callers handle this code for ledger rows. */
     case MDB_PAGE_NOTFOUND:
-    case MDB_PAGE_FULL: /* a page states a wrong size */
+    case MDB_PAGE_FULL: /* A page states a wrong size. */
     case MDB_CURSOR_FULL:
     case MDB_KEYEXIST:
     case MDB_BAD_TXN:
     case MDB_BAD_DBI:
     case MDB_BAD_VALSIZE:
-    case MDB_MAP_RESIZED: /* nobody else writes, so the first pages are wrong */ return KZ_CORRUPT;
+    case MDB_MAP_RESIZED: /* There is no other writer, so the meta pages must be wrong. */
+        return KZ_CORRUPT;
     default: return KZ_IO;
     }
 }
@@ -52,12 +55,15 @@ uint64_t kz_store_used_bytes(const struct kz_store *store)
     return ((uint64_t)info_of(store).me_last_pgno + 1) * store->page_size;
 }
 
-/* LMDB first takes the number of the last commit, and then copies the tables' roots from one of the
- * first two pages. Two commits later that page belongs to another transaction. So a reader that was
- * interrupted in between may have roots that do not fit its number, or half written ones. The
- * remedy: begin again until nobody has committed meanwhile. That is so when the number is still the
- * last one. If a damaged first page prevents this for ever, it is also so when the last number did
- * not change between two tries. */
+/* LMDB first reads the number of the last commit, and then copies the tables' roots from one of the
+ * two meta pages. Two commits later, that page belongs to another transaction. A reader that is
+ * preempted between these steps can therefore get roots that are half written or do not match its
+ * number.
+ *
+ * This function retries until no commit has happened during the attempt, which is the case if the
+ * transaction's number is still the last one. A corrupted meta page could prevent that for ever, so
+ * an attempt is also accepted if the last number has not changed since the previous attempt.
+ */
 int kz_lmdb_begin_read(const struct kz_store *store, MDB_txn **out_txn)
 {
     uint64_t last = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The store's insides, for the files of log/store alone: the LMDB environment, its errors as
- * statuses, and how a reading transaction begins. */
+/* The internal definitions that the files in log/store share: the LMDB environment, the conversion
+ * of LMDB's errors to statuses, and the safe start of a read transaction. */
 #ifndef KZ_STORE_LMDB_H
 #define KZ_STORE_LMDB_H
 
@@ -11,23 +11,25 @@
 struct kz_store {
     MDB_env *environment;
     MDB_dbi tables[KZ_STORE_TABLE_END];
-    int file;      /* LMDB's own descriptor of the data file */
-    int lock_file; /* lock_file.h; -1 if there is none */
+    int file;      /* LMDB's own descriptor of the data file. */
+    int lock_file; /* The descriptor from kz_lock_file_open(), or -1 if there is none. */
     uint64_t page_size;
     uint64_t map_size;
-    uint64_t room;        /* bytes to keep free beyond what the next write needs */
-    uint64_t used_before; /* kz_store_used_bytes() at the last write: it never falls */
+    /* The reserve: the number of bytes to keep free in addition to what the next write needs. */
+    uint64_t room;
+    /* The value of kz_store_used_bytes() at the last write. That value must never decrease. */
+    uint64_t used_before;
     bool has_room;
     char path[];
 };
 
-/* Returns: the status for CODE, which is LMDB's or an errno. */
+/* Returns the status for CODE, which is an LMDB code or an errno. */
 enum kz_status kz_lmdb_status(int code);
 
-/* Returns: the same, with a sentence in ERROR. CODE is not MDB_SUCCESS. */
+/* Returns the status for CODE, and sets a message in ERROR. CODE must not be MDB_SUCCESS. */
 enum kz_status kz_lmdb_fail(const struct kz_store *store, int code, struct kz_error *error);
 
-/* Begins a transaction that reads the last commit. Returns: an LMDB code. */
+/* Begins a read transaction that sees the last commit. Returns an LMDB code. */
 int kz_lmdb_begin_read(const struct kz_store *store, MDB_txn **out_txn);
 
 #endif

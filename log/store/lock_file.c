@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Prepares LMDB's lock file, so that a full disk does not affect it. */
+/* Allocates the blocks of LMDB's lock file in advance, and disables copy-on-write for it on
+ * btrfs. */
 #include "log/store/lock_file.h"
 
 #include <errno.h>
@@ -14,13 +15,13 @@
 #include <unistd.h>
 
 #define FILE_MODE       0600
-#define FILE_SIZE       8192 /* for more than a hundred readers */
+#define FILE_SIZE       8192 /* The size in bytes, enough for more than a hundred readers. */
 #define STAT_BLOCK_SIZE 512
 
 /* Turns copy-on-write off. btrfs allows that only for an empty file, so the file is emptied first,
- * unless another process uses it. The lock is the one that LMDB takes to initialize the file, and
- * LMDB takes it over in mdb_env_open(). A failure is harmless until the disk is full, and is
- * reported then (bus_error.h). */
+ * unless another process is using it. The fcntl() lock is the one that LMDB takes to initialize the
+ * file, and LMDB takes it over in mdb_env_open(). A failure is harmless until the disk is full, and
+ * is reported then (bus_error.h). */
 static void disable_copy_on_write(int file)
 {
     struct statfs disk;
@@ -30,17 +31,18 @@ static void disable_copy_on_write(int file)
     if (fstatfs(file, &disk) != 0 || (unsigned)disk.f_type != BTRFS_SUPER_MAGIC) return;
     if (ioctl(file, FS_IOC_GETFLAGS, &flags) != 0 || (flags & FS_NOCOW_FL) != 0) return;
     if (fcntl(file, F_SETLK, &exclusive) != 0 || ftruncate(file, 0) != 0) return;
-    flags = (flags & ~(FS_COMPR_FL | FS_NOCOMP_FL)) | FS_NOCOW_FL; /* they exclude each other */
+    /* Compression flags cannot be combined with FS_NOCOW_FL. */
+    flags = (flags & ~(FS_COMPR_FL | FS_NOCOMP_FL)) | FS_NOCOW_FL;
     (void)ioctl(file, FS_IOC_SETFLAGS, &flags);
 }
 
-/* Allocates the file's blocks, unless it has them: on a full disk, XFS refuses fallocate() even for
- * blocks that exist. Returns 0 or an errno. */
+/* Allocates the file's blocks unless they are already allocated, because on a full disk XFS refuses
+ * fallocate() even for existing blocks. Returns 0 or an errno. */
 static int allocate(int file)
 {
-    struct stat found;
-    if (fstat(file, &found) != 0) return errno;
-    if (found.st_size >= FILE_SIZE && found.st_blocks >= FILE_SIZE / STAT_BLOCK_SIZE) return 0;
+    struct stat info;
+    if (fstat(file, &info) != 0) return errno;
+    if (info.st_size >= FILE_SIZE && info.st_blocks >= FILE_SIZE / STAT_BLOCK_SIZE) return 0;
     return fallocate(file, 0, 0, FILE_SIZE) == 0 || errno == EOPNOTSUPP ? 0 : errno;
 }
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prepares LMDB's lock file, lock.mdb, so that a full disk does not affect it.
  *
- * Every transaction, also one that only reads, writes to a shared mapping of this file. If the file
- * system needs space for such a write and has none, the process gets SIGBUS. The file therefore has
- * its blocks allocated in advance, and on btrfs it is excluded from copy-on-write. It holds nothing
- * that outlives the processes that use it, so it needs no checksums. */
+ * Every transaction, even a read-only one, writes to a shared mapping of this file. If the file
+ * system needs space for such a write and has none, the process gets SIGBUS. The file's blocks are
+ * therefore allocated in advance, and on btrfs it is excluded from copy-on-write. It holds nothing
+ * that outlives the processes that use it, so it needs no checksums.
+ */
 #ifndef KZ_STORE_LOCK_FILE_H
 #define KZ_STORE_LOCK_FILE_H
 

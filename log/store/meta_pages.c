@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the two meta pages of an LMDB data file directly, and checks that their fields are
+ * consistent. */
 #include "log/store/meta_pages.h"
 
 #include "statemachine/base/bytes.h"
@@ -18,7 +20,7 @@
 #define PAGE_SIZE_MIN 512
 #define PAGE_SIZE_MAX 65536
 
-static bool tree_is_sound(const uint8_t *meta, size_t depth_offset, size_t root_offset)
+static bool tree_is_valid(const uint8_t *meta, size_t depth_offset, size_t root_offset)
 {
     uint16_t depth = kz_get_u16(meta + depth_offset);
     uint64_t root = kz_get_u64(meta + root_offset);
@@ -26,8 +28,8 @@ static bool tree_is_sound(const uint8_t *meta, size_t depth_offset, size_t root_
     return depth > 0 && depth <= DEPTH_MAX && root > 1 && root <= kz_get_u64(meta + 136);
 }
 
-/* Returns: whether META can be the content of page NUMBER. */
-static bool meta_is_sound(const uint8_t *meta, uint64_t number, uint32_t page_size)
+/* Returns true if META is plausible as the content of the meta page NUMBER. */
+static bool meta_is_valid(const uint8_t *meta, uint64_t number, uint32_t page_size)
 {
     return kz_get_u64(meta) == number && kz_get_u16(meta + 10) == PAGE_META &&
            kz_get_u32(meta + 16) == MAGIC && kz_get_u32(meta + 20) == VERSION &&
@@ -36,9 +38,9 @@ static bool meta_is_sound(const uint8_t *meta, uint64_t number, uint32_t page_si
            kz_get_u64(meta + 144) % 2 == number;
 }
 
-/* Returns: the page of the last transaction; NULL when the two numbers do not follow each other.
- * The trees of the other page are not checked: a failed write may leave new trees under an old
- * number. */
+/* Returns the meta page of the last transaction, or NULL if the two transaction numbers are not
+ * consecutive. Only this page's trees are checked, because a failed write can leave new trees under
+ * an old number in the other page. */
 static const uint8_t *last_of(const uint8_t *even, const uint8_t *odd)
 {
     uint64_t even_transaction = kz_get_u64(even + 144);
@@ -66,17 +68,18 @@ static enum kz_status read_meta(int file, const char *path, off_t offset,
     return KZ_OK;
 }
 
-/* Returns: the size of a page, as the first page says; 0 when it says nothing possible. */
+/* Returns the page size that the first meta page states, or 0 if the page or the size is
+ * invalid. */
 static uint32_t page_size_of(const uint8_t *even)
 {
     uint32_t size = kz_get_u32(even + 40);
     bool is_power = (size & (size - 1)) == 0;
-    bool is_ours = kz_get_u32(even + 16) == MAGIC && kz_get_u32(even + 20) == VERSION;
-    return is_ours && is_power && size >= PAGE_SIZE_MIN && size <= PAGE_SIZE_MAX ? size : 0;
+    bool is_lmdb = kz_get_u32(even + 16) == MAGIC && kz_get_u32(even + 20) == VERSION;
+    return is_lmdb && is_power && size >= PAGE_SIZE_MIN && size <= PAGE_SIZE_MAX ? size : 0;
 }
 
-/* Checks both pages as they were at one moment, though another process may write them: it reads
- * until two reads in a row give the same. */
+/* Validates both meta pages. Another process may be writing them, so they are read repeatedly until
+ * two consecutive reads are equal. */
 static enum kz_status check(int file, const char *path, struct kz_error *error)
 {
     struct pages before;
@@ -89,15 +92,15 @@ static enum kz_status check(int file, const char *path, struct kz_error *error)
         page_size = page_size_of(pages.even);
         if (page_size == 0) {
             return kz_error_set(error, KZ_MALFORMED,
-                                "%s is no ledger, or its first page is damaged", path);
+                                "%s is not a ledger, or its first page is damaged", path);
         }
         status = read_meta(file, path, (off_t)page_size, pages.odd, error);
         if (status != KZ_OK) return status;
     } while (memcmp(&before, &pages, sizeof before) != 0);
 
     const uint8_t *last = last_of(pages.even, pages.odd);
-    if (!meta_is_sound(pages.even, 0, page_size) || !meta_is_sound(pages.odd, 1, page_size) ||
-        last == NULL || !tree_is_sound(last, 46, 80) || !tree_is_sound(last, 94, 128)) {
+    if (!meta_is_valid(pages.even, 0, page_size) || !meta_is_valid(pages.odd, 1, page_size) ||
+        last == NULL || !tree_is_valid(last, 46, 80) || !tree_is_valid(last, 94, 128)) {
         return kz_error_set(error, KZ_CORRUPT, "%s is damaged in its first two pages", path);
     }
     return KZ_OK;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The store's transactions and tables on LMDB, and the checks that precede opening an
+ * environment. */
 #include "log/store/store.h"
 
 #include "log/store/bus_error.h"
@@ -17,27 +19,30 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Keys are integers in the machine's own order, which the format says is little-endian. */
+/* LMDB stores integer keys in the machine's byte order, and the ledger's format requires
+ * little-endian. */
 static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "a ledger is little-endian");
 
-/* Smaller if the process may not have so much address space (a limit, a sanitizer). */
+/* The default size of the map. It is reduced, down to MAP_SIZE_MIN, if a resource limit or a
+ * sanitizer denies the process that much address space. */
 #define MAP_SIZE_DEFAULT (UINT64_C(1) << 40)
-#define MAP_SIZE_LEAST   (UINT64_C(1) << 30)
+#define MAP_SIZE_MIN     (UINT64_C(1) << 30)
 #define PATH_SIZE        4096
 #define FILE_MODE        0600
-#define ROOM_SHARE       8 /* the room is at most this part of the map */
+/* The space reserve is at most the map's size divided by this number. */
+#define RESERVE_DIVISOR 8
 
 static const char *const table_names[KZ_STORE_TABLE_END] = {
-    [KZ_STORE_TABLE_HEAD] = NULL, /* LMDB's unnamed table, which has keys of bytes */
+    [KZ_STORE_TABLE_HEAD] = NULL, /* LMDB's unnamed table, whose keys are byte strings. */
     [KZ_STORE_TABLE_ENTRIES] = "entries", [KZ_STORE_TABLE_RESULTS] = "results",
     [KZ_STORE_TABLE_RUNS] = "runs",       [KZ_STORE_TABLE_MEMBERSHIPS] = "memberships",
 };
 
-/* ---- Room ---- */
+/* ---- The space reserve ---- */
 
 void kz_store_keep_room(struct kz_store *store, uint64_t size)
 {
-    uint64_t size_max = store->map_size / ROOM_SHARE;
+    uint64_t size_max = store->map_size / RESERVE_DIVISOR;
     store->room = size < size_max ? size : size_max;
 }
 
@@ -84,8 +89,9 @@ static void close_cursors(struct kz_transaction *transaction)
     }
 }
 
-/* Returns: whether LMDB still begins transactions. It does not if writing a meta page failed. */
-static bool can_go_on(const struct kz_store *store)
+/* Returns true if LMDB can still begin transactions. It cannot after a write of a meta page has
+ * failed. */
+static bool is_usable(const struct kz_store *store)
 {
     MDB_txn *txn = NULL;
     int code = mdb_txn_begin(store->environment, NULL, MDB_RDONLY, &txn);
@@ -102,7 +108,7 @@ enum kz_status kz_transaction_commit(struct kz_transaction *transaction)
 
     const struct kz_store *store = transaction->store;
     enum kz_status status = kz_lmdb_fail(store, code, transaction->error);
-    if (status == KZ_NO_SPACE && can_go_on(store)) return status;
+    if (status == KZ_NO_SPACE && is_usable(store)) return status;
     /* On a full copy-on-write file system, even the meta page cannot be overwritten. LMDB reports a
      * short write as EIO. */
     if (status != KZ_NO_SPACE && (code != EIO || !kz_disk_is_full(store->path))) return status;
@@ -186,7 +192,7 @@ enum kz_status kz_store_table_last(struct kz_transaction *transaction, enum kz_s
 }
 
 static enum kz_status put(struct kz_transaction *transaction, enum kz_store_table_id table,
-                          uint64_t key, size_t size, unsigned flags, uint8_t **out_room)
+                          uint64_t key, size_t size, unsigned flags, uint8_t **out_bytes)
 {
     MDB_val row_key = {sizeof key, &key};
     MDB_val value = {size, NULL};
@@ -195,22 +201,22 @@ static enum kz_status put(struct kz_transaction *transaction, enum kz_store_tabl
         code = mdb_cursor_put(transaction->cursors[table], &row_key, &value, flags | MDB_RESERVE);
     }
     if (code != MDB_SUCCESS) return kz_lmdb_fail(transaction->store, code, transaction->error);
-    *out_room = value.mv_data;
+    *out_bytes = value.mv_data;
     return KZ_OK;
 }
 
 enum kz_status kz_store_table_append(struct kz_transaction *transaction,
                                      enum kz_store_table_id table, uint64_t key, size_t size,
-                                     uint8_t **out_room)
+                                     uint8_t **out_bytes)
 {
-    return put(transaction, table, key, size, MDB_APPEND, out_room);
+    return put(transaction, table, key, size, MDB_APPEND, out_bytes);
 }
 
 enum kz_status kz_store_table_replace(struct kz_transaction *transaction,
                                       enum kz_store_table_id table, uint64_t key, size_t size,
-                                      uint8_t **out_room)
+                                      uint8_t **out_bytes)
 {
-    return put(transaction, table, key, size, 0, out_room);
+    return put(transaction, table, key, size, 0, out_bytes);
 }
 
 enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
@@ -226,11 +232,11 @@ enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
     return status == KZ_NOT_FOUND ? KZ_OK : status;
 }
 
-/* ---- Opening ---- */
+/* ---- Opening and closing ---- */
 
 static void close_environment(struct kz_store *store)
 {
-    mdb_env_close(store->environment); /* NULL is fine */
+    mdb_env_close(store->environment); /* LMDB accepts NULL here. */
     store->environment = NULL;
     if (store->lock_file >= 0) (void)close(store->lock_file);
     store->lock_file = -1;
@@ -243,12 +249,13 @@ void kz_store_close(struct kz_store *store)
     free(store);
 }
 
-/* Opens STORE's environment with a map of MAP_SIZE bytes. Returns: an LMDB code; after a failure
+/* Opens STORE's environment with a map of MAP_SIZE bytes. Returns an LMDB code. After a failure,
  * the environment is closed. */
 static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_size)
 {
     int code = kz_lock_file_open(store->path, &store->lock_file);
-    /* A copy that may only be read: nobody writes it while the directory's own lock is held. */
+    /* A copy on which this user has no write access is opened without LMDB's lock. That is safe,
+     * because no process writes to it while the caller holds the directory's lock. */
     if ((code == EACCES || code == EROFS) && (flags & MDB_RDONLY) != 0) {
         flags |= MDB_NOLOCK;
         code = 0;
@@ -279,17 +286,17 @@ static enum kz_status open_environment(struct kz_store *store, unsigned flags, u
                                        struct kz_error *error)
 {
     int code = open_with_map(store, flags, map_size == 0 ? MAP_SIZE_DEFAULT : map_size);
-    while (code == ENOMEM && map_size == 0 && store->map_size > MAP_SIZE_LEAST) {
+    while (code == ENOMEM && map_size == 0 && store->map_size > MAP_SIZE_MIN) {
         code = open_with_map(store, flags, store->map_size / 4);
     }
     if (code == ENOMEM) {
-        return kz_error_set(
-            error, KZ_NO_MEMORY,
-            "ledger %s: the system gives this process no address space of %llu "
-            "MiB: raise `ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
-            store->path, (unsigned long long)(store->map_size >> 20));
+        return kz_error_set(error, KZ_NO_MEMORY,
+                            "ledger %s: this process cannot get %llu MiB of address space: raise "
+                            "`ulimit -v` (LimitAS=), or give kezekd a smaller --map-size",
+                            store->path, (unsigned long long)(store->map_size >> 20));
     }
-    /* The data file is new or has passed check_file(), so these two are about the lock file. */
+    /* The data file is new or has passed check_file(), so these two errors refer to the lock
+     * file. */
     if (code == MDB_INVALID || code == MDB_VERSION_MISMATCH) {
         return kz_error_set(error, KZ_LOCKED,
                             "another process holds %s/lock.mdb, and has not initialized it for "
@@ -303,8 +310,8 @@ static enum kz_status open_environment(struct kz_store *store, unsigned flags, u
     return KZ_OK;
 }
 
-/* Opens every table in a transaction of FLAGS. Returns: an LMDB code; MDB_INCOMPATIBLE when a table
- * is missing or of another kind. */
+/* Opens every table in a transaction with TRANSACTION_FLAGS. Returns an LMDB code, which is
+ * MDB_INCOMPATIBLE if a table is missing or has the wrong flags. */
 static int open_tables(struct kz_store *store, unsigned transaction_flags, unsigned table_flags)
 {
     MDB_txn *txn = NULL;
@@ -325,8 +332,8 @@ static int open_tables(struct kz_store *store, unsigned transaction_flags, unsig
     return code;
 }
 
-/* Checks the file before LMDB opens it: LMDB would take an empty one for a new environment, and it
- * trusts the first two pages. */
+/* Checks the data file before LMDB opens it. LMDB would treat an empty file as a new environment,
+ * and it trusts the meta pages. */
 static enum kz_status check_file(const char *path, struct kz_error *error)
 {
     char name[PATH_SIZE];
@@ -346,30 +353,33 @@ static enum kz_status check_file(const char *path, struct kz_error *error)
     if (stat(name, &file) != 0) {
         if (errno != ENOENT && errno != ENOTDIR)
             return kz_error_set(error, KZ_IO, "cannot read %s: %s", name, strerror(errno));
-        return kz_error_set(error, KZ_MALFORMED, "%s is no ledger: %s", path, strerror(errno));
+        return kz_error_set(error, KZ_MALFORMED, "%s is not a ledger: %s", path, strerror(errno));
     }
     return kz_meta_pages_check(name, error);
 }
 
-/* A read beyond the end of a file that was cut would kill the process. */
+/* Checks that the data file is not truncated, because a read beyond its end would kill the
+ * process. */
 static enum kz_status check_length(const struct kz_store *store, struct kz_error *error)
 {
     struct stat file;
     if (fstat(store->file, &file) != 0) return kz_lmdb_fail(store, errno, error);
     uint64_t used = kz_store_used_bytes(store);
     if ((uint64_t)file.st_size >= used) return KZ_OK;
-    return kz_error_set(error, KZ_CORRUPT, "ledger %s: the data file is cut: %llu of %llu bytes",
-                        store->path, (unsigned long long)file.st_size, (unsigned long long)used);
+    return kz_error_set(error, KZ_CORRUPT,
+                        "ledger %s: the data file is truncated: %llu of %llu bytes", store->path,
+                        (unsigned long long)file.st_size, (unsigned long long)used);
 }
 
-/* Makes the store fit to be written.
+/* Prepares the store for writing.
  *
  * 1. A process may have been killed after its commit, but before it wrote the commit's number to
- *    the lock file. If another process has that file open, it keeps the old number, and we would
- *    read the ledger as it was one commit ago. LMDB mends this when the next write begins, so we
- *    begin one.
- * 2. That last commit may not be on the disk yet: sync it.
- * 3. Only a writer reads the list of free pages: check it now. */
+ *    the lock file. If another process has that file open, the old number stays there, and reads
+ *    would miss the last commit. LMDB corrects this when a write transaction begins, so one is
+ *    begun and aborted.
+ * 2. That last commit may not have reached the disk yet, so the file is synced.
+ * 3. The list of free pages, which only a writer uses, is validated.
+ */
 static enum kz_status prepare_to_write(const struct kz_store *store, struct kz_error *error)
 {
     MDB_txn *txn = NULL;
@@ -399,7 +409,7 @@ enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size
         int code = open_tables(store, MDB_RDONLY, 0);
         if (code != MDB_SUCCESS) status = kz_lmdb_fail(store, code, error);
         if (status == KZ_MALFORMED || status == KZ_CORRUPT)
-            (void)kz_error_set(error, status, "%s is no ledger: %s", path, mdb_strerror(code));
+            (void)kz_error_set(error, status, "%s is not a ledger: %s", path, mdb_strerror(code));
     }
     if (status != KZ_OK) {
         kz_store_close(store);

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tables of rows, each row some bytes under a number, in one LMDB environment; and transactions
- * over them. Knows nothing of entries. Outside of log/store nobody knows LMDB.
+/* A transactional key-value store on one LMDB environment. It has a fixed set of tables, whose rows
+ * are byte strings with integer keys. It does not interpret the rows, and no code outside log/store
+ * uses LMDB.
  *
- * Invariant: a transaction is all or nothing, and durable when its commit gives KZ_OK. */
+ * Invariant: a transaction is atomic, and it is durable when its commit returns KZ_OK.
+ */
 #ifndef KZ_STORE_STORE_H
 #define KZ_STORE_STORE_H
 
@@ -12,8 +14,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Their names stand in the file, in LMDB's unnamed table. That one is the table of the head: every
- * commit writes it anyway. */
+/* The tables. Their names are stored in LMDB's unnamed table. The head is stored there too, because
+ * every commit writes that table anyway. */
 enum kz_store_table_id {
     KZ_STORE_TABLE_HEAD,
     KZ_STORE_TABLE_ENTRIES,
@@ -27,59 +29,67 @@ struct kz_store;
 struct MDB_txn;
 struct MDB_cursor;
 
-/* Opens the environment in the directory PATH. To write, it also checks what only a writer reads,
- * LMDB's list of free pages. MAP_SIZE: kz_log_open(). Errors: KZ_NOT_FOUND (no PATH), KZ_MALFORMED
- * (PATH holds no ledger), KZ_CORRUPT, KZ_NEWER, KZ_LOCKED, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
+/* Opens the environment in the directory PATH. Unless READ_ONLY is set, it also validates LMDB's
+ * list of free pages, which only a writer uses. MAP_SIZE is as for kz_log_open().
+ * Errors: KZ_NOT_FOUND (PATH does not exist), KZ_MALFORMED (PATH holds no ledger), KZ_CORRUPT,
+ * KZ_NEWER, KZ_LOCKED, KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_store_open(const char *path, bool read_only, uint64_t map_size,
                              struct kz_store **out_store, struct kz_error *error);
 
-/* Makes an environment with every table, all empty, in PATH, which is an empty directory. */
+/* Creates an environment with all tables empty. PATH must be an empty directory. */
 enum kz_status kz_store_create(const char *path, uint64_t map_size, struct kz_store **out_store,
                                struct kz_error *error);
-void kz_store_close(struct kz_store *store); /* NULL is fine */
+void kz_store_close(struct kz_store *store); /* STORE may be NULL. */
 
-/* Returns: bytes up to the end of the last page in use. */
+/* Returns the size of the data file up to the end of the last page in use, in bytes. */
 uint64_t kz_store_used_bytes(const struct kz_store *store);
 
-/* Keep SIZE bytes free, as kz_log_keep_room() says; tell whether the last write found them. */
+/* Sets the space reserve to SIZE bytes, as kz_log_keep_room() describes. */
 void kz_store_keep_room(struct kz_store *store, uint64_t size);
-uint64_t kz_store_room(const struct kz_store *store); /* what is kept; less in a small map */
+/* Returns the size of the reserve in bytes, which is less than requested if the map is small. */
+uint64_t kz_store_room(const struct kz_store *store);
+/* Returns true if the whole reserve was free at the last write. */
 bool kz_store_has_room(const struct kz_store *store);
 
-/* A transaction in the caller's memory, for one thread. A function that fails fills ERROR, except
- * for KZ_NOT_FOUND, since only the caller knows what is missing. */
+/* A transaction, which the caller allocates and only one thread may use. A function that fails sets
+ * `error`, except for KZ_NOT_FOUND, because only the caller can say what is missing. */
 struct kz_transaction {
     struct kz_store *store;
     struct MDB_txn *txn;
-    struct MDB_cursor *cursors[KZ_STORE_TABLE_END]; /* opened when first used */
+    /* One cursor per table, opened at its first use. */
+    struct MDB_cursor *cursors[KZ_STORE_TABLE_END];
     struct kz_error *error;
 };
 
 struct kz_row {
     uint64_t key;
-    const uint8_t *bytes; /* valid until the transaction's end or next write */
+    /* The row's value, which is valid until the transaction ends or writes again. */
+    const uint8_t *bytes;
     size_t size;
 };
 
 enum kz_status kz_transaction_begin_read(struct kz_store *store, struct kz_error *error,
                                          struct kz_transaction *out_transaction);
 
-/* SIZE: about how many bytes to write. Errors: KZ_NO_SPACE, KZ_CORRUPT, KZ_IO, KZ_POISONED. */
+/* Begins a write transaction, and allocates space for about SIZE bytes.
+ * Errors: KZ_NO_SPACE, KZ_CORRUPT, KZ_IO, KZ_POISONED. */
 enum kz_status kz_transaction_begin_write(struct kz_store *store, uint64_t size,
                                           struct kz_error *error,
                                           struct kz_transaction *out_transaction);
 
-/* Returns: the transaction's number. A writing one has the number that its commit will have, a
- * reading one that of the last commit. */
+/* Returns the transaction's number. A write transaction has the number that its commit will have,
+ * and a read transaction has the number of the last commit. */
 uint64_t kz_transaction_number(const struct kz_transaction *transaction);
 
-/* Ends the transaction in any case. Errors: KZ_NO_SPACE (nothing has changed); after any other one
- * nobody knows what the disk holds. */
+/* Commits the transaction, which ends even if the commit fails. After KZ_NO_SPACE, nothing has
+ * changed. After any other error, the content of the disk is unknown. */
 enum kz_status kz_transaction_commit(struct kz_transaction *transaction);
-void kz_transaction_abort(struct kz_transaction *transaction); /* an ended one is fine */
+/* Aborts the transaction. It does nothing if the transaction has already ended. */
+void kz_transaction_abort(struct kz_transaction *transaction);
 
-/* Find a row: by its key, the last one up to a key, the one after the row found last in TABLE, the
- * first one, the last one. Errors: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO. */
+/* These functions find, in this order: the row with KEY, the last row whose key is at most KEY, the
+ * row after the one that was last found in TABLE, the first row, and the last row.
+ * Errors: KZ_NOT_FOUND, KZ_CORRUPT, KZ_IO. */
 enum kz_status kz_store_table_find(struct kz_transaction *transaction, enum kz_store_table_id table,
                                    uint64_t key, struct kz_row *out_row);
 enum kz_status kz_store_table_find_up_to(struct kz_transaction *transaction,
@@ -92,15 +102,17 @@ enum kz_status kz_store_table_first(struct kz_transaction *transaction,
 enum kz_status kz_store_table_last(struct kz_transaction *transaction, enum kz_store_table_id table,
                                    struct kz_row *out_row);
 
-/* Give room for a row of SIZE bytes: after the last row, or in the place of the row with that key.
- * The caller fills OUT_ROOM before its next call. Errors: KZ_NO_SPACE, KZ_CORRUPT, KZ_IO. */
+/* Allocates a row of SIZE bytes with KEY. kz_store_table_append() adds it after the last row, and
+ * kz_store_table_replace() replaces any row with that key. The caller must fill OUT_BYTES before
+ * its next call on the transaction.
+ * Errors: KZ_NO_SPACE, KZ_CORRUPT, KZ_IO. */
 typedef enum kz_status kz_store_table_put(struct kz_transaction *transaction,
                                           enum kz_store_table_id table, uint64_t key, size_t size,
-                                          uint8_t **out_room);
+                                          uint8_t **out_bytes);
 kz_store_table_put kz_store_table_append;
 kz_store_table_put kz_store_table_replace;
 
-/* Removes every row whose key is ≥ KEY. */
+/* Removes every row whose key is KEY or greater. */
 enum kz_status kz_store_table_drop_from(struct kz_transaction *transaction,
                                         enum kz_store_table_id table, uint64_t key);
 

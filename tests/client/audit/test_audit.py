@@ -394,7 +394,7 @@ class Found(audit.Case):
         old = {"cluster": CLUSTER, "members": [{"id": 1, "peer": "h:1", "client": "", "role": "voter", "key": "0a" * 32}]}
         self.import_text(0, lines_of(MEMBERSHIP | old, TERRITORY))
         before = self.export()
-        self.assertIn("type: openssl rand -hex 16", self.found(2, self.data).error)
+        self.assertIn("run: openssl rand -hex 16", self.found(2, self.data).error)
         self.assertEqual(self.export(), before)
         self.found(0, self.data, cluster="ff" * 16)
 

@@ -168,7 +168,7 @@ class Restore(Case):
         for source, there, present, here in ((self.long, LONG - SHORT, other, 1), (other, 1, self.long, LONG - SHORT)):
             self.data = shutil.copytree(present, self.place / f"{present.name}-node")
             said = self.restore(source, code=1).stderr
-            self.assertIn(f"both ledgers went on after entry {SHORT}", said)
+            self.assertIn(f"the ledgers diverge after entry {SHORT}", said)
             self.assertIn(f"{there} in {source}, {here} in {self.data}", said)
             (self.data / "ledger").rename(self.data / "ledger.old")  # as the sentence says
             self.restore(source)
@@ -176,7 +176,7 @@ class Restore(Case):
     def test_a_folder_that_is_something_else_is_left_alone(self):
         self.data.mkdir()
         (self.data / "letter").write_text("dear")
-        self.assertIn("is not empty: it has letter", self.restore(self.long, code=1).stderr)
+        self.assertIn("is not empty: it contains letter", self.restore(self.long, code=1).stderr)
         self.assertEqual([file.name for file in self.data.iterdir()], ["letter"])
 
     def test_a_damaged_source_changes_nothing(self):

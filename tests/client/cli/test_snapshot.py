@@ -103,7 +103,7 @@ class Snapshot(Case):
     def test_a_directory_that_is_not_empty_is_left_alone(self):
         self.directory.mkdir()
         (self.directory / "letter").write_text("dear")
-        self.assertIn("is not empty: it has letter", self.save(code=1).stderr)
+        self.assertIn("is not empty: it contains letter", self.save(code=1).stderr)
         self.assertEqual((self.directory / "letter").read_text(), "dear")
         (self.directory / "letter").unlink()
         self.save()
@@ -112,9 +112,9 @@ class Snapshot(Case):
     def test_entries_that_can_not_be_are_refused(self):
         for index, entry, words in ((1, fake.entry(TERRITORY), "entry 1 is not a membership"),
                                     (3, fake.entry(b"\1\77" + TERRITORY[2:]), "entry 3"),
-                                    (3, fake.entry(b"\4" + TERRITORY[1:]), "entry 3 is of a later format"),
-                                    (4, fake.entry(withdraw(4), term=2), "entry 4 has a term before"),
-                                    (4, fake.entry(b""), "entry 4 is no record")):
+                                    (3, fake.entry(b"\4" + TERRITORY[1:]), "entry 3 has a newer format"),
+                                    (4, fake.entry(withdraw(4), term=2), "entry 4 has a lower term"),
+                                    (4, fake.entry(b""), "entry 4 is not a valid record")):
             with self.subTest(words):
                 right, self.node.entries[index] = self.node.entries[index], entry
                 done = run("snapshot", "save", str(self.directory), endpoints=self.node.address)
@@ -199,7 +199,7 @@ class Snapshot(Case):
         self.save()
         (self.place / "new").mkdir()
         (self.place / "new" / "letter").write_text("")
-        self.assertIn("is not empty: it has letter", self.restore("new", code=1).stderr)
+        self.assertIn("is not empty: it contains letter", self.restore("new", code=1).stderr)
         for words, text in ((("--cluster-id", "00" * 16, "--cluster", "1=a:1"), "not all zero"),
                             (("--cluster-id", "ab" * 16, "--cluster", "a:1"), "--cluster is a list")):
             done = run("snapshot", "restore", str(self.directory), "--data", str(self.place / "three"), *words)

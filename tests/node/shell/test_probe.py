@@ -14,7 +14,7 @@ import unittest
 import cluster
 
 FAILING_CALLS = os.environ["KEZEK_FAILING_CALLS"]
-CORRUPT = "damaged|corrupted|replace|is no ledger"
+CORRUPT = "damaged|corrupted|replace|is not a ledger"
 
 
 class Probe(unittest.TestCase):
