@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The node without I/O. A step takes the events of one loop turn, and gives back an update. Whoever
- * calls it is the runner: the shell of kezekd, or the simulator with a whole cluster.
+/* The interface of the node's core, which makes all decisions and performs no I/O. A step takes the
+ * events of one event-loop iteration and returns an update. The caller is the "host": either the
+ * shell of kezekd, or the simulator, which runs a whole cluster.
  *
  * Invariants:
- * 1. The core uses no clock, disk, socket, thread or random source. Time, seeds and what was read
- *    are arguments. Equal arguments give equal updates.
- * 2. The runner carries out an update in this order: identity and vote, which are durable before it
- *    goes on; writes, given to the writer in order; sends; loads; closes. If `halted` is set, only
- *    the identity is carried out.
- * 3. No answer tells what is not durable on a majority and applied here. */
+ * 1. The core uses no clock, disk, socket, thread or random source. Time, seeds and data from the
+ *    disk are arguments. Equal arguments give equal updates.
+ * 2. The host carries out an update in this order: it makes the identity and the vote durable,
+ *    passes the writes to the disk writer in order, sends messages, starts loads, and closes
+ *    connections. If `halted` is set, it only stores the identity.
+ * 3. A response reveals only entries that are durable on a quorum and applied on this node.
+ */
 #ifndef KZ_CORE_CORE_H
 #define KZ_CORE_CORE_H
 
@@ -26,82 +28,109 @@
 
 struct kz_core;
 
-/* The number of a connection. The runner gives it, and never uses it again. */
+/* The number that identifies a connection (a "link"). The host assigns it and never reuses it. */
 typedef uint64_t kz_link;
 
 enum kz_event_type {
-    KZ_EVENT_PEER_DIALED = 1, /* our connection to PEER is open: we speak on it */
-    KZ_EVENT_PEER_ACCEPTED,   /* a peer connected to our peer port: it speaks */
+    /* This node's outgoing connection to `peer` is open. This node sends its messages on it. */
+    KZ_EVENT_PEER_DIALED = 1,
+    /* A peer connected to this node's peer port. The peer sends its messages on this link. */
+    KZ_EVENT_PEER_ACCEPTED,
     KZ_EVENT_CLIENT_ACCEPTED,
-    KZ_EVENT_FRAME,     /* a frame came on LINK; its checksum is right. Signatures in a SUBMIT are
-                           checked before, for whom kz_core_checks_for() */
-    KZ_EVENT_BAD_FRAME, /* LINK sent something else (STATUS says what); the core closes it */
-    KZ_EVENT_DRAINED,   /* what was queued for LINK, a kz_outgoing with `tell_drained` among it, is
-                           below the low-water mark */
-    KZ_EVENT_CLOSED,    /* LINK is gone */
-    KZ_EVENT_STORED,    /* all writes up to TICKET are durable. STATUS KZ_NO_SPACE: they took the
-                           room that is kept for a full disk, so take nothing new */
-    KZ_EVENT_STORE_FAILED, /* the write TICKET failed with STATUS (KZ_NO_SPACE: it is tried again;
-                              else halt) */
-    KZ_EVENT_LOADED, /* the load TICKET gave BATCH (and RESULTS where asked), or failed with STATUS;
-                        KZ_CORRUPT: FAULT says what is damaged */
-    KZ_EVENT_REPAIRED, /* the repair TICKET is durable, or was refused with STATUS */
-    KZ_EVENT_HASHED,   /* the hashes that were ordered last gave HASHES */
-    KZ_EVENT_CLOCK,    /* whether the kernel says that this machine's clock is synchronized. Until
-                          this event comes it is not */
-    KZ_EVENT_STOP,     /* SIGTERM: hand leadership over, drain for some seconds, then `stopped` */
+    /* A frame with a valid checksum arrived on `link`. The host has already verified the signatures
+     * in a SUBMIT if kz_core_checks_for() is true for the client. */
+    KZ_EVENT_FRAME,
+    /* `link` sent bytes that are not a valid frame, and `status` says why. The core closes the
+     * link. */
+    KZ_EVENT_BAD_FRAME,
+    /* The send queue of `link` has fallen below the low-water mark. The core requests this event
+     * with `tell_drained` in struct kz_outgoing. */
+    KZ_EVENT_DRAINED,
+    KZ_EVENT_CLOSED, /* The connection `link` was closed. */
+    /* All writes up to `ticket` are durable. The status KZ_NO_SPACE means that they used the space
+     * reserved for a full disk, so the node must not accept new commands. */
+    KZ_EVENT_STORED,
+    /* The write `ticket` failed with `status`. After KZ_NO_SPACE the host retries the write. After
+     * any other status the node halts. */
+    KZ_EVENT_STORE_FAILED,
+    /* The load `ticket` returned `batch` (and `results`, if requested), or failed with `status`.
+     * With KZ_CORRUPT, `fault` identifies the corrupted data. */
+    KZ_EVENT_LOADED,
+    KZ_EVENT_REPAIRED, /* The repair `ticket` is durable, or was rejected with `status`. */
+    KZ_EVENT_HASHED,   /* The last hash request has finished, and `hashes` holds its result. */
+    /* Reports whether the kernel considers this machine's clock synchronized. Until the first such
+     * event, the core assumes that the clock is not synchronized. */
+    KZ_EVENT_CLOCK,
+    /* The process received SIGTERM. The core transfers its leadership, finishes pending work for a
+     * few seconds, and then sets `stopped` in the update. */
+    KZ_EVENT_STOP,
 };
 
-/* What the check of a record's signature found. It depends on the record, the cluster and the clock
- * alone: whose key signed, the core compares when it judges the command. */
+/* The result of verifying a record's signature. It depends only on the record, the cluster id and
+ * the clock. The core checks later, when it authorizes the command, that the signing key belongs to
+ * the actor. */
 enum kz_check {
     KZ_CHECK_RIGHT = 0,
-    KZ_CHECK_WRONG, /* no signature, or not that of this record, key and cluster */
-    KZ_CHECK_STALE, /* it is right, and was not made within KZ_SIGNED_MS of the real clock */
+    /* The signature is missing, or is not valid for this record, key and cluster. */
+    KZ_CHECK_WRONG,
+    /* The signature is valid, but its time differs from the real clock by more than
+     * KZ_SIGNED_MS. */
+    KZ_CHECK_STALE,
     KZ_CHECK_END,
 };
 
 struct kz_event {
     enum kz_event_type type;
     kz_link link;
-    uint64_t peer; /* PEER_DIALED: the raft id dialed */
-    /* PEER_DIALED, PEER_ACCEPTED, CLIENT_ACCEPTED: the other side's public key, KZ_PUBLIC_KEY_SIZE
-     * bytes, which stays as long as the link; and whether the other side is on this machine. The
-     * runner may use them for FRAME too. */
+    uint64_t peer; /* For PEER_DIALED, the id of the node that was dialed. */
+    /* For PEER_DIALED, PEER_ACCEPTED and CLIENT_ACCEPTED, the remote side's public key and whether
+     * that side is on this machine. The key has KZ_PUBLIC_KEY_SIZE bytes and stays valid as long as
+     * the link exists. The host may also use these two members in FRAME events. */
     const uint8_t *key;
     bool is_local;
     struct kz_frame frame;
     uint64_t ticket;
-    enum kz_status status;  /* FRAME: KZ_OK; KZ_UNAVAILABLE: a SUBMIT that can not be checked, since
-                               too many are; it is told to come back */
-    struct kz_batch *batch; /* LOADED: the core takes the reference over */
-    const uint8_t *results; /* LOADED with results: one byte for each entry of the batch */
-    struct kz_fault fault;  /* LOADED with KZ_CORRUPT */
-    uint64_t used_bytes;    /* STORED: size of the ledger's file; 0: unknown */
-    const uint8_t *verdicts;        /* FRAME, a SUBMIT: an enum kz_check for each of its commands,
-                                       signed or not; NULL: none is checked */
-    const struct kz_hashes *hashes; /* HASHED */
-    bool synchronized;              /* CLOCK */
+    /* The event's status. For FRAME it is KZ_OK, or KZ_UNAVAILABLE for a SUBMIT that was not
+     * verified because too many signatures are waiting. The core then asks the client to retry. */
+    enum kz_status status;
+    /* For LOADED, the entries that were read. The core takes over this reference. */
+    struct kz_batch *batch;
+    /* For LOADED, one result byte for each entry of the batch, if results were requested. */
+    const uint8_t *results;
+    struct kz_fault fault; /* For LOADED with the status KZ_CORRUPT, the data that is corrupted. */
+    /* For STORED, the size of the ledger's file in bytes, or 0 if it is unknown. */
+    uint64_t used_bytes;
+    /* For a FRAME with a SUBMIT, one enum kz_check for each command, whether it is signed or not.
+     * NULL if the host verified no signatures. */
+    const uint8_t *verdicts;
+    const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
+    bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
 };
 
 struct kz_outgoing {
     kz_link link;
-    uint8_t *bytes; /* whole frames; malloc'ed; the runner takes it over and frees it */
+    /* Complete frames, allocated with malloc(). The host takes ownership and frees them. */
+    uint8_t *bytes;
     size_t size;
-    bool tell_drained; /* answer with KZ_EVENT_DRAINED as soon as what is queued for LINK is below
-                          the low-water mark */
+    /* If true, the host reports KZ_EVENT_DRAINED as soon as the link's send queue is below the
+     * low-water mark. */
+    bool tell_drained;
 };
 
 struct kz_write_order {
-    uint64_t ticket; /* grows by one with each write */
+    uint64_t ticket; /* The number of this request. It grows by one with each write. */
     uint64_t drop_from;
-    struct kz_batch *batch; /* NULL: results alone. Stays as it is until STORED */
+    /* The entries to append, or NULL to write only results. They stay unchanged until
+     * KZ_EVENT_STORED. */
+    struct kz_batch *batch;
     uint64_t result_first;
-    uint8_t *results; /* malloc'ed; the runner takes it over and frees it; NULL: none */
+    /* The results to store, or NULL. They are allocated with malloc(), and the host frees them. */
+    uint8_t *results;
     uint32_t result_count;
 };
 
-/* To be carried out in order with the writes. What it points to stays as it is until REPAIRED. */
+/* A request to replace corrupted data. The host carries it out in order with the writes. The data
+ * that it points to stays unchanged until KZ_EVENT_REPAIRED. */
 struct kz_repair_order {
     uint64_t ticket;
     struct kz_log_repair repair;
@@ -113,188 +142,246 @@ struct kz_load_order {
     uint32_t count_max;
     size_t size_max;
     bool with_results;
-    bool is_quiet; /* no line in the journal when it fails: it is asked for again and again */
+    /* If true, the host does not log a failure, because this load is requested repeatedly. */
+    bool is_quiet;
 };
 
-/* The hashes that a checkpoint of entry AT needs: the Merkle root of the ledger up to it, and that
- * of the positions of those who WAITED then. Answered by KZ_EVENT_HASHED. */
+/* A request for the hashes that a checkpoint of the entry `at` needs: the Merkle root of the ledger
+ * up to that entry, and the Merkle root of the positions of the applications that were waiting
+ * then. The host responds with KZ_EVENT_HASHED. */
 struct kz_hash_order {
-    uint64_t at;                    /* 0: nothing is ordered */
-    struct kz_waiting_copy waiting; /* of kz_allocator_system; the runner takes it over */
+    /* The index of the last entry to hash, or 0 if there is no request. */
+    uint64_t at;
+    /* A copy of the waiting applications, allocated with kz_allocator_system. The host takes
+     * ownership. */
+    struct kz_waiting_copy waiting;
 };
 
 struct kz_hashes {
     uint64_t at;
-    uint64_t unread; /* 0; or the ledger can not be read from this entry on: nothing is hashed */
+    /* The index from which the ledger could not be read, or 0 on success. If it is not 0, nothing
+     * was hashed. */
+    uint64_t unread;
     uint8_t root[KZ_HASH_SIZE];
-    uint32_t queues; /* 0: no positions, and their root is all zero */
+    /* The number of queues whose positions were hashed. If it is 0, `positions` is all zero. */
+    uint32_t queues;
     uint8_t positions[KZ_HASH_SIZE];
 };
 
-/* A line for the log: an event's name and `key=value` pairs. */
+/* A log message, which consists of an event name and `key=value` pairs. */
 struct kz_log_event {
     enum kz_logger_level level;
     char text[512];
 };
 
-/* Arrays and what they point to belong to the core, and stay until the next step. Exceptions say
- * that the runner takes them over. */
+/* The output of a step. The arrays and the data that they point to belong to the core and stay
+ * valid until the next step, unless a member's comment says that the host takes ownership. */
 struct kz_update {
-    const struct kz_identity *identity; /* NULL: unchanged */
-    const struct kz_vote *vote;         /* NULL: unchanged */
+    const struct kz_identity *identity; /* The identity to store, or NULL if it is unchanged. */
+    /* The term and vote to store, or NULL if they are unchanged. */
+    const struct kz_vote *vote;
     const struct kz_write_order *writes;
     uint32_t write_count;
-    const struct kz_outgoing *outgoing; /* at most one for each link */
+    /* The data to send, with at most one element for each link. */
+    const struct kz_outgoing *outgoing;
     uint32_t outgoing_count;
     const struct kz_load_order *loads;
     uint32_t load_count;
     const struct kz_repair_order *repairs;
     uint32_t repair_count;
     struct kz_hash_order hash;
-    const kz_link *closes; /* to be closed after what is queued for them was sent */
+    const kz_link *closes; /* The links to close once their queued data has been sent. */
     uint32_t close_count;
     const struct kz_log_event *notices;
     uint32_t notice_count;
-    const struct kz_membership_fields
-        *dial;        /* peers to keep a connection to (self among them); NULL: unchanged */
-    uint64_t wake_ms; /* step again at this monotonic time, if not before */
-    bool stopped;     /* after STOP: the process may end */
-    bool halted;      /* the node can not go on: HALT says what, where, what to do */
+    /* The nodes to stay connected to, including this node, or NULL if the list is unchanged. */
+    const struct kz_membership_fields *dial;
+    /* The monotonic time at which the host must run the next step, at the latest. */
+    uint64_t wake_ms;
+    /* True if the core has finished after KZ_EVENT_STOP, so that the process may exit. */
+    bool stopped;
+    /* True if the node cannot continue. `halt` then says what failed, where, and what to do. */
+    bool halted;
     struct kz_error halt;
 };
 
-/* What the runner found in the ledger, by kz_log_last_index() and the like. */
+/* A summary of the ledger on disk, which the host reads at startup with kz_log_last_index() and
+ * similar functions. */
 struct kz_core_ledger {
-    uint64_t last_index;            /* 0: empty */
-    uint64_t applied;               /* kz_log_applied_index() */
-    const struct kz_term_run *runs; /* the ledger's own, until something is appended */
+    uint64_t last_index; /* The index of the last entry, or 0 if the ledger is empty. */
+    uint64_t applied;    /* The value of kz_log_applied_index(). */
+    /* The runs of entries with equal terms. The array belongs to the ledger and is valid until the
+     * next append. */
+    const struct kz_term_run *runs;
     uint32_t run_count;
     uint64_t used_bytes;
-    struct kz_membership_fields members; /* the last membership that can be read; count 0: none */
+    /* The last membership that can be read from the ledger. Its count is 0 if there is none. */
+    struct kz_membership_fields members;
 };
 
 struct kz_core_image;
 
-/* Whether a node is to lead, in order: a leader hands over to a node that comes later here. */
+/* A node's preference for being the leader, in ascending order. A leader transfers its leadership
+ * to a node with a higher value. */
 enum kz_lead {
-    KZ_LEAD_NOT_NOW = -2, /* it is not ready */
-    KZ_LEAD_NEVER = -1,   /* only when no other node can */
-    KZ_LEAD_ANY = 0,      /* like any other */
-    KZ_LEAD_PREFER = 1,   /* whenever it can */
+    KZ_LEAD_NOT_NOW = -2, /* The node is not ready. */
+    KZ_LEAD_NEVER = -1,   /* The node leads only if no other node can. */
+    KZ_LEAD_ANY = 0,      /* The node has no preference. */
+    KZ_LEAD_PREFER = 1,   /* The node leads whenever it can. */
 };
 
 struct kz_core_options {
     uint64_t id;
-    /* The texts of these two stay as long as the core. */
-    struct kz_member self;             /* own addresses */
-    struct kz_membership_fields first; /* --cluster, for the first start; with a ledger, its keys
-                                          count. Count 0 with JOIN */
-    bool join;                   /* an empty node waits to be added to a cluster, and founds none */
-    struct kz_identity identity; /* as read from or made for the directory */
+    /* The strings in `self` and `first` must stay valid as long as the core exists. */
+    struct kz_member self; /* This node's own addresses. */
+    /* The members given with --cluster, for the first start. Once a ledger exists, the list still
+     * supplies the nodes' keys. Its count is 0 with `join`. */
+    struct kz_membership_fields first;
+    /* If true, an empty node waits to be added to a cluster instead of bootstrapping one. */
+    bool join;
+    /* The identity that was read from the data directory, or created for it. */
+    struct kz_identity identity;
     struct kz_vote vote;
     struct kz_core_ledger ledger;
     const struct kz_allocator *allocator;
-    uint64_t seed; /* a random number of this process */
+    uint64_t seed; /* A random number that differs for each process. */
     enum kz_lead lead;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
-    uint32_t refusals_per_minute; /* refused entries that an actor may have; 0: limits.h's */
-    uint32_t pending_max;         /* commands in flight in all; 0: limits.h's */
-    uint32_t digest_interval;     /* entries, KZ_DIGEST_INTERVAL; 0 for that; equal on all nodes */
-    uint64_t entries_max;         /* that the ledger takes; 0: limits.h's */
-    uint64_t state_bytes_max;     /* of the state in memory: new applications are refused from there
-                                     on; 0: no bound */
-    struct kz_core_image *image;  /* to start from, of this ledger (state_image.h); taken over by a
-                                     core  that is created; NULL: replay from the first entry */
-    uint64_t scrub_pass_ms;       /* the whole ledger is read once in so long; 0: not for that */
-    uint64_t scrub_bytes_per_s;   /* and at least so many bytes a second; 0: not for that */
-    /* Signs TEXT with this node's key, and tells whether SIGNATURE is that of a public KEY. Both
-     * are pure: a text has one signature. */
+    /* The number of refused entries allowed per actor and minute, or 0 for
+     * KZ_REFUSALS_PER_MINUTE. */
+    uint32_t refusals_per_minute;
+    /* The limit on the total number of commands in flight, or 0 for KZ_PENDING_MAX. */
+    uint32_t pending_max;
+    /* The number of entries between digests, or 0 for KZ_DIGEST_INTERVAL. It must be equal on all
+     * nodes. */
+    uint32_t digest_interval;
+    /* The limit on the number of entries in the ledger, or 0 for KZ_ENTRIES_MAX. */
+    uint64_t entries_max;
+    /* The size of the in-memory state at which new applications are refused, or 0 for no limit. */
+    uint64_t state_bytes_max;
+    /* A state image of this ledger to start from (see state_image.h), or NULL to replay from the
+     * first entry. The core takes ownership if kz_core_create() succeeds. */
+    struct kz_core_image *image;
+    /* The time in which the scrub reads the whole ledger once, or 0 for no such target. */
+    uint64_t scrub_pass_ms;
+    /* The minimum speed of the scrub, or 0 for none. The scrub is off if both settings are 0. */
+    uint64_t scrub_bytes_per_s;
+    /* `sign` signs TEXT with this node's key. `is_signed` returns true if SIGNATURE is valid for
+     * TEXT and the public KEY. Both must be pure functions, so the same text always gets the same
+     * signature. */
     bool (*sign)(const void *sign_key, const void *text, size_t size,
                  uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
     bool (*is_signed)(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const void *text, size_t size,
                       const uint8_t signature[static KZ_SIGNATURE_SIZE]);
     const void *sign_key;
-    bool demo_clock; /* the stamping clock is a demonstration's: it runs at a rate, so the
-                        wall-against-monotonic guard is scaled by RATE */
+    /* True if entries are stamped by a demonstration clock, which runs `demo_rate` times as fast as
+     * real time. The check for jumps of the wall clock is scaled by that rate. */
+    bool demo_clock;
     uint32_t demo_rate;
 };
 
-/* Errors: KZ_MISMATCH, KZ_CORRUPT, KZ_NO_MEMORY, with a sentence. */
+/* Creates a core.
+ *
+ * Errors:
+ *   KZ_USAGE                 the ledger is empty, and the node neither joins nor is in `first`
+ *   KZ_MISMATCH, KZ_CORRUPT  the data directory fails the checks of kz_bootstrap_check()
+ */
 enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_core **out_core,
                               struct kz_error *error);
 void kz_core_destroy(struct kz_core *core);
 
-/* Saves the state as an image (state_image.h). ENTRY: the last entry that was applied, as read from
- * the ledger. WRITE takes the image's bytes one after the other, and fails with a status of its
- * own. O(state). */
+/* Saves the state as a state image (see state_image.h). ENTRY is the last applied entry, as read
+ * from the ledger. WRITE receives the image's bytes in order, and any error status that it returns
+ * is passed on. The cost is proportional to the size of the state. */
 enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *entry, void *context,
                             enum kz_status (*write)(void *context, const void *bytes, size_t size));
 
-/* Makes one step with COUNT events (0: only time passed) at the monotonic time NOW_MS. WALL_MS is
- * the time that new entries carry, in milliseconds since 1970 UTC. After `halted` it must not be
- * called again. */
+/* Runs one step with COUNT events at the monotonic time NOW_MS. COUNT is 0 if only time has passed.
+ * WALL_MS is the timestamp for new entries, in milliseconds since 1970 UTC. This function must not
+ * be called again after an update with `halted`. */
 void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update);
 
-/* Returns: whether the runner checks the signatures of commands from a client with KEY. Only a
- * leader needs that, and only from who may ask for commands at all: whom nobody knows costs no
- * check. */
+/* Returns true if the host must verify the signatures of commands from the client with KEY. Only a
+ * leader verifies them, and only for clients that may submit commands, so an unknown client cannot
+ * cause any verification work. */
 bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local);
 
-/* The usual round trip to another member (peers/round_trip.h). */
+/* The typical round-trip time to another member (see peers/round_trip.h). */
 struct kz_trip {
     uint64_t node;
     uint32_t ms;
 };
 
-/* For /livez, /readyz, /metrics and tests. */
+/* The core's metrics, for /livez, /readyz, /metrics and tests. */
 struct kz_core_figures {
-    uint8_t role; /* as kz_status_view.role */
+    uint8_t role; /* The node's role, encoded as in kz_status_view.role. */
     uint64_t term, leader, last_index, stored_index, commit_index, applied_index;
     uint64_t elections, proposals, answers, reads, confirm_rounds, refused_without_entry,
         over_quota;
     uint64_t clients, watchers, pending_commands, pending_reads;
-    uint64_t voters, standbys; /* of the membership as this node knows it */
+    /* The numbers of voters and standbys in the latest membership that this node knows. */
+    uint64_t voters, standbys;
     int64_t ledger_time;
-    int64_t ledger_ahead_ms; /* of the clocks; 0: it is not (timestamps.h) */
-    int64_t clock_off_ms;    /* this node's, from those of most voters; 0: it is right */
-    bool serves;             /* linearizable reads, and knows a leader */
-    uint8_t clock_trouble;   /* enum kz_reason: why the leader's clock may not stamp; 0: it may */
-    bool disk_full;          /* commands are refused until there is room */
-    bool memory_full;        /* applications are refused: the state has `state_bytes_max` */
-    bool is_due;             /* the clock has made an entry due that is not here yet */
-    bool ledger_large;       /* half of the entries that a ledger can hold are used */
-    uint64_t damaged_index;  /* an entry that is damaged here and not repaired yet; 0: none known */
-    uint64_t damaged, repaired; /* ever found damaged, and repaired, by this process */
-    uint64_t scrubbed_index;    /* of the pass that is under way */
+    /* How far the ledger's time is ahead of the voters' clocks, or 0 if it is not (see
+     * timestamps.h). */
+    int64_t ledger_ahead_ms;
+    /* How far this node's clock is ahead of those of a quorum, or 0 if they agree. A negative value
+     * means that it is behind. */
+    int64_t clock_off_ms;
+    bool serves; /* True if the node knows a leader and serves linearizable reads. */
+    /* The reason (enum kz_reason) why the leader's clock may not stamp entries, or 0 if it may. */
+    uint8_t clock_trouble;
+    bool disk_full; /* True if commands are refused until disk space is freed. */
+    /* True if new applications are refused because the state has reached `state_bytes_max`. */
+    bool memory_full;
+    /* True if a clock entry is due and has not yet been applied on this node. */
+    bool is_due;
+    /* True if the ledger holds more than half of the maximum number of entries. */
+    bool ledger_large;
+    /* The index of a corrupted entry that is not yet repaired, or 0 if none is known. */
+    uint64_t damaged_index;
+    /* The numbers of corruptions that this process has found and repaired. */
+    uint64_t damaged, repaired;
+    uint64_t scrubbed_index; /* The last index that the current scrub pass has read. */
     uint64_t scrub_passes;
-    int64_t scrub_last_ms;                  /* wall time at the end of the last pass, 0: none yet */
-    uint64_t refused_askers[KZ_REASON_END]; /* commands, questions and changes, by the reason */
-    uint64_t replay_target;                 /* while starting: the index to reach */
-    uint64_t digest_at;                     /* the last index whose digest is an entry; 0: none */
-    uint32_t digests_due;                   /* indexes that may have one, behind that */
-    uint32_t digest_differs; /* voters whose last report about the last or next one differs */
-    uint32_t rules;          /* the version that holds */
-    uint32_t rules_known;    /* the newest that this build knows */
+    /* The wall-clock time at which the last scrub pass ended, or 0 if none has. */
+    int64_t scrub_last_ms;
+    /* The number of commands, queries and changes that authorization refused, for each reason. */
+    uint64_t refused_askers[KZ_REASON_END];
+    uint64_t replay_target; /* The index that the replay at startup has to reach. */
+    /* The last index that a digest or checkpoint entry covers, or 0 if there is none. */
+    uint64_t digest_at;
+    /* The number of indexes after `digest_at` that are eligible for a digest or checkpoint. */
+    uint32_t digests_due;
+    /* The number of voters whose latest report on the last or the next digest differs from this
+     * node's value. */
+    uint32_t digest_differs;
+    uint32_t rules;       /* The version of the rules that is in force. */
+    uint32_t rules_known; /* The newest version of the rules that this build supports. */
     struct kz_trip trips[KZ_MEMBERS_MAX];
     uint32_t trip_count;
     struct kz_machine_figures machine;
 };
 
-void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_figures);
+void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_metrics);
 
 #define KZ_HEALTH_SIZE_MAX KZ_STATUS_HEALTH_SIZE_MAX
 
-/* Whether this node stores what the leader sends, and its cluster takes writes. */
+/* The node's readiness. A node is ready if it stores the leader's entries and its cluster accepts
+ * writes. */
 struct kz_health {
     bool ready;
-    uint64_t behind; /* entries that the leader told of and that are not applied here */
-    char text[KZ_HEALTH_SIZE_MAX]; /* a line for people: how it is, and if not ready, why */
+    /* The number of entries that the leader reported as committed and this node has not applied. */
+    uint64_t behind;
+    /* A human-readable status line, which includes the reason if the node is not ready. */
+    char text[KZ_HEALTH_SIZE_MAX];
 };
 
-/* The one answer for /readyz, systemd, `kezek endpoint health` and the metric `kezek_ready`. */
+/* Computes the node's readiness. /readyz, systemd, `kezek endpoint health` and the metric
+ * `kezek_ready` all report this result. */
 void kz_core_health(struct kz_core *core, struct kz_health *out_health);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Records log events and the reason for a halt in the core's state, for the step's update. */
 #include "node/core/log_events.h"
 
 #include "node/core/state.h"
@@ -10,11 +11,11 @@ void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char
 {
     if (core->notice_count == KZ_LOG_EVENTS_MAX) return;
 
-    struct kz_log_event *notice = &core->notices[core->notice_count++];
-    notice->level = level;
+    struct kz_log_event *event = &core->notices[core->notice_count++];
+    event->level = level;
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(notice->text, sizeof(notice->text), format, arguments);
+    vsnprintf(event->text, sizeof(event->text), format, arguments);
     va_end(arguments);
 }
 

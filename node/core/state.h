@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The whole state of a core. Each part is declared in the header of the file that owns it.
+/* The complete state of a core. Each part is declared in the header of the module that owns it.
  *
  * Invariants:
- * 1. `driver` is there from the phase RUNNING on, and only then.
- * 2. The machine's applied index is never above the driver's committed index.
- * 3. Results above `results.stored` are in memory. */
+ * 1. `driver` exists if and only if the phase is KZ_RUNNING.
+ * 2. The state machine's applied index never exceeds the driver's committed index.
+ * 3. The results of the entries after `results.stored` are in memory.
+ */
 #ifndef KZ_CORE_STATE_H
 #define KZ_CORE_STATE_H
 
@@ -30,66 +31,83 @@
 #include "node/core/repair/scrub.h"
 
 enum kz_phase {
-    KZ_REPLAYING,     /* reading the ledger */
-    KZ_BOOTSTRAPPING, /* empty: meeting the other nodes */
-    KZ_STORING,       /* the first entry is being stored */
+    KZ_REPLAYING,     /* The node is replaying its ledger at startup. */
+    KZ_BOOTSTRAPPING, /* The ledger is empty, and the node is contacting the other nodes. */
+    KZ_STORING,       /* The first entry is being stored. */
     KZ_RUNNING,
 };
 
 struct kz_core {
-    /* As given at the start. */
-    struct kz_core_options options; /* what its pointers lead to is not ours */
+    /* ---- Configuration ---- */
+    /* A copy of the options given at startup. The core does not own the data that they point to. */
+    struct kz_core_options options;
 
-    /* This step. */
+    /* ---- The current step ---- */
     uint64_t now_ms;
     int64_t wall_ms;
     struct kz_log_event notices[KZ_LOG_EVENTS_MAX];
     uint32_t notice_count;
-    bool identity_changed; /* has to be made durable */
-    bool vote_changed;     /* likewise */
+    bool identity_changed; /* True if the host must make the identity durable. */
+    bool vote_changed;     /* True if the host must make the term and vote durable. */
 
-    /* Where the node is in its life. */
+    /* ---- Lifecycle ---- */
     enum kz_phase phase;
     bool stopping;
-    bool handing_over; /* a stopping leader asked a successor to take over */
+    /* True if this leader is stopping and has begun to transfer its leadership. */
+    bool handing_over;
     bool stopped;
     bool halted;
     uint64_t stop_deadline_ms;
-    uint64_t halt_due_ms; /* a halted core stays silent until then */
+    /* The time at which a halt is reported to the host. Until then the core sends nothing new, and
+     * its earlier messages have time to arrive. */
+    uint64_t halt_due_ms;
     struct kz_error halt;
-    struct kz_core_figures figures; /* the counters among them */
+    /* The counters among the metrics. The other metrics are computed on demand. */
+    struct kz_core_figures figures;
 
-    /* Raft, and the leadership as the last step left it. */
+    /* ---- Raft, and the leadership as of the last step ---- */
     struct kz_driver *driver;
     struct kz_vote vote;
     enum kz_driver_role role;
     uint64_t term;
     uint64_t leader;
-    uint64_t led_ms;    /* when a leader was known last, or this node began to run */
-    bool is_leaderless; /* the journal says so */
-    bool is_far_told;   /* this leader's journal names a far voter */
+    /* The last time at which a leader was known, or else the time at which Raft started. */
+    uint64_t led_ms;
+    bool is_leaderless; /* True if the current absence of a leader has been logged. */
+    /* True if `voter_far` has been logged during this node's current leadership. */
+    bool is_far_told;
 
-    /* Peers. */
+    /* ---- Peers ---- */
     struct kz_identity identity;
-    struct kz_peer_state
-        own; /* as hellos tell it. What follows from other fields, peer_admission.c adds */
+    /* The state that this node reports in its hello messages. peer_admission.c fills in the members
+     * that are derived from other state. */
+    struct kz_peer_state own;
     struct kz_links links;
     struct kz_peer peers[KZ_PEERS_MAX];
     uint32_t peer_count;
-    struct kz_members members; /* the last applied membership */
-    uint64_t members_index;    /* its entry, 0: none */
-    uint64_t id_max;           /* of all members ever applied */
-    struct kz_members dialed;  /* the nodes to keep a connection to (members.h) */
-    uint64_t told_index;       /* of the newest membership that a peer has told of, 0: none */
-    uint64_t candidate;        /* a node that an operator wants to add, 0: none. It is dialed … */
-    uint64_t candidate_until_ms; /* … for so long, to learn its key */
+    struct kz_members members; /* The last applied membership. */
+    /* The index of the entry that holds `members`, or 0 if there is none. */
+    uint64_t members_index;
+    uint64_t id_max;          /* The highest node id in any membership that was ever applied. */
+    struct kz_members dialed; /* The nodes to stay connected to (see members.h). */
+    /* The index of the newest membership that a peer has reported, or 0. */
+    uint64_t told_index;
+    /* The id of a node that an operator wants to add, or 0. The leader dials it to learn its
+     * key. */
+    uint64_t candidate;
+    uint64_t candidate_until_ms; /* The time until which `candidate` is dialed. */
     struct kz_clock clock;
-    uint64_t removed_since_ms; /* since then peers say that this node was removed; 0: they do not */
-    struct kz_error older;     /* the first peer's word that this directory is an older copy */
+    /* The time since which peers have reported that this node was removed, or 0 if they have
+     * not. */
+    uint64_t removed_since_ms;
+    /* The first report from a peer that this node's data directory was rolled back. */
+    struct kz_error older;
     bool dial_changed;
-    uint64_t greeted_ms; /* when our hellos were last looked at; 0: they have changed */
+    /* The last time at which this node's hello messages were checked for changes. Setting it to 0
+     * forces a check. */
+    uint64_t greeted_ms;
 
-    /* The ledger. */
+    /* ---- The ledger ---- */
     struct kz_machine *machine;
     uint64_t applied;
     uint64_t applied_term;
@@ -97,39 +115,49 @@ struct kz_core {
     struct kz_storage storing;
     struct kz_results results;
     struct kz_startup_replay replay;
-    uint64_t machine_seed; /* of the machine's hash tables */
-    uint64_t image_size;   /* of the image that the machine lies in, 0: in none */
+    uint64_t machine_seed; /* The seed of the state machine's hash tables. */
+    /* The size of the state image whose memory the state machine uses, or 0 if it uses none. */
+    uint64_t image_size;
     struct kz_state_comparison agreement;
     struct kz_checkpoints checkpoints;
     struct kz_scheduled_entries clockwork;
-    int64_t stamped;             /* time of the last entry in this leader's log */
-    uint64_t untrusted_since_ms; /* 0: the clock is trusted, or we do not lead */
+    int64_t stamped; /* The timestamp of the last entry in this leader's log. */
+    /* The time since which this leader's clock has been untrusted, or 0 if the clock is trusted or
+     * the node is not the leader. */
+    uint64_t untrusted_since_ms;
     struct kz_leader_preference succession;
-    struct kz_lasting ledger_ahead; /* of the clocks */
-    struct kz_lasting clock_off;    /* this node's */
-    enum kz_reason clock_trouble;   /* why the leader's clock may not stamp; NONE: it may */
+    /* Tracks how long the ledger's time has been ahead of the voters' clocks. */
+    struct kz_lasting ledger_ahead;
+    /* Tracks how long this node's clock has differed from those of a quorum. */
+    struct kz_lasting clock_off;
+    /* The reason why the leader's clock may not stamp entries, or KZ_REASON_NONE if it may. */
+    enum kz_reason clock_trouble;
     bool ledger_noticed;
     bool join_noticed;
 
-    /* Repair. */
+    /* ---- Repair ---- */
     struct kz_repair repairing;
     struct kz_scrub scrub;
 
-    /* Clients. */
+    /* ---- Clients ---- */
     struct kz_refused_askers refused_askers;
-    uint64_t actors_index; /* the last `actor` entry that was applied */
-    uint64_t actors_told;  /* clients were told who they are as of that one */
-    uint64_t members_told; /* clients were told that the members are those of this entry */
-    bool behind_told;      /* clients were told that this node lacks much */
+    uint64_t actors_index; /* The index of the last applied `actor` entry. */
+    /* The value of `actors_index` when clients were last notified of their identities. */
+    uint64_t actors_told;
+    uint64_t members_told; /* The index of the membership of which clients were last notified. */
+    /* True if clients were notified that this node lags far behind the leader. */
+    bool behind_told;
     struct kz_inflight inflight;
     struct kz_quota quota;
     struct kz_reads reads;
     struct kz_changes changes;
-    const struct kz_event **submits; /* the frames of this step's SUBMITs */
+    /* The events of the SUBMIT frames that arrived in this step. */
+    const struct kz_event **submits;
     uint32_t submit_count;
     uint32_t submit_capacity;
-    uint32_t turned_away; /* commands of this step that were told to come back */
-    bool has_more;        /* this step left work that the next one can do at once */
+    /* The number of commands in this step that got BUSY because too many were in flight. */
+    uint32_t turned_away;
+    bool has_more; /* True if this step left work that the next step can do immediately. */
 };
 
 #endif

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The Raft driver's entry points for ticks, proposals, completed writes and leadership transfers,
+ * and its getters. */
 #include "node/core/raft/driver.h"
 
 #include "node/core/raft/driver_internal.h"
 
-/* libraft's deadline can stay in the past, since it counts members that it sends nothing to. Then
- * it is looked at again after this part of a heartbeat. */
+/* libraft's deadline can remain in the past, because it includes members to which it sends nothing.
+ * The driver then ticks again after the heartbeat interval divided by this number. */
 #define HEARTBEAT_PARTS 10
 
-#define ELECTION_MS_MAX 5000 /* no link is so long: answers wait behind other messages there */
+/* The upper limit of the election timeout. Distance alone cannot require more, so longer round
+ * trips mean that the link is congested. */
+#define ELECTION_MS_MAX 5000
 
 /* ---- Steps ---- */
 
@@ -22,12 +26,13 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
                          kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
-    /* A standby does not stand for election. libraft lets it keep its leader for ever, and because
-     * of that it would refuse its vote to everyone else. */
-    bool heard_nobody = raft_state(&driver->raft) == RAFT_FOLLOWER;
+    /* A standby never starts an election, so libraft never makes it forget a silent leader. It
+     * would then refuse to vote for any other node. The driver therefore clears the leader
+     * itself. */
+    bool was_follower = raft_state(&driver->raft) == RAFT_FOLLOWER;
     struct raft_event event = {.type = RAFT_TIMEOUT};
     kz_driver_step(driver, &event, NULL);
-    if (heard_nobody && raft_state(&driver->raft) == RAFT_FOLLOWER) kz_driver_forget_leader(driver);
+    if (was_follower && raft_state(&driver->raft) == RAFT_FOLLOWER) kz_driver_forget_leader(driver);
 }
 
 bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *batch)
@@ -55,7 +60,8 @@ void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_ba
     kz_driver_advance(driver, now);
     uint64_t stored = kz_batch_end(batch) - 1;
     if (stored <= driver->raft.last_stored) return;
-    /* If some of it was replaced meanwhile, only the write that did so counts. */
+    /* Ignore the batch if some of its entries were replaced in the meantime. Only the write that
+     * replaced them counts. */
     if (kz_tail_cache_find(&driver->cache, batch->first_index) != batch) return;
 
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES, .persisted_entries.index = stored};
@@ -75,13 +81,13 @@ void kz_driver_set_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t 
 {
     struct raft *raft = &driver->raft;
     raft_id leader = raft_state(raft) == RAFT_FOLLOWER ? raft->follower_state.current_leader.id : 0;
-    /* libraft keeps the last leader while this node waits for another one, whom it voted for. */
+    /* libraft still reports the previous leader after this node has voted for another candidate. */
     bool follows = leader != 0 && (raft->voted_for == 0 || raft->voted_for == leader);
     uint64_t trip_ms = follows ? leader_ms : majority_ms;
     uint64_t needed_ms = KZ_ELECTION_TRIPS * trip_ms;
     if (needed_ms > ELECTION_MS_MAX) needed_ms = ELECTION_MS_MAX;
     if (needed_ms < driver->election_timeout_ms) needed_ms = driver->election_timeout_ms;
-    /* It draws a new random time each time. */
+    /* Set the timeout only if it changes, because each call generates a new randomized timeout. */
     if (needed_ms != raft->election_timeout) raft_set_election_timeout(raft, (unsigned)needed_ms);
 }
 
@@ -93,7 +99,7 @@ void kz_driver_applied(struct kz_driver *driver, uint64_t index)
 
 /* ---- Getters ---- */
 
-/* libraft's getters take no const object, and change nothing. */
+/* Casts away const. libraft's getters take a non-const pointer, although they change nothing. */
 static struct raft *raft_of(const struct kz_driver *driver)
 {
     return (struct raft *)(uintptr_t)&driver->raft;

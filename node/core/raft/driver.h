@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The raft driver. It calls libraft's raft_step(), and turns its updates into orders for the core:
- * entries to write, messages to send, entries to load. Only the files of this folder include
- * <raft.h>. There is no I/O and no clock: time and randomness are arguments. Without memory the
- * process ends (memory.h).
+/* The Raft driver. It calls libraft's raft_step() and turns the updates into requests to the core:
+ * entries to write, messages to send and entries to load. Only the files of this folder include
+ * <raft.h>. The driver performs no I/O and reads no clock, because time and randomness are
+ * arguments. If memory runs out, the process exits (see memory.h).
  *
  * Invariants:
- * 1. Messages of a peer reach raft in the order received, and are checked first.
- * 2. kz_driver_committed() never falls, and is never above what is durable here.
- * 3. Term and vote are ordered before any message of the same step. Whoever runs the step makes
- *    them durable first.
- * 4. raft believes that entries are durable only after kz_driver_stored().
- * 5. InstallSnapshot is never sent, and a start does not walk the log. A follower is sent entries
- *    however far behind it is, from the tail cache or by loads. */
+ * 1. A peer's messages are validated first, and reach libraft in the order of their arrival.
+ * 2. kz_driver_committed() never decreases, and never exceeds the last durable index of this node.
+ * 3. A step requests the write of the term and vote before it requests any message. The host makes
+ *    them durable first (Raft thesis, section 3.8).
+ * 4. libraft treats entries as durable only after kz_driver_stored().
+ * 5. InstallSnapshot is never sent, and startup does not scan the log. A follower receives entries
+ *    however far behind it is, from the tail cache or from the disk.
+ */
 #ifndef KZ_RAFT_DRIVER_H
 #define KZ_RAFT_DRIVER_H
 
@@ -23,7 +24,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The frame types that kz_driver_receive() takes. */
+/* The range of frame types that kz_driver_receive() accepts. */
 #define KZ_RAFT_FRAME_FIRST 0x41
 #define KZ_RAFT_FRAME_LAST  0x45
 
@@ -35,39 +36,43 @@ enum kz_driver_role {
     KZ_LEADER = 2,
 };
 
-/* What a step orders. The driver calls these while it steps, in the order in which they have to be
- * carried out. The bytes are valid only during the call. */
+/* The callbacks that receive a step's requests. The driver calls them during the step, in the order
+ * in which the requests must be carried out. The data is valid only during the call. */
 struct kz_driver_sink {
     void *context;
-    /* Make VOTE durable before any message of this step leaves. */
+    /* Makes VOTE durable before any message of this step is sent. */
     void (*vote)(void *context, const struct kz_vote *vote);
-    /* Drop the stored entries ≥ DROP_FROM (0: none), then append BATCH. Retain it until it is
-     * durable, and say so by kz_driver_stored(). */
+    /* Drops the stored entries from index DROP_FROM on, unless DROP_FROM is 0, and then appends
+     * BATCH. The callee retains BATCH until it is durable, and then calls kz_driver_stored(). */
     void (*write)(void *context, uint64_t drop_from, struct kz_batch *batch);
-    /* Send the frame of SIZE bytes to PEER. Without a link drop it: raft sends again. */
+    /* Sends a frame of SIZE bytes to PEER. If there is no link, the callee drops the frame, and
+     * Raft sends the message again later. */
     void (*send)(void *context, uint64_t peer, const uint8_t *frame, size_t size);
-    /* Read entries FIRST … (at most SIZE_MAX bytes) from the log, for kz_driver_loaded(). */
+    /* Reads at most COUNT_MAX entries and SIZE_MAX bytes from the log, starting at index FIRST. The
+     * callee passes them to kz_driver_loaded(). */
     void (*load)(void *context, uint64_t first, uint32_t count_max, size_t size_max);
 };
 
 struct kz_driver_options {
     uint64_t id;
-    uint32_t election_timeout_ms; /* 300 by default; the least that kz_driver_election_ms() gives */
-    uint32_t heartbeat_ms;        /* 50 */
+    /* The minimum election timeout, 300 by default. kz_driver_election_ms() never returns less. */
+    uint32_t election_timeout_ms;
+    uint32_t heartbeat_ms; /* The heartbeat interval, 50 by default. */
     uint64_t seed;
-    uint64_t cache_bytes; /* of the tail cache, 64 MiB by default */
+    uint64_t cache_bytes; /* The size limit of the tail cache, 64 MiB by default. */
     struct kz_driver_sink sink;
 };
 
-/* The log as it was found. MEMBERSHIP is the record of the last membership entry at or below
- * APPLIED, MEMBERSHIP_INDEX its index; NULL for a new node that has no entries. TAIL holds the
- * entries APPLIED + 1 … LAST_INDEX, as batches in order. */
+/* The state of the log at startup. `membership` is the record of the last membership entry at or
+ * before the index `applied`, and `membership_index` is its index. The record is NULL for a new
+ * node without entries. `tail` holds the entries from `applied` + 1 to `last_index`, as consecutive
+ * batches. */
 struct kz_driver_start {
     struct kz_vote vote;
     uint64_t applied;
-    int64_t applied_time; /* of the entry APPLIED, 0 when there is none */
+    int64_t applied_time; /* The timestamp of the entry `applied`, or 0 if there is none. */
     uint64_t last_index;
-    const struct kz_term_run *runs; /* all of them */
+    const struct kz_term_run *runs; /* The runs of entries with equal terms, for the whole log. */
     const uint8_t *membership;
     size_t membership_size;
     uint64_t membership_index;
@@ -79,116 +84,145 @@ struct kz_driver_start {
 struct kz_driver *kz_driver_create(const struct kz_driver_options *options);
 void kz_driver_destroy(struct kz_driver *driver);
 
-/* In all steps NOW is monotonic milliseconds, never before that of an earlier step. */
+/* In all following functions, NOW is a monotonic time in milliseconds. It must not be earlier than
+ * in any previous call. */
 
-/* Starts raft on the log. Errors: KZ_CORRUPT when START does not fit together. */
+/* Starts Raft with the log that START describes.
+ *
+ * Errors:
+ *   KZ_CORRUPT  a membership record in START is malformed
+ */
 enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
                                const struct kz_driver_start *start, struct kz_error *error);
 void kz_driver_tick(struct kz_driver *driver, uint64_t now);
 
-/* An election asks for votes twice, and then a majority has to answer the new leader. */
+/* The number of round trips in an election: the pre-vote, the vote, and the new leader's first
+ * contact with a quorum. */
 #define KZ_ELECTION_TRIPS 3
 
-/* Tells how long a message and its answer take: with the leader that this node follows, and until a
- * majority has answered. 0: it is not known. To be told before each tick. */
+/* Sets the round-trip times from which the election timeout is computed. LEADER_MS is the round
+ * trip to this node's leader, and MAJORITY_MS is the time until a quorum has responded. Each is 0
+ * if it is unknown. Call this function before each tick. */
 void kz_driver_set_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t majority_ms);
 
-/* Returns: the time T that this node gives its leader, an election, or as a leader the majority. It
- * stands for election after a random time between T and 2T. */
+/* Returns the current election timeout T. It limits how long a follower waits for its leader, a
+ * candidate for votes, and a leader for a quorum. The node starts an election after a random time
+ * between T and 2T (Raft thesis, section 3.4). */
 uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
-/* How far an entry's time may be past that of the entry before it. A longer step needs clocks that
- * are past it too. */
+/* The largest normal gap between the timestamps of two consecutive entries. A larger gap is
+ * accepted only if the nodes' clocks confirm it. */
 #define KZ_STEP_MS_MAX INT64_C(86400000)
 
-/* How far a peer's term may be ahead of this node's. So many elections take a month. Without a
- * bound one message could make the term the last one that there is, for every node and for ever. */
+/* How far a peer's term may be ahead of this node's. This many elections would take a month.
+ * Without a limit, a single message could permanently raise every node's term to the largest
+ * possible value. */
 #define KZ_TERMS_AHEAD_MAX (UINT64_C(1) << 24)
 
-/* What an entry may carry before a majority is known to have it. */
+/* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    int64_t time_max;   /* of an entry that steps further than KZ_STEP_MS_MAX */
-    uint32_t rules_max; /* of a `version` entry */
+    /* The latest timestamp for an entry that is more than KZ_STEP_MS_MAX after the previous one. */
+    int64_t time_max;
+    uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };
 
-/* One raft message from PEER. Errors:
- *   KZ_MALFORMED, KZ_NEWER   the message is ignored, the link should be closed
- *   KZ_MISMATCH              the same: PEER leads, and sent an entry that breaks LIMITS, is earlier
- *                            than the entry before it, or differs from a committed one here. For
- *                            ten election timeouts it can not lead this node, so that the nodes
- *                            elect another. New entries that are committed already are not held to
- *                            LIMITS: refusing them would stop only this node.
- *   KZ_CORRUPT               the node has to halt: a committed entry here differs from those of two
- *                            peers */
+/* Processes one Raft message from PEER.
+ *
+ * Errors:
+ *   KZ_MALFORMED, KZ_NEWER  The message cannot be decoded or is invalid. It is ignored, and the
+ *                           caller should close the link.
+ *   KZ_MISMATCH             PEER is the leader and sent an entry that violates LIMITS, has an
+ *                           earlier timestamp than its predecessor, or conflicts with an entry
+ *                           that is committed here. The message is ignored, and the caller should
+ *                           close the link. This node rejects PEER as a leader for ten election
+ *                           timeouts, so that the cluster elects another one. LIMITS do not apply
+ *                           to entries that are already committed, because rejecting them would
+ *                           stop only this node.
+ *   KZ_CORRUPT              An entry that is committed here conflicts with the logs of two peers.
+ *                           The node must halt.
+ */
 enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_t peer,
                                  const struct kz_frame *frame, const struct kz_entry_limits *limits,
                                  struct kz_error *error);
 
-/* Proposes BATCH. Its first index is kz_driver_last_index() + 1, and its terms are
- * kz_driver_term(). A membership is the only entry of its batch, comes from an established leader,
- * and follows the present one as clients/membership_checks.h says. Returns: false when nothing was
- * appended: this node does not lead, hands over, or has a change in progress. */
+/* Proposes BATCH. Its first index must be kz_driver_last_index() + 1, and its entries must have the
+ * term kz_driver_term(). A membership entry must be alone in its batch, requires
+ * kz_driver_established(), and must satisfy the invariants in clients/membership_checks.h.
+ *
+ * Returns false, and appends nothing, if this node is not the leader, is transferring its
+ * leadership, or has a membership change in progress.
+ */
 bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *batch);
 
-/* BATCH, which sink.write was given, is durable, and so is all that was given before it. */
+/* Reports that BATCH, which was passed to sink.write, and all earlier batches are durable. */
 void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_batch *batch);
 
-/* BATCH answers the load of entry FIRST; the caller keeps its reference. NULL: the load failed, and
- * is ordered again later. */
+/* Delivers BATCH as the result of the load that began at index FIRST. The caller keeps its
+ * reference. BATCH is NULL if the load failed, and the driver then requests it again later. */
 void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
                       struct kz_batch *batch);
 
-/* Hands the leadership over to the voter SUCCESSOR, 0: nobody. It is given up after one election
- * timeout. Returns: false when this node does not lead, or hands over already. */
+/* Begins to transfer the leadership to the voter SUCCESSOR (Raft thesis, section 3.10). The
+ * transfer is abandoned after one election timeout. Returns false if SUCCESSOR is 0, this node is
+ * not the leader, or a transfer is already in progress. */
 bool kz_driver_transfer(struct kz_driver *driver, uint64_t now, uint64_t successor);
 
-/* Returns: the voter to which this leader hands over now, 0: none. */
+/* Returns the voter to which this leader is transferring its leadership, or 0 if there is none. */
 uint64_t kz_driver_successor(const struct kz_driver *driver);
 
 enum kz_driver_role kz_driver_role(const struct kz_driver *driver);
 uint64_t kz_driver_term(const struct kz_driver *driver);
-uint64_t kz_driver_leader(const struct kz_driver *driver); /* raft id, 0: none known */
+/* Returns the leader's id, or 0 if no leader is known. */
+uint64_t kz_driver_leader(const struct kz_driver *driver);
 uint64_t kz_driver_last_index(const struct kz_driver *driver);
-int64_t kz_driver_last_time(const struct kz_driver *driver); /* that the last entry carries */
+/* Returns the timestamp of the last entry. */
+int64_t kz_driver_last_time(const struct kz_driver *driver);
 uint64_t kz_driver_stored_index(const struct kz_driver *driver);
 
-/* Returns: the term of entry INDEX, 0 when there is no such entry. O(later terms). */
+/* Returns the term of entry INDEX, or 0 if there is no such entry. The cost is proportional to the
+ * number of later terms. */
 uint64_t kz_driver_term_at(const struct kz_driver *driver, uint64_t index);
 
-/* min(highest commit index seen, stored index). */
+/* Returns the highest index that is both committed and durable on this node. */
 uint64_t kz_driver_committed(const struct kz_driver *driver);
 
-/* The highest commit index seen, stored here or not. A linearizable read has to reflect it: a
- * follower may have shown entries that this leader's own disk does not hold yet. */
+/* Returns the highest commit index seen, even if that entry is not yet durable on this node. A
+ * linearizable read must reflect this index, because a follower may already have exposed entries
+ * that the leader's own disk does not hold yet. */
 uint64_t kz_driver_commit_index(const struct kz_driver *driver);
 
-/* The commit index that the last leader told this node last. It may lack these entries. */
+/* Returns the commit index in the latest message from a leader. This node may not have all entries
+ * up to that index. */
 uint64_t kz_driver_told_commit(const struct kz_driver *driver);
 
-/* Whether this node leads and an entry of its own term is committed. */
+/* Returns true if this node is the leader and has committed an entry of its own term. */
 bool kz_driver_established(const struct kz_driver *driver);
 
-/* When kz_driver_tick() is due, monotonic milliseconds. */
+/* Returns the monotonic time, in milliseconds, at which kz_driver_tick() must be called next. */
 uint64_t kz_driver_deadline(const struct kz_driver *driver);
 
-/* The last appended membership; valid until the next step. */
+/* Returns the last appended membership, which is valid until the next step. */
 const struct kz_membership_fields *kz_driver_membership(const struct kz_driver *driver);
 
-/* Its index, 0 when there is none. */
+/* Returns the index of the last appended membership, or 0 if there is none. */
 uint64_t kz_driver_membership_index(const struct kz_driver *driver);
 
-/* Returns: whether the standby PEER may become a voter (leader only). It has the membership that
- * made it a standby, and all entries but those that can be on their way to it. */
+/* Returns true if the standby PEER may become a voter (Raft thesis, section 4.2.1). It must have
+ * the last membership entry, and may lack only as many entries as can be in flight to it. Only a
+ * leader can determine this. */
 bool kz_driver_has_caught_up(const struct kz_driver *driver, uint64_t peer);
 
-/* Returns: the index up to which PEER's log is known to match (leader only), else 0. */
+/* Returns the index up to which PEER's log is known to match this leader's, or 0 if this node is
+ * not the leader. */
 uint64_t kz_driver_match(const struct kz_driver *driver, uint64_t peer);
 
-/* Returns: the cached batch that holds INDEX (retain it to keep it), NULL when it is not cached.
- * Entries above the index of kz_driver_applied() are always cached. */
+/* Returns the cached batch that holds entry INDEX, or NULL if the entry is not cached. The caller
+ * must retain the batch to keep it. Entries after the index given to kz_driver_applied() are always
+ * cached. */
 struct kz_batch *kz_driver_cached(const struct kz_driver *driver, uint64_t index);
 
-/* Entries up to INDEX were applied: the cache may drop them when it is too large. */
+/* Reports that the entries up to INDEX were applied, so that the cache may drop them when it is too
+ * large. */
 void kz_driver_applied(struct kz_driver *driver, uint64_t index);
 
 #endif

@@ -1,14 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends libraft's AppendEntries. libraft names a range of entries and counts it as sent. The feed
- * of each follower sends these ranges in order: from the tail cache, or else by one load at a time.
- * Safety does not depend on this: a follower takes only entries that fit its log.
+/* Sends AppendEntries messages (Raft thesis, section 3.5). libraft only names a range of entries
+ * and then counts it as sent. Each follower has a "feed", which sends these ranges in order, from
+ * the tail cache or from the disk with one load at a time. Safety does not depend on this file,
+ * because a follower accepts only entries that match its log.
  *
  * Invariants:
- * 1. Frames with entries leave in order and without a gap, until the stream breaks: by a rejection,
- *    or because libraft goes back before its start or beyond its end.
- * 2. Each append of libraft sends at least one frame, since it may be a heartbeat. If no entry can
- *    be sent yet, the frame is empty and stands before the first entry that was not sent.
- * 3. A follower that was silent for an election timeout is sent only empty frames. */
+ * 1. Frames with entries are sent in order and without a gap, until the stream breaks. It breaks
+ *    when the follower rejects a message, or when libraft continues before the stream's start or
+ *    after its end.
+ * 2. Each AppendEntries from libraft produces at least one frame, because it may be a heartbeat. If
+ *    no entry is available yet, the frame is empty and refers to the point before the first unsent
+ *    entry.
+ * 3. A follower that has been silent for an election timeout receives only empty frames.
+ */
 #include "node/core/raft/driver_internal.h"
 
 #include "node/core/raft/member.h"
@@ -24,7 +28,8 @@ void kz_feed_send(struct kz_driver *driver, const struct raft_message *message, 
     driver->sink.send(driver->sink.context, message->server_id, driver->frame, size);
 }
 
-/* Sends an append of the entries FIRST … END − 1, which may be none. They are SIZE bytes. */
+/* Sends an AppendEntries with the entries from FIRST to END − 1. The range may be empty. SIZE is
+ * the size of the entries in bytes. */
 static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first, uint64_t end,
                         size_t size)
 {
@@ -39,16 +44,17 @@ static void send_append(struct kz_driver *driver, uint64_t peer, uint64_t first,
     kz_feed_send(driver, &message, size);
 }
 
-/* Returns: the end of the entries of BATCH that can go into one frame: from FIRST on, below LIMIT,
- * and at most ROOM bytes. A membership ends them, except as entry FIRST if MEMBERSHIP_FITS. */
+/* Returns the index after the last entry of BATCH that fits into the frame. The entries start at
+ * FIRST, are below LIMIT, and have at most CAPACITY bytes in total. They stop before a membership
+ * entry, unless that is entry FIRST and MEMBERSHIP_FITS is true. */
 static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_t limit,
-                           size_t room, bool membership_fits)
+                           size_t capacity, bool membership_fits)
 {
     uint32_t from = (uint32_t)(first - batch->first_index);
     size_t start = kz_batch_offset(batch, from);
     uint32_t i = from;
     while (i < batch->count && batch->first_index + i < limit) {
-        if (kz_batch_offset(batch, i + 1) - start > room) break;
+        if (kz_batch_offset(batch, i + 1) - start > capacity) break;
         uint32_t size;
         bool membership = kz_record_type(kz_batch_record(batch, i, &size)) == KZ_MEMBERSHIP;
         if (membership && !(i == from && membership_fits)) break;
@@ -57,8 +63,9 @@ static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_
     return batch->first_index + i;
 }
 
-/* Sends PEER a frame of the entries from FIRST on, as many below LIMIT as fit. The first ones are
- * in BATCH, the others in the cache. Returns: their end. */
+/* Sends PEER one frame with as many entries as fit, starting at FIRST and below LIMIT. The first
+ * entries come from BATCH, and the rest from the cache. Returns the index after the last entry
+ * sent. */
 static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const struct kz_batch *batch,
                              uint64_t first, uint64_t limit)
 {
@@ -124,8 +131,10 @@ static void load(struct kz_driver *driver, struct kz_feed *feed)
                       count < UINT32_MAX ? (uint32_t)count : UINT32_MAX, KZ_RAFT_ENTRIES_SIZE_MAX);
 }
 
-/* Sends what is in the cache or in LOADED (may be NULL), and orders a load of the rest. */
-static void pump(struct kz_driver *driver, struct kz_feed *feed, const struct kz_batch *loaded)
+/* Sends the pending entries that are in the cache or in LOADED, which may be NULL. Requests a load
+ * for the remaining ones. */
+static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
+                         const struct kz_batch *loaded)
 {
     while (feed->next < feed->end) {
         const struct kz_batch *batch = kz_tail_cache_find(&driver->cache, feed->next);
@@ -162,13 +171,13 @@ void kz_feed_append(struct kz_driver *driver, const struct raft_message *message
         feed->end = end;
     }
     uint64_t unsent = feed->next;
-    if (!is_silent(driver, feed)) pump(driver, feed, NULL);
+    if (!is_silent(driver, feed)) send_pending(driver, feed, NULL);
     if (feed->next == unsent) send_append(driver, feed->peer, unsent, unsent, 0);
 }
 
-/* Returns: whether BATCH is of this leader's log. If the term of its last entry is the same, then
- * by Raft's log matching property all entries are. */
-static bool is_ours(struct kz_driver *driver, const struct kz_batch *batch)
+/* Returns true if BATCH is part of this leader's log. By Raft's Log Matching Property, all its
+ * entries match if the term of the last one does (Raft thesis, section 3.5). */
+static bool matches_own_log(struct kz_driver *driver, const struct kz_batch *batch)
 {
     uint64_t term = kz_batch_term(batch, batch->count - 1);
     return driver->led_term != 0 && kz_driver_term_at(driver, kz_batch_end(batch) - 1) == term;
@@ -178,11 +187,11 @@ void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
                       struct kz_batch *batch)
 {
     kz_driver_advance(driver, now);
-    bool usable = batch != NULL && is_ours(driver, batch);
+    bool usable = batch != NULL && matches_own_log(driver, batch);
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];
         if (feed->peer == 0 || feed->loading != first) continue;
         feed->loading = 0;
-        if (usable && !feed->broken && !is_silent(driver, feed)) pump(driver, feed, batch);
+        if (usable && !feed->broken && !is_silent(driver, feed)) send_pending(driver, feed, batch);
     }
 }

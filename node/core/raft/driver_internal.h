@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The driver's insides, which only its own files share:
+/* The internal declarations of the Raft driver, which only these files share:
  *
- *   driver.c           the public calls and getters
- *   driver_start.c     a new driver; START: the log as it was found becomes libraft's
- *   driver_receive.c   frames of peers, checked against the state, become RECEIVE
- *   driver_step.c      raft_step() and everything that has to follow it
- *   driver_append_entries.c      messages become frames, with entries from the cache or by loads
- *   driver_terms.c     the terms of the log, and libraft's record of them */
+ *   driver.c                 the public entry points and getters
+ *   driver_start.c           creates a driver and passes the existing log to libraft
+ *   driver_receive.c         validates the peers' messages and passes them to libraft
+ *   driver_step.c            calls raft_step() and processes its update
+ *   driver_append_entries.c  sends AppendEntries, with entries from the cache or the disk
+ *   driver_terms.c           accesses libraft's record of the log's terms
+ */
 #ifndef KZ_RAFT_DRIVER_INTERNAL_H
 #define KZ_RAFT_DRIVER_INTERNAL_H
 
@@ -17,97 +18,113 @@
 
 #include <raft.h>
 
-/* libraft sends so many entries to a follower before it waits for an answer. With its default, 32,
- * replication is twenty times slower. */
+/* The number of entries that libraft sends to a follower before it waits for a response. With
+ * libraft's default of 32, replication is twenty times slower. */
 #define KZ_INFLIGHT_ENTRIES_MAX 65536
 
-/* The stream of entries to one follower. libraft says which entries it counts as sent. The feed
- * sends them in order: those in memory at once, the others when they are loaded.
+/* The stream of entries to one follower. libraft names the entries that it counts as sent, and the
+ * feed sends them in order. Cached entries are sent at once, and the others after they are loaded.
  *
  *   start            next               end
- *     | already sent   | to be sent       | libraft has not asked for these */
+ *     | already sent   | to be sent       | not yet requested by libraft
+ */
 struct kz_feed {
-    uint64_t peer; /* 0: unused */
+    uint64_t peer; /* The follower's id, or 0 if this feed is unused. */
     uint64_t start;
     uint64_t next;
     uint64_t end;
-    uint64_t loading; /* first index of the load under way, 0: none */
-    uint64_t heard;   /* when the peer last spoke */
-    bool broken;      /* what was sent may be lost: start again where libraft says */
+    uint64_t loading; /* The first index of the load in progress, or 0 if there is none. */
+    uint64_t heard;   /* The time of the last message from the follower. */
+    /* True if sent entries may have been lost. The feed then restarts at the next range that
+     * libraft names. */
+    bool broken;
 };
 
 struct kz_driver {
     struct raft raft;
     struct kz_driver_sink sink;
-    uint64_t now;                 /* of the latest step */
-    uint64_t ticked;              /* when libraft's timeout was raised last */
-    uint32_t election_timeout_ms; /* the least; libraft has the present one */
-    uint64_t commit;              /* the highest commit index seen */
-    uint64_t told_commit;         /* the commit index of the leader, as it said last */
-    uint64_t led_term;            /* the term that this node leads, 0: it does not lead */
-    uint64_t own_first;           /* first entry of led_term, 0: none yet */
-    uint64_t refused;       /* a peer that sent an entry which no leader may append, 0: none; … */
-    uint64_t refused_until; /* … until then it can not lead this node */
-    uint64_t contradicted_by; /* the last peer that led with another committed entry, 0: none */
+    uint64_t now;                 /* The time of the latest step. */
+    uint64_t ticked;              /* The time of the last RAFT_TIMEOUT event. */
+    uint32_t election_timeout_ms; /* The minimum election timeout. libraft holds the current one. */
+    uint64_t commit;              /* The highest commit index seen. */
+    uint64_t told_commit;         /* The commit index in the latest message from a leader. */
+    /* The term in which this node is the leader, or 0 if it is not the leader. */
+    uint64_t led_term;
+    /* The index of the first entry of `led_term`, or 0 if there is none yet. */
+    uint64_t own_first;
+    uint64_t refused; /* The id of a leader that sent an invalid entry, or 0 if none did. */
+    /* The time until which this node rejects the node `refused` as a leader. */
+    uint64_t refused_until;
+    /* The id of the last leader whose log conflicted with an entry that is committed here, or 0. */
+    uint64_t contradicted_by;
     struct kz_tail_cache cache;
     struct kz_memberships memberships;
     struct kz_feed feeds[KZ_MEMBERS_MAX];
-    uint8_t *frame;             /* KZ_PEER_FRAME_SIZE_MAX bytes for the frame that is being made */
-    struct raft_entry *entries; /* room for ENTRIES_MAX, for submits and received appends */
+    /* A buffer of KZ_PEER_FRAME_SIZE_MAX bytes for the frame that is being built. */
+    uint8_t *frame;
+    /* An array of `entries_max` elements, in which submitted and received entries are passed to
+     * libraft. */
+    struct raft_entry *entries;
     uint32_t entries_max;
-    struct raft_message handover; /* a TIMEOUT_NOW that waits for its successor; to 0: none */
+    /* A TimeoutNow message that is held back until the successor has all entries. Its `server_id`
+     * is 0 if there is none. */
+    struct raft_message handover;
 };
 
-/* Takes NOW as the time of the step that begins. */
+/* Sets NOW as the time of the step that is beginning. */
 static inline void kz_driver_advance(struct kz_driver *driver, uint64_t now)
 {
     KZ_ASSERT(now >= driver->now);
     driver->now = now;
 }
 
-/* driver_step.c */
+/* ---- driver_step.c ---- */
 
-/* Makes one raft_step() with EVENT, and carries out what follows. EVENT gets its time here, and the
- * entries of BATCH (NULL: none), of which only the first may be a membership. Returns: 0, or why
- * libraft refuses a SUBMIT or a TRANSFER. */
+/* Calls raft_step() with EVENT and processes the update. This function sets the event's time and
+ * attaches the entries of BATCH, which may be NULL. Only the first entry may be a membership.
+ * Returns 0, or libraft's error code if it rejects a RAFT_SUBMIT or RAFT_TRANSFER. */
 int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz_batch *batch);
 
-/* Forgets the leader that this node follows. */
+/* Makes this follower forget its current leader. */
 void kz_driver_forget_leader(struct kz_driver *driver);
 
-/* Carries out UPDATE, which START gave, and what follows. */
+/* Processes UPDATE, the result of RAFT_START, and runs the steps that must follow it. */
 void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *update);
 
-/* Returns: entry I of BATCH for libraft, which sees TOKEN as its memory. A membership has a
- * payload, to be freed with raft_free(). All else, a barrier too, is a command to libraft. */
+/* Converts entry I of BATCH to libraft's form. TOKEN stands in for the pointer to the entry's
+ * memory. Only a membership gets a payload, which the caller frees with raft_free(). libraft sees
+ * every other entry, including a barrier, as a command. */
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token);
 
-/* Raises the term before this node, the lone voter, elects itself. libraft does not do it. */
+/* Increments the term before this node elects itself as the only voter, because libraft does
+ * not. */
 void kz_driver_raise_own_term(struct kz_driver *driver);
 
-/* driver_append_entries.c */
+/* ---- driver_append_entries.c ---- */
 
-/* Sends MESSAGE. The entries of an append, ENTRIES_SIZE bytes, are in driver->frame already. */
+/* Sends MESSAGE. For an AppendEntries, the ENTRIES_SIZE bytes of its entries must already be in
+ * driver->frame. */
 void kz_feed_send(struct kz_driver *driver, const struct raft_message *message,
                   size_t entries_size);
 
-/* Forgets all streams: a new leadership begins. */
+/* Resets all feeds when this node becomes the leader. */
 void kz_feeds_reset(struct kz_driver *driver);
 
-/* Returns: the stream to PEER; NULL when it is no member. */
+/* Returns the feed for PEER, and creates it if necessary. Returns NULL if PEER has no feed and is
+ * not a member. */
 struct kz_feed *kz_feed_of(struct kz_driver *driver, uint64_t peer);
 
-/* Sends the append that libraft asks for. */
+/* Sends the AppendEntries that libraft requests in MESSAGE. */
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message);
 
-/* driver_terms.c */
+/* ---- driver_terms.c ---- */
 
-/* Returns: the first entry of the run of equal terms that entry INDEX is in; 0 when there is
- * no such entry. */
+/* Returns the index of the first entry that has the same term as entry INDEX, or 0 if entry INDEX
+ * does not exist. */
 uint64_t kz_trail_run_start(const struct raft *raft, uint64_t index);
 
-/* Tells libraft the terms of all entries up to LAST_INDEX, so that it never asks for a snapshot.
- * Called once, right after START. */
+/* Gives libraft the terms of all entries up to LAST_INDEX, so that it never asks for a snapshot.
+ * This function is called once, directly after RAFT_START. */
 void kz_trail_extend(struct raft *raft, const struct kz_term_run *runs, uint32_t run_count,
                      uint64_t last_index);
 

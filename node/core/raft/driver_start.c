@@ -1,18 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A driver is made, and libraft is told of the ledger.
+/* Creates the Raft driver and passes the existing ledger to libraft:
  *
- *   1 … applied               as a snapshot that is never sent: index, term, membership
- *   applied + 1 … last        as entries
- *   1 … last                  the terms of all, put into libraft's record right after the step, so
- *                             that a follower behind `applied` is sent entries too */
+ *   entries 1 … applied         as a snapshot (index, term and membership) that is never sent
+ *   entries applied + 1 … last  as log entries
+ *   the terms of all entries    written into libraft's record of terms after RAFT_START, so that
+ *                               a follower that is behind `applied` still receives entries
+ */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/memory.h"
 
-/* ---- libraft's memory ----
+/* ---- libraft's allocator ----
  *
- * It never fails (memory.h), since libraft 0.22.1 can not be told: if an allocation fails while it
- * decodes a configuration, it frees memory that it never had (restore.c). */
+ * These functions never fail (see memory.h), because libraft 0.22.1 cannot handle a failure. If an
+ * allocation fails while it decodes a configuration, it frees memory that it never allocated (see
+ * restore.c in libraft).
+ */
 
 static void *heap_realloc(void *data, void *memory, size_t size)
 {
@@ -37,14 +40,14 @@ static void heap_free(void *data, void *memory)
     free(memory);
 }
 
-/* ---- Life ---- */
+/* ---- Creation and destruction ---- */
 
 struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
 {
     KZ_ASSERT(options->id > 0);
     KZ_ASSERT(options->heartbeat_ms > 0 && options->heartbeat_ms < options->election_timeout_ms);
 
-    /* Aligned memory is for libraft's own files alone, which we do without. */
+    /* libraft needs aligned allocations only for its own file storage, which Kezek does not use. */
     static struct raft_heap heap = {
         .malloc = heap_malloc, .free = heap_free, .calloc = heap_calloc, .realloc = heap_realloc};
     raft_heap_set(&heap);
@@ -61,7 +64,7 @@ struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
     KZ_ASSERT(failed == 0);
     driver->raft.tracer = NULL;
     uint64_t seed = options->seed ^ options->id * 0x9E3779B97F4A7C15u;
-    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* the next line draws from it */
+    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* The next call uses the generator. */
     raft_set_election_timeout(&driver->raft, options->election_timeout_ms);
     raft_set_heartbeat_timeout(&driver->raft, options->heartbeat_ms);
     raft_set_pre_vote(&driver->raft, true);
@@ -80,10 +83,11 @@ void kz_driver_destroy(struct kz_driver *driver)
     free(driver);
 }
 
-/* ---- START ---- */
+/* ---- Startup ---- */
 
-/* Returns: false when one of the memberships is none. */
-static bool keep_log(struct kz_driver *driver, const struct kz_driver_start *start)
+/* Copies the memberships and the tail of the log into the driver. Returns false if a membership
+ * record is malformed. */
+static bool adopt_log(struct kz_driver *driver, const struct kz_driver_start *start)
 {
     struct kz_memberships *memberships = &driver->memberships;
     driver->commit = start->applied;
@@ -102,7 +106,8 @@ static bool keep_log(struct kz_driver *driver, const struct kz_driver_start *sta
     return true;
 }
 
-/* Returns: the tail for libraft, which frees it only when START fails; NULL for no entries. */
+/* Returns the tail of the log in libraft's form, or NULL if it has no entries. libraft frees the
+ * array only if RAFT_START fails. */
 static struct raft_entry *make_entries(const struct kz_driver_start *start, uint64_t count)
 {
     if (count == 0) return NULL;
@@ -154,9 +159,9 @@ enum kz_status kz_driver_start(struct kz_driver *driver, uint64_t now,
     KZ_ASSERT(start->run_count == 0 || start->runs[start->run_count - 1].term <= start->vote.term);
     driver->now = now;
     driver->ticked = now;
-    if (!keep_log(driver, start)) {
+    if (!adopt_log(driver, start)) {
         return kz_error_set(error, KZ_CORRUPT,
-                            "the ledger can not be started from: a membership is no record of one");
+                            "cannot start Raft: a membership entry is malformed");
     }
     KZ_ASSERT(kz_tail_cache_end(&driver->cache) == start->last_index + 1);
 

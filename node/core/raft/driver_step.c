@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One raft_step() and everything that has to follow it, in the order that safety needs: term and
- * vote, entries to the writer, messages. Then comes what libraft leaves to its driver: a commit
- * index that never falls, committed configurations, and the barrier of a new leader. */
+/* Calls raft_step() and processes its update in the order that safety requires: first the term and
+ * vote, then the entries to write, then the messages. It then does what libraft leaves to its
+ * driver: it keeps the commit index from decreasing, reports committed configurations, and appends
+ * a new leader's barrier. */
 #include "node/core/raft/driver_internal.h"
 
 #include "statemachine/base/memory.h"
 
-/* ---- Entries that libraft is given ---- */
+/* ---- Entries passed to libraft ---- */
 
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token)
 {
@@ -24,7 +25,8 @@ struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void
     return entry;
 }
 
-/* Puts the entries of BATCH into EVENT, a SUBMIT or the RECEIVE of an append. */
+/* Attaches the entries of BATCH to EVENT, which is a RAFT_SUBMIT or the RAFT_RECEIVE of an
+ * AppendEntries. */
 static void attach_entries(struct kz_driver *driver, struct raft_event *event,
                            const struct kz_batch *batch, void *token)
 {
@@ -45,7 +47,7 @@ static void attach_entries(struct kz_driver *driver, struct raft_event *event,
     }
 }
 
-/* ---- Entries that libraft wants written ---- */
+/* ---- Entries to write ---- */
 
 static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
 {
@@ -63,8 +65,8 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
     driver->sink.write(driver->sink.context, drop_from, batch);
 }
 
-/* Returns: a batch with the barrier that begins this leader's term, as its next entry. It has the
- * time of the entry before it (R1). */
+/* Returns a batch with the barrier that begins this leader's term, at the next free index. The
+ * barrier repeats the previous entry's timestamp (rule R1). */
 static struct kz_batch *make_barrier(struct kz_driver *driver)
 {
     driver->own_first = kz_tail_cache_end(&driver->cache);
@@ -77,14 +79,16 @@ static struct kz_batch *make_barrier(struct kz_driver *driver)
     return batch;
 }
 
-/* Writes the entries of UPDATE: libraft's own barrier, or those of BATCH that are new here. */
+/* Requests the write of the entries in UPDATE. They are either libraft's own barrier, or the
+ * entries of BATCH that this node does not have yet. */
 static void write_entries(struct kz_driver *driver, const struct raft_update *update,
                           struct kz_batch *batch)
 {
     uint64_t first = update->entries.index;
     struct kz_batch *fresh;
     if (update->entries.batch == &driver->raft.barrier) {
-        raft_free(driver->raft.barrier.batch); /* eight zero bytes; ours is a record */
+        /* Replace libraft's barrier, which is eight zero bytes, with a barrier record. */
+        raft_free(driver->raft.barrier.batch);
         fresh = make_barrier(driver);
     } else {
         KZ_ASSERT(batch != NULL);
@@ -98,9 +102,10 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 
 /* ---- Messages ---- */
 
-/* A rejection tells the leader where to go on. libraft goes back one entry for each round trip. The
- * first entry of the local term is a better hint, but never below what is known to match: committed
- * entries, and those that this leader sent. */
+/* Lowers the hint in a rejection, which is the index at which the leader should retry. libraft goes
+ * back only one entry per round trip, so the driver skips the whole conflicting term (Raft thesis,
+ * section 3.5). The hint never falls below entries that are known to match, which are the committed
+ * ones and those that the current leader sent. */
 static void lower_hint(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
     if (result->rejected == 0) return;
@@ -115,9 +120,10 @@ static void lower_hint(struct kz_driver *driver, struct raft_append_entries_resu
     if (hint < result->last_log_index) result->last_log_index = hint;
 }
 
-/* libraft answers a pre-vote with the term in the question, even if it refuses because its own term
- * is higher. The candidate would never learn the higher term, and ask for ever. */
-static void tell_term(const struct kz_driver *driver, struct raft_request_vote_result *result)
+/* Puts this node's term into a refused vote. libraft responds to a pre-vote with the term of the
+ * request, even if it refuses because its own term is higher. The candidate would never learn the
+ * higher term, and would retry forever (Raft thesis, section 9.6). */
+static void report_own_term(const struct kz_driver *driver, struct raft_request_vote_result *result)
 {
     uint64_t term = raft_current_term(&driver->raft);
     if (!result->vote_granted && result->term < term) result->term = term;
@@ -129,15 +135,16 @@ static void send_message(struct kz_driver *driver, struct raft_message message)
     case RAFT_APPEND_ENTRIES: kz_feed_append(driver, &message); return;
     case RAFT_TIMEOUT_NOW: driver->handover = message; return;
     case RAFT_APPEND_ENTRIES_RESULT: lower_hint(driver, &message.append_entries_result); break;
-    case RAFT_REQUEST_VOTE_RESULT: tell_term(driver, &message.request_vote_result); break;
+    case RAFT_REQUEST_VOTE_RESULT: report_own_term(driver, &message.request_vote_result); break;
     default: KZ_ASSERT(message.type == RAFT_REQUEST_VOTE);
     }
     kz_feed_send(driver, &message, 0);
 }
 
-/* Asks the successor to take over, once it has all entries. libraft asks earlier, and only once. A
- * successor that lacks entries ignores that, and nobody leads for a whole election timeout. */
-static void hand_over(struct kz_driver *driver)
+/* Sends TimeoutNow to the successor once it has all entries (Raft thesis, section 3.10). libraft
+ * would send it earlier, and only once. A successor that lacks entries ignores the message, and the
+ * cluster would have no leader for a whole election timeout. */
+static void send_timeout_now(struct kz_driver *driver)
 {
     struct raft_message *request = &driver->handover;
     if (request->server_id == 0) return;
@@ -152,7 +159,7 @@ static void hand_over(struct kz_driver *driver)
 
 /* ---- The step ---- */
 
-static void send_vote(struct kz_driver *driver)
+static void persist_vote(struct kz_driver *driver)
 {
     struct kz_vote vote = {raft_current_term(&driver->raft), raft_voted_for(&driver->raft)};
     driver->sink.vote(driver->sink.context, &vote);
@@ -162,11 +169,11 @@ void kz_driver_raise_own_term(struct kz_driver *driver)
 {
     driver->raft.current_term++;
     driver->raft.voted_for = driver->raft.id;
-    send_vote(driver);
+    persist_vote(driver);
 }
 
-/* Notes that a leadership has begun or ended. */
-static void follow_state(struct kz_driver *driver)
+/* Records that this node has become the leader or has lost its leadership. */
+static void track_leadership(struct kz_driver *driver)
 {
     bool leads = raft_state(&driver->raft) == RAFT_LEADER;
     uint64_t term = leads ? raft_current_term(&driver->raft) : 0;
@@ -177,11 +184,11 @@ static void follow_state(struct kz_driver *driver)
     if (leads) kz_feeds_reset(driver);
 }
 
-static void carry_out(struct kz_driver *driver, const struct raft_update *update,
-                      struct kz_batch *batch)
+static void process_update(struct kz_driver *driver, const struct raft_update *update,
+                           struct kz_batch *batch)
 {
-    follow_state(driver);
-    if (update->flags & (RAFT_UPDATE_CURRENT_TERM | RAFT_UPDATE_VOTED_FOR)) send_vote(driver);
+    track_leadership(driver);
+    if (update->flags & (RAFT_UPDATE_CURRENT_TERM | RAFT_UPDATE_VOTED_FOR)) persist_vote(driver);
     if (update->flags & RAFT_UPDATE_ENTRIES) write_entries(driver, update, batch);
     KZ_ASSERT((update->flags & RAFT_UPDATE_SNAPSHOT) == 0);
     if (update->flags & RAFT_UPDATE_MESSAGES) {
@@ -198,8 +205,8 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     event->time = driver->now;
     event->capacity = 1;
 
-    /* One byte stands for the memory of received entries. libraft frees it, unless it wants the
-     * entries written. */
+    /* A one-byte allocation stands in for the memory of the received entries. libraft frees it,
+     * unless the update asks to write the entries. */
     void *lent = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
     if (batch != NULL) attach_entries(driver, event, batch, lent != NULL ? lent : batch);
     int failed = raft_step(&driver->raft, event, &update);
@@ -207,11 +214,11 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     if (update.flags & RAFT_UPDATE_ENTRIES) raft_free(lent);
 
     KZ_ASSERT(failed == 0 || event->type == RAFT_SUBMIT || event->type == RAFT_TRANSFER);
-    if (failed == 0) carry_out(driver, &update, batch);
+    if (failed == 0) process_update(driver, &update, batch);
     return failed;
 }
 
-/* libraft has to be told of each committed membership. */
+/* Reports each newly committed membership to libraft, which requires this. */
 static void commit_memberships(struct kz_driver *driver)
 {
     const struct kz_held_membership *held;
@@ -223,8 +230,9 @@ static void commit_memberships(struct kz_driver *driver)
     }
 }
 
-/* A new leader learns what is committed only when an entry of its own term is. libraft appends a
- * barrier for that, but only if it has entries that it does not know to be committed. */
+/* Appends a barrier at the start of this leader's term. A new leader knows the commit index only
+ * after it has committed an entry of its own term (Raft thesis, section 6.4). libraft appends a
+ * barrier only if it has entries that it does not know to be committed. */
 static void append_barrier(struct kz_driver *driver)
 {
     if (driver->led_term == 0 || driver->own_first != 0) return;
@@ -251,13 +259,13 @@ int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz
 
     append_barrier(driver);
     commit_memberships(driver);
-    hand_over(driver);
+    send_timeout_now(driver);
     return 0;
 }
 
 void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *update)
 {
-    carry_out(driver, update, NULL);
+    process_update(driver, update, NULL);
     append_barrier(driver);
     commit_memberships(driver);
 }

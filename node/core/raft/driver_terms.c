@@ -1,27 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libraft's record of terms, struct raft_trail: the last index of each run of equal terms. raft.h
- * declares it, but it is no documented interface. So only this file touches it, and the version of
- * libraft is pinned.
+/* Access to libraft's record of terms, struct raft_trail, which holds the last index of each run of
+ * entries with equal terms. raft.h declares the struct, but it is not a documented interface. Only
+ * this file uses it, and the version of libraft is pinned.
  *
- * The runs are in a ring: slot (front + i) modulo size, from front up to back. */
+ * The runs are stored in a ring buffer. They occupy the slots from `front` up to, but excluding,
+ * `back`, modulo `size`.
+ */
 #include "node/core/raft/driver_internal.h"
 
-/* Slots beyond those in use, so that the ring is never full. */
+/* The number of extra slots, which keep the ring buffer from being full. */
 #define SLOTS_SPARE 4
 
-/* Entries of one term. */
+/* A run of consecutive entries with the same term. */
 struct run {
     uint64_t first;
     uint64_t term;
 };
 
-/* Returns: the run that holds INDEX; all zero when there is no such entry. */
+/* Returns the run that contains entry INDEX, or a zeroed run if there is no such entry. */
 static struct run run_of(const struct raft_trail *trail, uint64_t index)
 {
     struct run run = {0, 0};
     if (index <= trail->offset) return run;
 
-    for (unsigned slot = trail->back; slot != trail->front;) { /* most look-ups are near the end */
+    for (unsigned slot = trail->back; slot != trail->front;) { /* Most lookups are near the end. */
         slot = (slot > 0 ? slot : trail->size) - 1;
         if (trail->records[slot].index < index) {
             if (run.term != 0) run.first = trail->records[slot].index + 1;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Looks up and compares members, by a linear search of the membership. */
 #include "node/core/raft/member.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the recent memberships in a linked list, newest first, and converts them for libraft. */
 #include "node/core/raft/membership.h"
 
 #include "node/core/raft/member.h"
@@ -6,15 +7,16 @@
 
 #include <string.h>
 
-/* libraft's encoder needs at least one server. This is what its decoder takes for none. */
+/* libraft's encoder requires at least one server. Its decoder reads a zeroed payload with this size
+ * and format byte as an empty configuration. */
 #define EMPTY_PAYLOAD_SIZE   16
 #define EMPTY_PAYLOAD_FORMAT 1
 
 _Static_assert((int)KZ_STANDBY == (int)RAFT_STANDBY && (int)KZ_VOTER == (int)RAFT_VOTER &&
                    (int)KZ_SPARE == (int)RAFT_SPARE,
-               "a member's role is raft's");
+               "member roles must equal libraft's");
 
-/* ---- Those that still matter ---- */
+/* ---- The list of memberships ---- */
 
 static void drop_last(struct kz_memberships *memberships)
 {
@@ -87,9 +89,10 @@ const struct kz_membership_fields *kz_memberships_last(const struct kz_membershi
     return memberships->last != NULL ? &memberships->last->fields : &none;
 }
 
-/* ---- What a cluster can have ---- */
+/* ---- Conversion to libraft's configuration ---- */
 
-/* Returns: whether ids and peer addresses are there and different, and somebody votes. */
+/* Returns true if every member has a unique id and a unique peer address, and at least one member
+ * is a voter. */
 static bool is_usable(const struct kz_membership_fields *membership)
 {
     for (unsigned i = 0; i < membership->count; i++) {

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ledger's memberships as raft's configurations. libraft's decoder trusts the lengths that it
- * reads. So it is never given a peer's bytes, only what is encoded here from a checked record.
+/* The list of recent memberships, and their conversion to libraft's configurations (Raft thesis,
+ * section 4.1). libraft's decoder trusts the lengths that it reads. It therefore never receives a
+ * peer's bytes, but only data that is encoded here from a validated record.
  *
  * Invariants:
- * 1. The memberships held are the last one known to be committed and all after it, in order.
- * 2. A membership that no cluster can have (an import has no members) becomes an empty
- *    configuration. A node with such a one waits until a leader sends it entries. */
+ * 1. The list holds the last membership that is known to be committed and all later ones, in order.
+ * 2. A membership that no cluster can use becomes an empty configuration. For example, an imported
+ *    ledger has no members. A node with an empty configuration waits until a leader sends it
+ *    entries.
+ */
 #ifndef KZ_RAFT_MEMBERSHIP_H
 #define KZ_RAFT_MEMBERSHIP_H
 
@@ -17,47 +20,52 @@
 #include <stdint.h>
 
 struct kz_held_membership {
-    struct kz_held_membership *older; /* NULL: none is held */
+    struct kz_held_membership *older; /* The previous membership in the list, or NULL. */
     uint64_t index;
-    bool is_committed;                  /* it is known to be */
-    struct kz_membership_fields fields; /* texts point into `record` */
+    bool is_committed; /* True if the entry is known to be committed. */
+    /* The decoded membership. Its strings point into `record`. */
+    struct kz_membership_fields fields;
     uint8_t record[];
 };
 
 struct kz_memberships {
-    struct kz_held_membership *last; /* NULL: none */
+    struct kz_held_membership *last; /* The newest membership, or NULL if the list is empty. */
 };
 
 void kz_memberships_finish(struct kz_memberships *memberships);
 
-/* Adds the RECORD of entry INDEX, which follows those held. Returns: false when it is no
- * membership. */
+/* Adds RECORD, the record of entry INDEX, to the end of the list. Returns false if it is not a
+ * valid membership record. */
 bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
                            const uint8_t *record, size_t size);
 
-/* Does that for each membership among the first COUNT entries of BATCH. */
+/* Adds each membership among the first COUNT entries of BATCH. Returns false if one is
+ * malformed. */
 bool kz_memberships_take(struct kz_memberships *memberships, const struct kz_batch *batch,
                          uint32_t count);
 
-/* Forgets those at or above INDEX. */
+/* Removes the memberships at INDEX and later. */
 void kz_memberships_truncate(struct kz_memberships *memberships, uint64_t index);
 
-/* Notes that entries up to COMMIT are committed. Returns: the oldest membership that was not known
- * to be committed and is now; NULL when there is none. Those before it are forgotten. */
+/* Marks the oldest uncommitted membership as committed if its index is at most COMMIT, and drops
+ * the memberships before it. Returns that membership, or NULL if there is none. The caller repeats
+ * the call until it returns NULL. */
 const struct kz_held_membership *kz_memberships_commit(struct kz_memberships *memberships,
                                                        uint64_t commit);
 
-/* Returns: the last one appended (count 0 when there is none); valid until the next change. */
+/* Returns the last appended membership, whose count is 0 if there is none. It is valid until the
+ * list changes. */
 const struct kz_membership_fields *kz_memberships_last(const struct kz_memberships *memberships);
 
-/* Returns: whether member ID is the only voter. */
+/* Returns true if the member ID is the only voter. */
 bool kz_membership_is_lone_voter(const struct kz_membership_fields *membership, uint64_t id);
 
-/* Returns: MEMBERSHIP for libraft, to be handed over to it or closed. */
+/* Converts MEMBERSHIP to a libraft configuration. The caller passes it to libraft or closes it. */
 struct raft_configuration
 kz_membership_configuration(const struct kz_membership_fields *membership);
 
-/* Returns: the payload of a RAFT_CHANGE, to be freed with raft_free(). */
+/* Encodes MEMBERSHIP as the payload of a RAFT_CHANGE entry. The caller frees it with
+ * raft_free(). */
 struct raft_buffer kz_membership_payload(const struct kz_membership_fields *membership);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes and decodes Raft messages, using a table of the fields of each message type. */
 #include "node/core/raft/raft_messages.h"
 
 #include "statemachine/base/assert.h"
@@ -6,25 +7,27 @@
 #include "statemachine/record/record.h"
 
 #if RAFT_VERSION_NUMBER != 2201
-#error "the driver needs libraft 0.22.1: it relies on its structs and on who frees what"
+#error "the driver needs libraft 0.22.1: it relies on its struct layouts and ownership rules"
 #endif
 
-/* From this version on libraft reads the pre_vote field of a vote and of its result. */
+/* The message version from which libraft reads the `pre_vote` field of a vote request and its
+ * result. */
 #define VOTE_VERSION 2
 
-/* libraft copies the address of whoever sent a message and never uses it. */
+/* A placeholder. libraft copies the sender's address from each message, but never uses it. */
 static const char *const peer_address = "peer";
 
-/* Where struct raft_message has the fields of a body, in their order. 0 ends a list. */
+/* The offsets of one message type's fields in struct raft_message, in wire order. An offset of 0
+ * ends a list. */
 struct layout {
     enum raft_message_type type;
-    size_t numbers[5]; /* terms and indexes; the first is the message's term */
-    size_t flags[2];   /* bits 0 and 1 of one more number */
+    size_t numbers[5]; /* The terms and indexes. The first is the message's term. */
+    size_t flags[2];   /* Two booleans, encoded as bits 0 and 1 of one more number. */
 };
 
 #define AT(field) offsetof(struct raft_message, field)
 
-/* In the order of enum kz_raft_frame. */
+/* The layouts of all message types, in the order of enum kz_raft_frame. */
 static const struct layout layouts[] = {
     {.type = RAFT_APPEND_ENTRIES,
      .numbers = {AT(append_entries.term), AT(append_entries.prev_log_index),
@@ -45,7 +48,7 @@ static const struct layout layouts[] = {
 };
 
 _Static_assert(sizeof(raft_term) == 8 && sizeof(raft_index) == 8 && sizeof(bool) == 1,
-               "a layout has no sizes");
+               "struct layout assumes these field sizes");
 
 size_t kz_raft_message_encode(const struct raft_message *message, size_t entries_size,
                               uint8_t frame[static KZ_RAFT_APPEND_HEADER_SIZE])
@@ -74,7 +77,7 @@ size_t kz_raft_message_encode(const struct raft_message *message, size_t entries
     return KZ_FRAME_HEADER_SIZE + size;
 }
 
-/* Reads a number between MIN and MAX; else the reader has failed. */
+/* Reads a number, and marks the reader as failed unless the number is between MIN and MAX. */
 static uint64_t read_number(struct kz_reader *reader, uint64_t min, uint64_t max)
 {
     uint64_t number = kz_read_u64(reader);
@@ -100,7 +103,8 @@ static void read_fields(struct kz_reader *reader, const struct layout *layout,
         message->append_entries.n_entries = (unsigned)read_number(reader, 0, UINT32_MAX);
 }
 
-/* Adds to MESSAGE what no frame carries. Returns: whether its fields fit together. */
+/* Fills in the fields of MESSAGE that the frame does not carry. Returns true if the message's
+ * fields are consistent. */
 static bool complete(struct raft_message *message)
 {
     const struct raft_append_entries *append = &message->append_entries;
@@ -120,7 +124,7 @@ static bool complete(struct raft_message *message)
     }
 }
 
-/* Returns: whether the entries may follow what APPEND says stands before them (invariants 1, 2). */
+/* Returns true if the entries of BATCH satisfy invariants 1 and 2 of raft_messages.h for APPEND. */
 static bool entries_may_follow(const struct raft_append_entries *append,
                                const struct kz_batch *batch)
 {

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements the tail cache as an array of batches in index order, with a binary search. */
 #include "node/core/raft/tail_cache.h"
 
 #include "statemachine/base/memory.h"
 #include "statemachine/record/record.h"
 
-/* What BATCH takes of memory. */
+/* Returns the number of bytes of memory that BATCH occupies. */
 static uint64_t cost_of(const struct kz_batch *batch)
 {
     return sizeof *batch + batch->count_max * sizeof(uint32_t) + batch->capacity;
@@ -75,7 +76,7 @@ struct kz_batch *kz_tail_cache_find(const struct kz_tail_cache *cache, uint64_t 
 {
     if (index <= cache->floor || index >= kz_tail_cache_end(cache)) return NULL;
 
-    /* The batch sought lies in [low, high). */
+    /* The batch that holds INDEX is in the range [low, high). */
     uint32_t low = cache->front;
     uint32_t high = cache->back;
     while (high - low > 1) {

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The last entries of the log in memory, as the batches that were written. Entries are sent to
- * followers, and applied, from here.
+/* An in-memory cache of the last entries of the log, held as the batches that were written. The
+ * node applies entries and sends them to followers from this cache.
  *
- *    floor                                             end
- *      |  (on disk only)  | batch | batch | batch |     behind the last entry
+ *                  floor                           end
+ *   (on disk only)   | batch | batch | ... | batch | (no entries yet)
  *
  * Invariants:
- * 1. The batches are consecutive: floor + 1 … end − 1 without a gap.
- * 2. Entries above the index that kz_tail_cache_trim() was told are always there.
- * 3. `floor_time` is the time of entry `floor`. So the last entry's time is known even when the
- *    cache is empty. */
+ * 1. The batches hold the entries from floor + 1 to end − 1, without a gap.
+ * 2. Entries after the index that was passed to kz_tail_cache_trim() are always cached.
+ * 3. `floor_time` is the timestamp of entry `floor`, so the last entry's timestamp is known even
+ *    when the cache is empty.
+ */
 #ifndef KZ_RAFT_TAIL_CACHE_H
 #define KZ_RAFT_TAIL_CACHE_H
 
@@ -17,9 +18,10 @@
 
 #include <stdint.h>
 
-/* It begins with `bytes_max`, `floor` and `floor_time`, and all else zero. */
+/* To initialize a cache, set `bytes_max`, `floor` and `floor_time`, and zero all other members. */
 struct kz_tail_cache {
-    struct kz_batch **batches; /* those from FRONT up to BACK are held */
+    /* The cached batches, at the array indexes from `front` to `back` − 1. */
+    struct kz_batch **batches;
     uint32_t front;
     uint32_t back;
     uint32_t capacity;
@@ -31,22 +33,24 @@ struct kz_tail_cache {
 
 void kz_tail_cache_finish(struct kz_tail_cache *cache);
 
-/* Adds BATCH, which follows the last entry; retained. */
+/* Adds BATCH, which must directly follow the last entry, and retains a reference to it. */
 void kz_tail_cache_append(struct kz_tail_cache *cache, struct kz_batch *batch);
 
-/* Drops the entries ≥ INDEX, which is above the floor. */
+/* Drops the entries at INDEX and later. INDEX must be greater than `floor`. */
 void kz_tail_cache_truncate(struct kz_tail_cache *cache, uint64_t index);
 
-/* Drops the oldest batches while more than BYTES_MAX bytes are held, none above entry INDEX. */
+/* Drops the oldest batches while the cache holds more than `bytes_max` bytes. Entries after INDEX
+ * are never dropped. */
 void kz_tail_cache_trim(struct kz_tail_cache *cache, uint64_t index);
 
-/* Returns: the batch that holds INDEX, NULL when none does. O(log batches). */
+/* Returns the batch that holds entry INDEX, or NULL if the entry is not cached. The cost is
+ * logarithmic in the number of batches. */
 struct kz_batch *kz_tail_cache_find(const struct kz_tail_cache *cache, uint64_t index);
 
-/* Returns: the index behind the last entry. */
+/* Returns the index after the last entry. */
 uint64_t kz_tail_cache_end(const struct kz_tail_cache *cache);
 
-/* Returns: the time of entry INDEX; that of the floor when INDEX is not held. */
+/* Returns the timestamp of entry INDEX, or `floor_time` if the entry is not cached. */
 int64_t kz_tail_cache_time(const struct kz_tail_cache *cache, uint64_t index);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Applies committed entries from the tail cache, records their results, and responds to clients. */
 #include "node/core/step/committed_entries.h"
 
 #include "node/core/clients/answers.h"
@@ -10,7 +11,7 @@
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 
-/* Applies entry I of BATCH. Returns: false when the node halted. */
+/* Applies entry I of BATCH. Returns false if the node halted. */
 static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32_t i,
                       const struct kz_entry *entry)
 {
@@ -25,7 +26,7 @@ static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32
     return true;
 }
 
-/* Applies entries FROM … TO − 1 of BATCH. */
+/* Applies the entries of BATCH from FROM to TO − 1. */
 static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
                       uint32_t to)
 {
@@ -44,8 +45,9 @@ void kz_committed_run(struct kz_core *core)
     uint64_t committed = kz_driver_committed(core->driver);
     if (core->applied >= committed) return;
 
-    /* A node that is far behind applies as much as comes: else all of it would wait in memory. It
-     * applies no more than that, because its leader may be waiting for the step's end. */
+    /* A node that is far behind exceeds the normal limit and applies entries as fast as they
+     * arrive, because they would otherwise pile up in memory. It applies no more than that, because
+     * the leader may be waiting for a response that is sent when the step ends. */
     uint64_t until = core->applied + KZ_STEP_APPLIED_MAX;
     if (committed > until + KZ_PENDING_MAX) until = committed - KZ_PENDING_MAX;
     if (until > core->applied + KZ_PENDING_MAX) until = core->applied + KZ_PENDING_MAX;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Committed entries. */
+/* The part of a step that applies committed entries to the state machine. */
 #ifndef KZ_STEP_COMMITTED_ENTRIES_H
 #define KZ_STEP_COMMITTED_ENTRIES_H
 
 #include "node/core/core.h"
 
-/* Applies what is committed, and answers who waits for it. */
+/* Applies committed entries, up to the limit for one step, and responds to the clients that wait
+ * for them. */
 void kz_committed_run(struct kz_core *core);
 
 #endif

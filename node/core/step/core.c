@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a core, and runs its steps. One step has this order:
+/* Creates a core and runs its steps. Each step does the following, in this order:
  *
- *   1. events: frames, what the disk did, time that passed for raft
- *   2. what the voters reported of their states is compared
- *   3. committed entries are applied and answered
- *   4. what the clock makes due and what clients submitted is proposed, in one batch
- *   5. reads are confirmed and answered, watchers served
- *   6. peers are greeted, results stored
+ * 1. Process the events (received frames and completed disk operations), and advance Raft's timers.
+ * 2. Compare the state hashes that the voters have reported.
+ * 3. Apply committed entries, and respond to their clients.
+ * 4. Propose the clock entries that are due and the clients' commands, in one batch.
+ * 5. Confirm and answer reads, and send entries to watchers.
+ * 6. Send hello messages to peers, and store results.
  *
- * What is to be sent and written leaves with the update at the end. */
+ * All messages and writes are returned in the update at the end of the step.
+ */
 #include "node/core/core.h"
 #include "node/core/clients/answers.h"
 #include "node/core/clients/inflight.h"
@@ -43,7 +44,7 @@
 
 #define LEADERLESS_MS 5000
 
-/* ---- Making a core ---- */
+/* ---- Creation and destruction ---- */
 
 static void take_options(struct kz_core *core, const struct kz_core_options *options)
 {
@@ -72,7 +73,8 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         core->agreement.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
-    core->actors_told = UINT64_MAX; /* who came while it started is judged as soon as it runs */
+    /* Once the node runs, this value makes it check the clients that connected during startup. */
+    core->actors_told = UINT64_MAX;
     core->dial_changed = true;
 }
 
@@ -82,11 +84,11 @@ enum kz_status kz_core_create(const struct kz_core_options *options, struct kz_c
     KZ_ASSERT(options->id > 0 && options->id <= INT64_MAX);
     if (options->ledger.last_index == 0 && !options->join &&
         kz_member_find(&options->first, options->id) == NULL) {
-        return kz_error_set(error, KZ_USAGE,
-                            "the ledger is empty, and node %llu is not in --cluster: name all "
-                            "nodes of the first start there, this one too; or give --join to be "
-                            "added to a cluster that runs",
-                            (unsigned long long)options->id);
+        return kz_error_set(
+            error, KZ_USAGE,
+            "the ledger is empty, and node %llu is not in --cluster: list all initial nodes there, "
+            "including this one, or use --join to join a running cluster",
+            (unsigned long long)options->id);
     }
     struct kz_core *core = kz_memory_zeroed(sizeof(*core));
     take_options(core, options);
@@ -133,19 +135,20 @@ static void on_leader_found(struct kz_core *core)
         kz_core_notice(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
-/* Once in a term. A leader names no leader while it hands over; if that fails it is found again,
- * and what it has appended is still in flight. */
+/* Initializes the leader's state, once per term. During a leadership transfer, the driver reports
+ * no leader. If the transfer fails, this node is reported as the leader again, but this function
+ * must not run again, because its appended entries are still in flight. */
 static void begin_to_lead(struct kz_core *core)
 {
     core->figures.elections++;
     core->clockwork.look = true;
-    core->clockwork.last_index = 0; /* earlier entries are applied or gone by now */
+    core->clockwork.last_index = 0; /* Earlier entries have been applied or dropped by now. */
     core->agreement.appended_index = 0;
     core->stamped = kz_driver_last_time(core->driver);
 }
 
-/* Warns once that nobody leads, after the time in which elections are over. */
-static void watch_leader(struct kz_core *core)
+/* Logs one warning if there has been no leader for longer than elections normally take. */
+static void warn_if_leaderless(struct kz_core *core)
 {
     if (core->leader != 0 || core->led_ms == 0) {
         core->led_ms = core->now_ms;
@@ -157,11 +160,11 @@ static void watch_leader(struct kz_core *core)
     kz_core_health(core, &health);
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
-                   "lost, FAILURES.md beside the operator's guide has the way back\"",
+                   "lost, see docs/operating/backup-and-recovery.md\"",
                    (unsigned long long)(core->now_ms - core->led_ms), health.text);
 }
 
-static void follow_leadership(struct kz_core *core)
+static void track_leadership(struct kz_core *core)
 {
     enum kz_driver_role role = kz_driver_role(core->driver);
     uint64_t term = kz_driver_term(core->driver);
@@ -188,9 +191,10 @@ static void follow_leadership(struct kz_core *core)
     kz_sessions_welcome_all(core);
 }
 
-/* ---- A step ---- */
+/* ---- The step ---- */
 
-/* A leader that stops waits for its successor, for as long as an election would take. */
+/* Returns true while a stopping leader waits for its successor to take over. It waits for at most
+ * two election timeouts. */
 static bool waits_for_successor(const struct kz_core *core)
 {
     if (!core->handing_over || core->role != KZ_LEADER) return false;
@@ -214,8 +218,8 @@ static void run_parts(struct kz_core *core)
     kz_scrub_run(core);
     kz_bootstrap_run(core);
     if (core->phase == KZ_RUNNING && !core->halted) {
-        follow_leadership(core);
-        watch_leader(core);
+        track_leadership(core);
+        warn_if_leaderless(core);
         kz_state_comparison_evaluate(core);
         if (!core->halted) kz_committed_run(core);
         kz_timestamps_check(core);
@@ -226,7 +230,7 @@ static void run_parts(struct kz_core *core)
     if (!core->halted) kz_changes_complete(core);
     if (!core->halted) kz_sessions_run(core);
     if (!core->halted && core->phase == KZ_RUNNING) {
-        follow_leadership(core);
+        track_leadership(core);
         kz_watchers_run(core);
     }
     if (!core->halted) kz_reads_run(core);
@@ -253,11 +257,13 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     core->vote_changed = false;
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
-    core->checkpoints.order = (struct kz_hash_order){.at = 0}; /* the runner has it */
+    /* The host now owns the previous request. */
+    core->checkpoints.order = (struct kz_hash_order){.at = 0};
 }
 
-/* Whatever waits for a time is looked at with each heartbeat. */
-static uint64_t wake_of(const struct kz_core *core)
+/* Returns the time of the next step. The core runs at least once per heartbeat interval, which is
+ * how it checks its own timeouts. */
+static uint64_t next_wake_time(const struct kz_core *core)
 {
     uint64_t beat_ms = core->now_ms + core->options.heartbeat_ms;
     if (core->has_more) return core->now_ms;
@@ -268,7 +274,8 @@ static uint64_t wake_of(const struct kz_core *core)
     return deadline_ms < beat_ms ? deadline_ms : beat_ms;
 }
 
-/* A halted node sends and writes nothing more, except for its identity. */
+/* Discards this step's messages and requests. A halted node sends and writes nothing more, except
+ * for its identity. */
 static void drop_step(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->links.outgoing_count; i++)
@@ -304,7 +311,7 @@ static void end_step(struct kz_core *core, struct kz_update *out)
         .notices = core->notices,
         .notice_count = core->notice_count,
         .dial = core->dial_changed ? &core->dialed.fields : NULL,
-        .wake_ms = core->halted ? core->halt_due_ms : wake_of(core),
+        .wake_ms = core->halted ? core->halt_due_ms : next_wake_time(core),
         .stopped = core->stopped,
         .halted = core->halted && core->now_ms >= core->halt_due_ms,
         .halt = core->halt,
@@ -316,7 +323,8 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update)
 {
     begin_step(core, now_ms, wall_ms);
-    kz_timestamps_follow(core); /* before a leader's entries are compared with the clocks */
+    /* Detect a jump of the wall clock before a leader's entries are checked against the clocks. */
+    kz_timestamps_follow(core);
     for (uint32_t i = 0; i < count; i++) {
         if (!core->halted)
             kz_events_take(core, &events[i]);

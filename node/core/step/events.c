@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each event goes from here to the file that deals with it: a frame to who answers it, what the
- * disk did to who waits for it.
+/* Dispatches each event to the module that handles it. A frame goes to the handler of its message
+ * type, and a completed disk operation goes to the module that requested it.
  *
  * Invariants:
- * 1. Nothing of a peer is heard before its hello was taken, nor on a link older than its newest.
- * 2. Messages of a peer's link are numbered from 1 in their tags. One that is not the next
- *    closes the link, so that raft never sees messages twice, with a gap or in another order. */
+ * 1. A peer's messages are processed only after its hello was accepted, and only on its newest
+ *    link.
+ * 2. The tags of the messages on a peer's link are sequence numbers that start at 1. A message with
+ *    an unexpected number closes the link, so Raft never sees duplicated, missing or reordered
+ *    messages on one link.
+ */
 #include "node/core/step/events.h"
 
 #include "client/common/crypto/key.h"
@@ -38,7 +41,7 @@
 
 static void on_raft(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
 {
-    if (core->phase != KZ_RUNNING) return; /* raft sends again */
+    if (core->phase != KZ_RUNNING) return; /* The peer's Raft will send the message again. */
 
     struct kz_error error;
     const struct kz_entry_limits limits = {kz_timestamps_limit(core), kz_rules_known()};
@@ -76,11 +79,12 @@ static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_fra
     }
 }
 
-static void on_greeted_frame(struct kz_core *core, struct kz_link_state *link,
-                             const struct kz_frame *frame)
+static void on_admitted_frame(struct kz_core *core, struct kz_link_state *link,
+                              const struct kz_frame *frame)
 {
     struct kz_peer *peer = kz_peers_find(core, link->peer);
-    KZ_ASSERT(peer != NULL && peer->accepted == link); /* a newer one closed this one */
+    /* A newer link would have closed this one. */
+    KZ_ASSERT(peer != NULL && peer->accepted == link);
 
     kz_round_trip_on_message(&peer->distance, core->now_ms);
     switch (frame->type) {
@@ -106,17 +110,17 @@ static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
 {
     if (frame->tag != link->numbered + 1) {
         kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED,
-                        "message %llu came where %llu was to come", (unsigned long long)frame->tag,
-                        (unsigned long long)link->numbered + 1);
+                        "received message %llu, but expected message %llu",
+                        (unsigned long long)frame->tag, (unsigned long long)link->numbered + 1);
         return;
     }
     link->numbered++;
     if (link->greeted)
-        on_greeted_frame(core, link, frame);
+        on_admitted_frame(core, link, frame);
     else if (frame->type == KZ_PEER_HELLO)
         kz_peer_admission_take(core, link, frame);
     else
-        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the first message is a hello");
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the first message must be a hello");
 }
 
 static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
@@ -132,23 +136,23 @@ static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
     case KZ_MESSAGE_QUERY: kz_reads_take(core, link, frame); break;
     case KZ_MESSAGE_WATCH: kz_watchers_take(core, link, frame); break;
     case KZ_MESSAGE_CHANGE: kz_changes_take(core, link, frame); break;
-    default: kz_sessions_dismiss(core, link, "a message of this type is not for a node"); break;
+    default: kz_sessions_dismiss(core, link, "a node does not accept messages of this type"); break;
     }
 }
 
-/* LINK sent bytes that are no frame, for the reason STATUS. */
+/* Closes LINK, which sent bytes that are not a valid frame. STATUS gives the reason. */
 static void on_bad_frame(struct kz_core *core, struct kz_link_state *link, enum kz_status status)
 {
-    const char *sentence = "the frame is malformed, or its checksum is wrong";
-    if (status == KZ_TOO_LARGE) sentence = "the frame is larger than this port takes";
-    if (status == KZ_NEWER) sentence = "this node speaks version 1 of the protocol";
+    const char *message = "the frame is malformed, or its checksum is wrong";
+    if (status == KZ_TOO_LARGE) message = "the frame is larger than this port allows";
+    if (status == KZ_NEWER) message = "this node supports only version 1 of the protocol";
     if (link->kind == KZ_LINK_CLIENT)
-        kz_sessions_dismiss(core, link, sentence);
+        kz_sessions_dismiss(core, link, message);
     else
-        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "%s", sentence);
+        kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "%s", message);
 }
 
-/* ---- The disk ---- */
+/* ---- Completed disk operations ---- */
 
 static void on_stored(struct kz_core *core, const struct kz_event *event)
 {
@@ -165,15 +169,15 @@ static void on_stored(struct kz_core *core, const struct kz_event *event)
 
 static void on_loaded(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_load_underway *place = kz_storage_find_load(core, event->ticket);
+    struct kz_load_underway *slot = kz_storage_find_load(core, event->ticket);
     if (event->status == KZ_CORRUPT) {
-        kz_repair_on_fault(core, place, &event->fault);
+        kz_repair_on_fault(core, slot, &event->fault);
         kz_batch_release(event->batch);
         return;
     }
-    const struct kz_load_underway load = *place;
+    const struct kz_load_underway load = *slot;
     struct kz_batch *batch = event->status == KZ_OK ? event->batch : NULL;
-    place->order.ticket = 0;
+    slot->order.ticket = 0;
     switch (load.purpose) {
     case KZ_LOAD_DRIVER:
         kz_driver_loaded(core->driver, core->now_ms, load.order.first, batch);
@@ -183,14 +187,14 @@ static void on_loaded(struct kz_core *core, const struct kz_event *event)
     case KZ_LOAD_PEER:
         if (event->status == KZ_OK || event->status == KZ_NOT_FOUND)
             kz_repair_on_loaded(core, &load, batch, event->results);
-        break; /* else the peer asks again */
+        break; /* After any other error, the peer repeats its request. */
     case KZ_LOAD_SCRUB: kz_scrub_on_loaded(core, &load, batch); break;
-    case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* the next point is hashed again */
+    case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* The next checkpoint hashes again. */
     }
     kz_batch_release(event->batch);
 }
 
-/* ---- Links, and the rest ---- */
+/* ---- Links and other events ---- */
 
 static struct kz_link_state *add_link(struct kz_core *core, const struct kz_event *event,
                                       enum kz_link_kind kind)
@@ -198,7 +202,7 @@ static struct kz_link_state *add_link(struct kz_core *core, const struct kz_even
     struct kz_link_state *link = kz_links_add(&core->links, event->link, kind);
     link->key = event->key;
     link->is_local = event->is_local;
-    link->asker.as_of = UINT64_MAX; /* it is looked up when it asks */
+    link->asker.as_of = UINT64_MAX; /* The principal is looked up when it is first needed. */
     if (kind == KZ_LINK_CLIENT) kz_key_hash(link->key, link->key_hash);
     return link;
 }
@@ -206,7 +210,7 @@ static struct kz_link_state *add_link(struct kz_core *core, const struct kz_even
 static void on_link_event(struct kz_core *core, const struct kz_event *event)
 {
     struct kz_link_state *link = kz_links_find(&core->links, event->link);
-    if (link == NULL) return; /* closed by us meanwhile */
+    if (link == NULL) return; /* The core has already closed the link. */
 
     switch (event->type) {
     case KZ_EVENT_FRAME:

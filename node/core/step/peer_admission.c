@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which nodes may be heard. A hello is taken if both nodes are set up for one cluster, if the
- * directory behind the other's id is the one that is pinned here or may be pinned now
- * (identity_pins.h), and if it is no older copy of itself (identity_pins.h):
+/* Decides which peers to admit. A hello is accepted if both nodes are configured for the same
+ * cluster, and the sender's key and data directory pass the checks of identity_pins.h. The sender
+ * must have the key of the node that it claims to be. Its directory must be the one pinned for its
+ * id, or one that may be pinned now, and must not have been rolled back.
  *
- *   we are empty        any empty node with the same --cluster list; any node with a ledger, but
- *                       if --cluster names keys, only their owners and whom they have told of
- *   we have a ledger    a known member (members.h), unless it is a voter with an empty disk that we
- *                       never met; and a member by a newer membership than ours, of which a peer
- *                       has told (its hello has it) or an operator (--cluster 5=ADDRESS#KEY)
+ * A node with an empty ledger admits:
+ * - any empty node with the same --cluster list;
+ * - any node with a ledger. If --cluster lists keys, it admits only the owners of those keys and
+ *   the members that they have reported.
  *
- * The speaker must have the key of the node that it says it is (identity_pins.h).
+ * A node with a ledger admits:
+ * - a known member (see members.h), except for a voter with an empty ledger that it has never met;
+ * - a member of a newer membership, if another peer has reported it in a hello, or an operator has
+ *   listed it (--cluster 5=ADDRESS#KEY).
  *
- * Invariant: a pin is durable before anything is said to its node, since the identity file is
- * written before a step's frames are sent. */
+ * Invariant: a pin is durable before anything is sent to its node, because the host writes the
+ * identity file before it sends a step's frames.
+ */
 #include "node/core/step/peer_admission.h"
 
 #include "node/core/ledger/bootstrap.h"
@@ -32,14 +36,18 @@
 
 #include <string.h>
 
-#define REMOVED_MS 1000 /* from the first peer that says so: a late one may be behind */
-#define GREET_MS   200  /* between two hellos: under load each differs, and far links are narrow */
+/* The time from the first report that this node was removed until it halts. The reporting peer may
+ * have an outdated membership. */
+#define REMOVED_MS 1000
+/* The minimum interval between hellos. Under load, the content changes in every step, and distant
+ * links have little bandwidth. */
+#define HELLO_INTERVAL_MS 200
 
-/* ---- Hellos of others ---- */
+/* ---- Hellos from peers ---- */
 
-/* Returns: whether the two are set up for one cluster; else LINK was refused. */
-static bool matches(struct kz_core *core, struct kz_link_state *link,
-                    const struct kz_peer_hello *hello)
+/* Returns true if both nodes are configured for the same cluster. Otherwise it refuses LINK. */
+static bool is_same_cluster(struct kz_core *core, struct kz_link_state *link,
+                            const struct kz_peer_hello *hello)
 {
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
@@ -52,16 +60,16 @@ static bool matches(struct kz_core *core, struct kz_link_state *link,
                                kz_hex_write(hello->cluster, KZ_ID_SIZE, theirs));
     }
     if (hello->id == core->options.id || hello->to != core->options.id) {
-        return kz_peers_refuse(
-            core, link, KZ_REFUSED_MISMATCH,
-            "node %llu was dialed as node %llu by node %llu: an id or an address is "
-            "given twice, or they are mixed up",
-            own, (unsigned long long)hello->to, other);
+        return kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH,
+                               "node %llu was dialed as node %llu by node %llu: an id or an "
+                               "address is duplicated, or addresses are swapped",
+                               own, (unsigned long long)hello->to, other);
     }
     return true;
 }
 
-/* Two empty nodes met. Returns: whether they found the same cluster; else LINK was refused. */
+/* Returns true if two empty nodes are about to bootstrap the same cluster. Otherwise it refuses
+ * LINK. */
 static bool lists_match(struct kz_core *core, struct kz_link_state *link,
                         const struct kz_peer_hello *hello)
 {
@@ -73,7 +81,7 @@ static bool lists_match(struct kz_core *core, struct kz_link_state *link,
     return kz_peers_refuse(
         core, link, KZ_REFUSED_MISMATCH,
         "nodes %llu and %llu are both empty and were given different --cluster lists: "
-        "a first start needs the same list on every node",
+        "all nodes of a new cluster need the same list",
         (unsigned long long)core->options.id, (unsigned long long)hello->id);
 }
 
@@ -88,44 +96,47 @@ static bool names_key(const struct kz_membership_fields *members, uint64_t id)
     return member != NULL && kz_member_is_key(member->key);
 }
 
-/* Returns: whether a peer that was heard, or an operator, says that node ID was added since the
- * last membership that is applied here, and names its key. */
+/* Returns true if an admitted peer or an operator has reported that node ID was added after this
+ * node's last applied membership, and has given its key. */
 static bool is_vouched(const struct kz_core *core, uint64_t id)
 {
-    if (id <= core->id_max) return false; /* it was removed, and its key with it */
+    /* The node was removed, and its key is no longer valid. */
+    if (id <= core->id_max) return false;
     return names_key(&core->dialed.fields, id) || names_key(&core->options.first, id);
 }
 
-/* The peer knows a newer membership, and nobody else has told of it yet. Returns: false. */
+/* Refuses a peer that claims to belong to a newer membership, which no other source has confirmed
+ * yet. Returns false. */
 static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
                            const struct kz_peer_hello *hello)
 {
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
-    kz_core_notice(
-        core, KZ_LEVEL_WARNING,
-        "peer_unknown peer=%llu hint=\"it says that it was added since node %llu was last "
-        "here; unless a member whom node %llu knows says so too, start node %llu with "
-        "--cluster %llu=%.*s#KEY, the key being that of node %llu\"",
-        other, own, own, own, other, (int)hello->peer.size, hello->peer.bytes, other);
+    kz_core_notice(core, KZ_LEVEL_WARNING,
+                   "peer_unknown peer=%llu hint=\"the peer claims that it was added while node "
+                   "%llu was offline; unless a member known to node %llu confirms this, start node "
+                   "%llu with --cluster %llu=%.*s#KEY, where KEY is the key of node %llu\"",
+                   other, own, own, own, other, (int)hello->peer.size, hello->peer.bytes, other);
     return kz_peers_refuse(core, link, KZ_REFUSED_STARTING, "node %llu does not know node %llu yet",
                            own, other);
 }
 
-/* Returns: whether the peer is one of our last members, with a ledger and a known key. A node that
- * starts may need its answer about a damaged entry, even if the two never met. */
-static bool may_help(const struct kz_core *core, const struct kz_peer_hello *hello)
+/* Returns true if the peer is in this node's last membership, has a ledger, and has a known key. A
+ * starting node may have to fetch a corrupted entry from such a peer, even if the two have never
+ * met. */
+static bool may_serve_repairs(const struct kz_core *core, const struct kz_peer_hello *hello)
 {
     return !hello->state.empty && names_key(&core->dialed.fields, hello->id) &&
            kz_pins_key(core, hello->id) != NULL;
 }
 
-/* We have a ledger. Returns: whether its membership lets the peer be heard. */
+/* Returns true if this node, which has a ledger, may admit the peer according to its membership.
+ * Otherwise it refuses LINK. */
 static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
                         const struct kz_peer_hello *hello, bool pinned)
 {
     if (core->phase == KZ_REPLAYING) {
-        return pinned || may_help(core, hello) ||
+        return pinned || may_serve_repairs(core, hello) ||
                kz_peers_refuse(core, link, KZ_REFUSED_STARTING, "the node is starting");
     }
 
@@ -135,12 +146,12 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     bool is_stranger = member == NULL && members.count > 0;
     if (is_stranger && hello->members_index > core->members_index)
         return is_vouched(core, hello->id) || refuse_unknown(core, link, hello);
-    if (is_stranger && pinned) return kz_peers_refuse_removed(core, link); /* it was met before */
+    if (is_stranger && pinned) return kz_peers_refuse_removed(core, link); /* A former member. */
     if (is_stranger) {
         unsigned long long other = hello->id;
         return kz_peers_refuse(
             core, link, KZ_REFUSED_NOT_MEMBER,
-            "node %llu is no member of the cluster yet: type: kezek member add %llu=%.*s "
+            "node %llu is not a member of the cluster yet; run: kezek member add %llu=%.*s "
             "--client %.*s",
             other, other, (int)hello->peer.size, hello->peer.bytes, (int)hello->client.size,
             hello->client.bytes);
@@ -157,47 +168,51 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
 
 struct kz_durable kz_peer_admission_heard_of(const struct kz_core *core, const struct kz_peer *peer)
 {
-    struct kz_durable heard = peer->state.durable;
-    if (core->phase != KZ_RUNNING) return heard;
+    struct kz_durable reported = peer->state.durable;
+    if (core->phase != KZ_RUNNING) return reported;
     uint64_t term = kz_driver_term(core->driver);
     uint64_t acknowledged = kz_driver_match(core->driver, peer->id);
-    if (kz_driver_term_at(core->driver, acknowledged) != term || heard.term > term) return heard;
-    if (heard.term < term) heard = (struct kz_durable){.term = term};
-    if (heard.index < acknowledged) heard.index = acknowledged;
-    return heard;
+    if (kz_driver_term_at(core->driver, acknowledged) != term || reported.term > term)
+        return reported;
+    if (reported.term < term) reported = (struct kz_durable){.term = term};
+    if (reported.index < acknowledged) reported.index = acknowledged;
+    return reported;
 }
 
-/* Keeps what the peers acknowledged to this leader, for when it leads no more. */
-static void remember(struct kz_core *core)
+/* Records what the peers have acknowledged to this leader, so that it can still detect their
+ * rollbacks after it has lost the leadership. */
+static void record_acknowledgements(struct kz_core *core)
 {
     if (core->role != KZ_LEADER) return;
     for (uint32_t i = 0; i < core->peer_count; i++)
         core->peers[i].state.durable = kz_peer_admission_heard_of(core, &core->peers[i]);
 }
 
-/* Returns: whether the peer's disk holds all that it said; else LINK was refused. */
-static bool holds_its_word(struct kz_core *core, struct kz_link_state *link,
-                           const struct kz_peer_hello *hello)
+/* Returns true if the peer's disk still holds everything that the peer has reported as durable.
+ * Otherwise it refuses LINK. */
+static bool check_no_rollback(struct kz_core *core, struct kz_link_state *link,
+                              const struct kz_peer_hello *hello)
 {
     const struct kz_peer *peer = kz_peers_find(core, hello->id);
     if (peer == NULL) return true;
     const struct kz_durable *now = &hello->state.durable;
-    const struct kz_durable heard = kz_peer_admission_heard_of(core, peer);
-    if (!kz_durable_has_fallen(now, &heard)) return true;
+    const struct kz_durable reported = kz_peer_admission_heard_of(core, peer);
+    if (!kz_durable_has_fallen(now, &reported)) return true;
 
     return kz_peers_refuse(
         core, link, KZ_REFUSED_OLDER,
-        "node %llu stood at term %llu, vote %llu, entry %llu and comes back with term %llu, vote "
-        "%llu, entry %llu: an older copy of its directory was put back, and must not vote: %s",
-        (unsigned long long)hello->id, (unsigned long long)heard.term,
-        (unsigned long long)heard.voted_for, (unsigned long long)heard.index,
+        "node %llu was at term %llu, vote %llu, entry %llu and is now at term %llu, vote %llu, "
+        "entry %llu: its data directory was rolled back, so it must not vote: %s",
+        (unsigned long long)hello->id, (unsigned long long)reported.term,
+        (unsigned long long)reported.voted_for, (unsigned long long)reported.index,
         (unsigned long long)now->term, (unsigned long long)now->voted_for,
         (unsigned long long)now->index, hint_of(core, hello).text);
 }
 
-/* We are empty, and the peer has a ledger. Returns: whether it may be ours; else it was refused. */
-static bool may_teach(struct kz_core *core, struct kz_link_state *link,
-                      const struct kz_peer_hello *hello, bool pinned)
+/* Returns true if this empty node may receive its ledger from the peer, which has one. Otherwise it
+ * refuses LINK. */
+static bool may_supply_ledger(struct kz_core *core, struct kz_link_state *link,
+                              const struct kz_peer_hello *hello, bool pinned)
 {
     bool names_keys = false;
     for (unsigned i = 0; i < core->options.first.count; i++) {
@@ -208,49 +223,52 @@ static bool may_teach(struct kz_core *core, struct kz_link_state *link,
     return refuse_unknown(core, link, hello);
 }
 
-static bool may_be_heard(struct kz_core *core, struct kz_link_state *link,
-                         const struct kz_peer_hello *hello)
+static bool may_admit(struct kz_core *core, struct kz_link_state *link,
+                      const struct kz_peer_hello *hello)
 {
     char why[KZ_PINS_WHY_SIZE];
-    if (!matches(core, link, hello)) return false;
+    if (!is_same_cluster(core, link, hello)) return false;
     const struct kz_pinned_peer *pinned = kz_pins_find(core, hello->id);
     if (pinned != NULL && memcmp(pinned->incarnation, hello->incarnation, KZ_ID_SIZE) != 0) {
-        return kz_peers_refuse(
-            core, link, KZ_REFUSED_LOST,
-            "node %llu is known here with another directory. Is --data right, and its "
-            "disk mounted? If it is lost, %s",
-            (unsigned long long)hello->id, hint_of(core, hello).text);
+        return kz_peers_refuse(core, link, KZ_REFUSED_LOST,
+                               "node %llu previously had a different data directory. Check --data "
+                               "and that its disk is mounted. If the data is lost, %s",
+                               (unsigned long long)hello->id, hint_of(core, hello).text);
     }
-    /* A node that lost its directory has a new key too. It was told above what to do. */
+    /* A node that lost its directory also has a new key. The check above comes first, so that such
+     * a node gets the instructions for its replacement. */
     if (!kz_pins_match(core, hello->id, link->key, why))
         return kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH, "%s", why);
-    if (!holds_its_word(core, link, hello)) return false;
+    if (!check_no_rollback(core, link, hello)) return false;
     if (core->phase == KZ_BOOTSTRAPPING || core->phase == KZ_STORING)
         return hello->state.empty ? lists_match(core, link, hello)
-                                  : may_teach(core, link, hello, pinned != NULL);
+                                  : may_supply_ledger(core, link, hello, pinned != NULL);
     return is_admitted(core, link, hello, pinned != NULL);
 }
 
-/* We are empty, and a node with a ledger spoke to us. If it knows this id with another directory,
- * we must not vote. Its refusal would come too late: the first entry may follow this hello. */
-static void check_known(struct kz_core *core, const struct kz_peer_hello *hello)
+/* Halts this empty node if a peer with a ledger knows its id with a different data directory,
+ * because this node must then not vote. Waiting for the peer's refusal would be too late, because
+ * the first entry may directly follow this hello. */
+static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hello *hello)
 {
     if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
         return;
     if (memcmp(hello->known, core->identity.incarnation, KZ_ID_SIZE) == 0) return;
-    kz_core_halt(core, KZ_MISMATCH,
-                 "node %llu has a ledger, and knows node %llu with another directory than this "
-                 "empty one. Is --data right, and its disk mounted? If it is lost, %s",
-                 (unsigned long long)hello->id, (unsigned long long)core->options.id,
-                 kz_members_own_hint(core).text);
+    kz_core_halt(
+        core, KZ_MISMATCH,
+        "node %llu has a ledger, and knows node %llu with a different data directory than this "
+        "empty one. Check --data and that its disk is mounted. If the data is lost, %s",
+        (unsigned long long)hello->id, (unsigned long long)core->options.id,
+        kz_members_own_hint(core).text);
 }
 
-static void take(struct kz_core *core, struct kz_link_state *link,
-                 const struct kz_peer_hello *hello)
+static void admit(struct kz_core *core, struct kz_link_state *link,
+                  const struct kz_peer_hello *hello)
 {
     struct kz_peer *peer = kz_peers_meet(core, hello->id);
     if (peer == NULL || !kz_pins_add(core, hello->id, hello->incarnation, link->key)) {
-        kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH, "node %llu knows %d other nodes already",
+        kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH,
+                        "node %llu already knows the maximum of %d nodes",
                         (unsigned long long)core->options.id, KZ_MEMBERS_MAX);
         return;
     }
@@ -268,7 +286,7 @@ static void take(struct kz_core *core, struct kz_link_state *link,
     peer->client.bytes = memcpy(peer->addresses[1], hello->client.bytes, hello->client.size);
     peer->client.size = hello->client.size;
     kz_members_on_told(core, hello->members_index, &hello->members);
-    check_known(core, hello);
+    check_own_incarnation(core, hello);
 }
 
 void kz_peer_admission_take(struct kz_core *core, struct kz_link_state *link,
@@ -281,81 +299,85 @@ void kz_peer_admission_take(struct kz_core *core, struct kz_link_state *link,
         kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the hello changes the node's id");
     } else {
         link->peer = hello.id;
-        if (may_be_heard(core, link, &hello)) take(core, link, &hello);
+        if (may_admit(core, link, &hello)) admit(core, link, &hello);
     }
 }
 
-/* ---- When others refuse ours ---- */
+/* ---- Refusals by peers ---- */
 
-/* A peer says that this node was removed. While we have a leader, that peer is only behind. */
-static void on_removed(struct kz_core *core, struct kz_text sentence)
+/* Handles a peer's report that this node was removed. While this node has a leader, the report only
+ * means that the peer is out of date. */
+static void on_removed(struct kz_core *core, struct kz_text message)
 {
     if (core->leader != 0 || core->removed_since_ms == 0) {
         core->removed_since_ms = core->leader != 0 ? 0 : core->now_ms;
     } else if (core->now_ms - core->removed_since_ms >= REMOVED_MS) {
-        kz_core_halt(core, KZ_MISMATCH, "%.*s", (int)sentence.size, sentence.bytes);
+        kz_core_halt(core, KZ_MISMATCH, "%.*s", (int)message.size, message.bytes);
     }
 }
 
-/* Returns: whether a majority of the voters says that this directory is an older copy. */
-static bool is_older_by_majority(const struct kz_core *core)
+/* Returns true if a majority of the voters reports that this node's data directory was rolled
+ * back. */
+static bool majority_reports_rollback(const struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    unsigned words = 0;
+    unsigned reports = 0;
     for (uint32_t i = 0; i < core->peer_count; i++)
-        words += core->peers[i].calls_us_older && kz_member_votes(members, core->peers[i].id);
-    return words > kz_member_voters(members) / 2;
+        reports += core->peers[i].calls_us_older && kz_member_votes(members, core->peers[i].id);
+    return reports > kz_member_voters(members) / 2;
 }
 
-/* PEER says that this directory is an older copy of itself. The node must not vote then, so one
- * word ends the process. Only a majority's word ends the directory: a single peer may be faulty.
- * While the node starts, it first hears what the others say (startup_replay.c).
+/* Handles PEER's report that this node's data directory was rolled back. Such a node must not vote,
+ * so one report halts the process. The directory is retired for good only if a majority reports the
+ * rollback, because a single peer may be faulty. A starting node first waits for the responses of
+ * the other peers (see startup_replay.c).
  *
- * A directory can not become older while its node runs. So a peer that took our hello earlier in
- * this process contradicts itself, and is not believed. */
-static void on_called_older(struct kz_core *core, struct kz_peer *peer, struct kz_text sentence)
+ * A directory cannot be rolled back while its node runs. A peer that has already accepted a hello
+ * from this process therefore contradicts itself, and its report is ignored.
+ */
+static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, struct kz_text message)
 {
     if (peer->has_answered) {
         kz_core_notice(core, KZ_LEVEL_ERROR,
-                       "peer_contradicts_itself peer=%llu hint=\"it took this node's hello before: "
-                       "look at node %llu\" why=\"%.*s\"",
+                       "peer_contradicts_itself peer=%llu hint=\"the peer accepted this node's "
+                       "hello earlier; check node %llu\" why=\"%.*s\"",
                        (unsigned long long)peer->id, (unsigned long long)peer->id,
-                       (int)sentence.size, sentence.bytes);
+                       (int)message.size, message.bytes);
         return;
     }
     peer->calls_us_older = true;
-    if (is_older_by_majority(core)) kz_pins_spoil_mark(core);
+    if (majority_reports_rollback(core)) kz_pins_spoil_mark(core);
     if (core->older.status == KZ_OK) {
-        kz_error_set(&core->older, KZ_MISMATCH, "node %llu refuses this one: %.*s",
-                     (unsigned long long)peer->id, (int)sentence.size, sentence.bytes);
+        kz_error_set(&core->older, KZ_MISMATCH, "node %llu refuses this node: %.*s",
+                     (unsigned long long)peer->id, (int)message.size, message.bytes);
     }
     if (core->phase != KZ_REPLAYING) kz_core_check(core, core->older.status, &core->older);
 }
 
-/* Only a node that was greeted on LINK can refuse us. Before that, it may be anybody (find_key()
- * in membership_checks.c). */
+/* A refusal counts only if this node has sent its hello on LINK. Until then the remote side may be
+ * any program (see find_key() in membership_checks.c). */
 void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_state *link,
                                   const struct kz_frame *frame)
 {
     enum kz_refusal why;
-    struct kz_text sentence;
-    if (!link->greeted || kz_peer_refused_decode(frame, &why, &sentence) != KZ_OK) return;
+    struct kz_text message;
+    if (!link->greeted || kz_peer_refused_decode(frame, &why, &message) != KZ_OK) return;
     struct kz_peer *peer = kz_peers_find(core, link->peer);
     if (why == KZ_REFUSED_STARTING || peer == NULL) return;
 
     if (why == KZ_REFUSED_OLDER) {
-        on_called_older(core, peer, sentence);
+        on_rollback_reported(core, peer, message);
     } else if (why == KZ_REFUSED_LOST && kz_bootstrap_is_empty(core)) {
-        kz_core_halt(core, KZ_MISMATCH, "node %llu refuses this one: %.*s",
-                     (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
+        kz_core_halt(core, KZ_MISMATCH, "node %llu refuses this node: %.*s",
+                     (unsigned long long)link->peer, (int)message.size, message.bytes);
     } else {
-        if (why == KZ_REFUSED_REMOVED) on_removed(core, sentence);
+        if (why == KZ_REFUSED_REMOVED) on_removed(core, message);
         kz_core_notice(core, KZ_LEVEL_ERROR, "refused_by peer=%llu why=\"%.*s\"",
-                       (unsigned long long)link->peer, (int)sentence.size, sentence.bytes);
+                       (unsigned long long)link->peer, (int)message.size, message.bytes);
     }
 }
 
-/* ---- Our own ---- */
+/* ---- This node's hellos ---- */
 
 static struct kz_durable own_durable(const struct kz_core *core)
 {
@@ -366,7 +388,7 @@ static struct kz_durable own_durable(const struct kz_core *core)
     return durable;
 }
 
-/* Writes the hello for the peer ID as it would be now. */
+/* Encodes this node's current hello for the peer ID. */
 static void make_hello(struct kz_core *core, uint64_t id, struct kz_writer *writer)
 {
     struct kz_health health;
@@ -394,8 +416,8 @@ static void make_hello(struct kz_core *core, uint64_t id, struct kz_writer *writ
     kz_peer_hello_encode(writer, &hello);
 }
 
-/* Sends our hello on the peer's link when it says something new. */
-static void greet(struct kz_core *core, struct kz_peer *peer)
+/* Sends this node's hello to PEER, unless the same hello was already sent on the current link. */
+static void send_hello(struct kz_core *core, struct kz_peer *peer)
 {
     uint8_t frame[KZ_PEER_HELLO_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
@@ -408,8 +430,8 @@ static void greet(struct kz_core *core, struct kz_peer *peer)
     kz_peers_send(core, peer->id, frame, kz_writer_size(&writer));
 }
 
-/* Closes the links of nodes that were removed. */
-static void dismiss_removed(struct kz_core *core)
+/* Closes the links of nodes that were removed from the cluster. */
+static void disconnect_removed(struct kz_core *core)
 {
     struct kz_membership_fields members;
     kz_members_known(core, &members);
@@ -425,18 +447,18 @@ static void dismiss_removed(struct kz_core *core)
 
 void kz_peer_admission_run(struct kz_core *core)
 {
-    bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->greeted_ms >= GREET_MS;
+    bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->greeted_ms >= HELLO_INTERVAL_MS;
     if (is_due) {
         core->greeted_ms = core->now_ms;
-        dismiss_removed(core);
+        disconnect_removed(core);
     }
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
-        /* A node that is not a member yet was dialed for its key alone. */
+        /* A node that is not a member yet was dialed only to learn its key. */
         if (peer->dialed == NULL || peer->id == core->candidate) continue;
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;
-        if (is_due || !peer->dialed->greeted) greet(core, peer);
+        if (is_due || !peer->dialed->greeted) send_hello(core, peer);
         if (peer->first_due) kz_bootstrap_send_first_entry(core, peer);
         if (!asks) continue;
         kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK, (struct kz_peer_pair){core->now_ms, 0});
@@ -444,5 +466,5 @@ void kz_peer_admission_run(struct kz_core *core)
         kz_round_trip_asked(&peer->distance, core->now_ms, asked_ms == 0);
         kz_round_trip_evaluate(core, peer);
     }
-    remember(core);
+    record_acknowledgements(core);
 }

@@ -170,7 +170,7 @@ static void a_leader_that_sends_an_entry_of_next_year_is_refused_and_replaced(vo
         next = kz_sim_leader(&sim);
     }
     assert_int_not_equal(next, leader);
-    assert_non_null(strstr(sim.nodes[leader].last_error, "24 hours after"));
+    assert_non_null(strstr(sim.nodes[leader].last_error, "24 hours ahead of"));
     assert_true(kz_sim_converge(&sim, 5000));
     assert_true(ledger_time() < KZ_SIM_WALL_MS + HOUR_MS);
     go_to(kz_sim_elect(&sim, 2000));
@@ -271,7 +271,7 @@ static void a_clock_that_is_set_right_refuses_no_leader(void **state)
         kz_sim_run(&sim, delay_ms);
         sim.nodes[follower].clock_off_ms -= 240 * HOUR_MS;
         kz_sim_run(&sim, 500);
-        assert_null(strstr(sim.nodes[leader].last_error, "24 hours after"));
+        assert_null(strstr(sim.nodes[leader].last_error, "24 hours ahead of"));
     }
 }
 

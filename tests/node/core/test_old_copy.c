@@ -72,7 +72,7 @@ static void is_refused(void)
                    (int)old, (int)old, (int)old);
     assert_true(node->halted);
     assert_int_equal(node->halt.status, KZ_MISMATCH);
-    assert_non_null(strstr(node->halt.text, "an older copy of its directory was put back"));
+    assert_non_null(strstr(node->halt.text, "its data directory was rolled back"));
     assert_non_null(strstr(node->halt.text, typed));
 }
 

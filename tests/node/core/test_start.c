@@ -283,7 +283,8 @@ static void a_copied_directory_under_an_old_id_is_not_heard(void **state)
     kz_sim_start(&sim, copy);
     kz_sim_run(&sim, 3000);
     assert_int_equal(kz_sim_elect(&sim, 1000), 0);
-    assert_non_null(strstr(sim.nodes[copy].last_error, "known here with another directory"));
+    assert_non_null(
+        strstr(sim.nodes[copy].last_error, "previously had a different data directory"));
 }
 
 static void a_ledger_that_is_gone_is_not_started_from(void **state)
