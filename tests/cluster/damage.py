@@ -34,7 +34,7 @@ ENTRIES = 1_500
 PAGE = 4096
 SCRUB = ("--scrub-rate", "20")
 AGAIN = re.compile("a restart checks the ledger")
-HINT = re.compile(r"--id (\d+) --join --cluster-id [0-9a-f]{32} and an empty --data directory, then type: (kezek member add .*? --replaces \d+)")
+HINT = re.compile(r"--id (\d+) --join --cluster-id [0-9a-f]{32} and an empty --data directory, then run: (kezek member add .*? --replaces \d+)")
 
 
 class File:

@@ -20,7 +20,7 @@ import cluster
 
 PROGRAMS = pathlib.Path(cluster.PROGRAM).parent
 RATE = 300  # commands a second: a cluster that has something to do
-HINT = re.compile(r"--id (\d+) --join --cluster-id [0-9a-f]{32} and an empty --data directory, then type: (kezek member add .*? --replaces \d+)")
+HINT = re.compile(r"--id (\d+) --join --cluster-id [0-9a-f]{32} and an empty --data directory, then run: (kezek member add .*? --replaces \d+)")
 
 
 def run(program: str, *arguments: object, code: int = 0) -> subprocess.CompletedProcess:
@@ -141,8 +141,8 @@ class Membership(unittest.TestCase):
         copy.rename(old.directory)
         old.start()
         said = self.refused(old)
-        self.assertRegex(old.log(), rf"node {old.number} stood at term \d+, vote \d+, entry \d+ and comes back with term \d+, "
-                                    r"vote \d+, entry \d+: an older copy of its directory was put back")
+        self.assertRegex(old.log(), rf"node {old.number} was at term \d+, vote \d+, entry \d+ and is now at term \d+, "
+                                    r"vote \d+, entry \d+: its data directory was rolled back")
         old.start()
         self.refused(old)  # at each further start
 
@@ -170,7 +170,7 @@ class Membership(unittest.TestCase):
         nobody = cluster.free_ports(1)[0]
         done = self.kezek("member", "add", f"4=127.0.0.1:{nobody}", "--client", "127.0.0.1:1", "--replaces", off.number,
                           "--timeout", 5, code=3)
-        self.assertIn(f"nobody answers at 127.0.0.1:{nobody} yet", done.stderr)
+        self.assertIn(f"no node answers at 127.0.0.1:{nobody} yet", done.stderr)
         off.start().wait_ready()
         self.assertEqual(set(self.members()), {1, 2, 3})
 

@@ -51,7 +51,7 @@ class Addresses(unittest.TestCase):
     def test_a_host_name_waits_for_the_last_node_that_knows_none(self) -> None:
         older, leader, other = self.nodes
         self.wait_told(older, 3, "runs an older version that does not support this request", *self.update(other, "127.0.0.1"))
-        refused = f"is a host name, and node {older.number} has an older program that knows none: install the new program there"
+        refused = f"is a host name, and node {older.number} runs an older version that does not support host names: upgrade"
         self.wait_told(leader, 1, refused, *self.update(other, "node3"))
         self.wait_told(leader, 1, refused, "member", "add", "4=node4:7002", "--client", "127.0.0.1:1")
 

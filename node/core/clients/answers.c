@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Invariant: a waiter is answered by the entry of its own index and term. When a leadership is
- * lost, its waiters hear that the fate of their commands is unknown, before anything else is
- * applied at their indexes. */
+/* Collects the answers to the commands of a SUBMIT, and sends them in one RESULTS message.
+ *
+ * Invariant: a waiting command gets the result of the entry with its own index and term. When this
+ * node loses its leadership, uncommitted commands are answered with UNKNOWN before any other entry
+ * is applied at their indexes.
+ */
 #include "node/core/clients/answers.h"
 
 #include "node/core/clients/authorization.h"
@@ -80,7 +83,7 @@ void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
 
     const struct kz_waiter *waiter = kz_inflight_front(&core->inflight);
     if (waiter == NULL || waiter->index != index) return;
-    KZ_ASSERT(waiter->term == term); /* follow_leadership() failed the others */
+    KZ_ASSERT(waiter->term == term); /* track_leadership() has failed the waiters of other terms. */
     const struct kz_answer answer = answer_of(core, index, outcome);
     const struct kz_waiter answered = kz_inflight_pop_front(&core->inflight);
     kz_submission_answer(core, answered.submission, answered.slot, &answer);

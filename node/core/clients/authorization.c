@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Invariant: nobody acts for somebody else. An entry's actor is that of the key which signed it
- * (staff) or of the connection that it came on (a portal). A portal acts on an application only
- * with the code of its family. */
+/* Looks up a client's principal, authorizes its requests, and enforces the quotas on refusals.
+ *
+ * Invariant: no client acts on behalf of another actor. For staff, an entry's actor must own the
+ * key that signed it. For the role `portal`, the actor must own the key of the connection, and may
+ * act on an application only with its family code.
+ */
 #include "node/core/clients/authorization.h"
 
 #include "client/common/crypto/key.h"
@@ -24,11 +27,11 @@ static const uint8_t rights_of[KZ_ROLE_END] = {
     [KZ_OPERATOR] = KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH | KZ_MAY_CHANGE | KZ_MAY_ACCEPT_CLOCKS,
 };
 
-/* ---- Who it is ---- */
+/* ---- Principals ---- */
 
-/* Returns: whether ACTOR is an administrator of all territories. While the clocks let nothing be
- * written it could not make an operator, so it may accept them itself. */
-static bool is_chief(const struct kz_actor_fields *actor)
+/* Returns true if ACTOR is an administrator of all territories. Such an actor may run `kezek clock
+ * accept`, because it cannot create an operator while the clocks block all writes. */
+static bool is_global_administrator(const struct kz_actor_fields *actor)
 {
     return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
 }
@@ -36,22 +39,22 @@ static bool is_chief(const struct kz_actor_fields *actor)
 static struct kz_principal look_up(const struct kz_core *core,
                                    const uint8_t key_hash[static KZ_HASH_SIZE])
 {
-    struct kz_principal asker = {.as_of = core->actors_index,
-                                 .has_actors = kz_machine_has_actors(core->machine)};
+    struct kz_principal principal = {.as_of = core->actors_index,
+                                     .has_actors = kz_machine_has_actors(core->machine)};
     struct kz_actor_fields actor = {.number = 0};
     while (kz_machine_next_actor_of_key(core->machine, key_hash, actor.number, &actor)) {
-        if (asker.actors++ == 0) {
-            asker.actor = actor.number;
-            asker.role = actor.role;
+        if (principal.actors++ == 0) {
+            principal.actor = actor.number;
+            principal.role = actor.role;
         }
-        asker.rights |= rights_of[actor.role];
-        if (actor.role == KZ_OPERATOR && asker.operator_number == 0)
-            asker.operator_number = actor.number;
-        if (!is_chief(&actor)) continue;
-        asker.rights |= KZ_MAY_ACCEPT_CLOCKS;
-        if (asker.chief_number == 0) asker.chief_number = actor.number;
+        principal.rights |= rights_of[actor.role];
+        if (actor.role == KZ_OPERATOR && principal.operator_number == 0)
+            principal.operator_number = actor.number;
+        if (!is_global_administrator(&actor)) continue;
+        principal.rights |= KZ_MAY_ACCEPT_CLOCKS;
+        if (principal.chief_number == 0) principal.chief_number = actor.number;
     }
-    return asker;
+    return principal;
 }
 
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
@@ -61,9 +64,9 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
     return &link->asker;
 }
 
-static bool is_known(const struct kz_principal *asker, bool is_local)
+static bool is_known(const struct kz_principal *principal, bool is_local)
 {
-    return asker->has_actors ? asker->actors > 0 : is_local;
+    return principal->has_actors ? principal->actors > 0 : is_local;
 }
 
 bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
@@ -73,48 +76,50 @@ bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_
 
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER) return false;
     kz_key_hash(key, hash);
-    const struct kz_principal asker = look_up(core, hash);
-    return is_known(&asker, is_local);
+    const struct kz_principal principal = look_up(core, hash);
+    return is_known(&principal, is_local);
 }
 
 uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
-                                uint32_t bound)
+                                uint32_t limit)
 {
-    return is_known(kz_authorization_principal(core, link), link->is_local) ? bound : bound / 4;
+    return is_known(kz_authorization_principal(core, link), link->is_local) ? limit : limit / 4;
 }
 
-/* ---- Questions, entries, members ---- */
+/* ---- Queries, watches and membership changes ---- */
 
 enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
                                        enum kz_right right)
 {
-    const struct kz_principal *asker = kz_authorization_principal(core, link);
-    if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* not all actors are known yet */
-    if (asker->has_actors ? (asker->rights & right) != 0 : link->is_local) return KZ_REASON_NONE;
+    const struct kz_principal *principal = kz_authorization_principal(core, link);
+    if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* Not all actors are known yet. */
+    if (principal->has_actors ? (principal->rights & right) != 0 : link->is_local)
+        return KZ_REASON_NONE;
 
-    enum kz_reason reason = asker->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
-    if (!asker->has_actors) reason = KZ_REASON_NOT_LOCAL;
-    kz_authorization_refused(core, link, asker->actor, reason);
+    enum kz_reason reason = principal->actors == 0 ? KZ_REASON_NO_ACTOR : KZ_REASON_ROLE;
+    if (!principal->has_actors) reason = KZ_REASON_NOT_LOCAL;
+    kz_authorization_refused(core, link, principal->actor, reason);
     return reason;
 }
 
 /* ---- Commands ---- */
 
-static const struct kz_objection none = {.result = KZ_RESULT_OK};
+static const struct kz_objection allowed = {.result = KZ_RESULT_OK};
 
-static struct kz_objection object(enum kz_reason reason)
+static struct kz_objection deny(enum kz_reason reason)
 {
-    bool is_of_signature = reason == KZ_REASON_SIGNATURE || reason == KZ_REASON_SIGNED_AT ||
-                           reason == KZ_REASON_NO_REQUEST;
-    return (struct kz_objection){reason, KZ_RESULT_NOT_ALLOWED, !is_of_signature};
+    bool concerns_signature = reason == KZ_REASON_SIGNATURE || reason == KZ_REASON_SIGNED_AT ||
+                              reason == KZ_REASON_NO_REQUEST;
+    return (struct kz_objection){reason, KZ_RESULT_NOT_ALLOWED, !concerns_signature};
 }
 
-/* A signature goes into the ledger, so it is right whoever signed. */
-static struct kz_objection judge_signature(const struct kz_entry *entry, enum kz_check checked)
+/* Checks the result of the signature verification. Signatures are stored in the ledger, so a
+ * signature must be valid even if the actor's role does not require one. */
+static struct kz_objection check_signature(const struct kz_entry *entry, enum kz_check checked)
 {
-    if (!kz_has_request(entry->request)) return object(KZ_REASON_NO_REQUEST);
-    if (checked == KZ_CHECK_STALE) return object(KZ_REASON_SIGNED_AT);
-    return checked == KZ_CHECK_RIGHT ? none : object(KZ_REASON_SIGNATURE);
+    if (!kz_has_request(entry->request)) return deny(KZ_REASON_NO_REQUEST);
+    if (checked == KZ_CHECK_STALE) return deny(KZ_REASON_SIGNED_AT);
+    return checked == KZ_CHECK_RIGHT ? allowed : deny(KZ_REASON_SIGNATURE);
 }
 
 static bool signed_by(const struct kz_signature *signature, const struct kz_actor_fields *actor)
@@ -124,7 +129,7 @@ static bool signed_by(const struct kz_signature *signature, const struct kz_acto
     return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;
 }
 
-/* Returns: whether a portal needs the family's code for ENTRY. */
+/* Returns true if the role `portal` needs the family code for ENTRY. */
 static bool needs_code(const struct kz_entry *entry)
 {
     switch (entry->type) {
@@ -138,55 +143,56 @@ static bool needs_code(const struct kz_entry *entry)
     }
 }
 
-/* An application that does not exist yet may do so when the entry is applied, and then nobody would
- * have asked for its code: so this is no entry either. */
-static struct kz_objection judge_code(const struct kz_core *core, const struct kz_entry *entry,
-                                      const uint8_t *code)
+/* Checks the family code of ENTRY. If the application does not exist yet, the command is refused
+ * without an entry. The application might otherwise exist by the time the entry is applied, and its
+ * code would never have been checked. */
+static struct kz_objection check_family_code(const struct kz_core *core,
+                                             const struct kz_entry *entry, const uint8_t *code)
 {
-    uint8_t secret[KZ_ID_SIZE]; /* the beginning of the hash */
+    uint8_t secret[KZ_ID_SIZE]; /* The first bytes of the family code's hash. */
     uint8_t hash[KZ_SHA256_SIZE];
-    if (!needs_code(entry)) return none;
+    if (!needs_code(entry)) return allowed;
     if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))
         return (struct kz_objection){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
-    if (code == NULL) return object(KZ_REASON_CODE);
+    if (code == NULL) return deny(KZ_REASON_CODE);
     kz_sha256(code, KZ_CODE_SIZE, hash);
-    return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? none : object(KZ_REASON_CODE);
+    return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? allowed : deny(KZ_REASON_CODE);
 }
 
-static struct kz_objection judge_actor(const struct kz_core *core, const struct kz_link_state *link,
+static struct kz_objection check_actor(const struct kz_core *core, const struct kz_link_state *link,
                                        const struct kz_entry *entry, const uint8_t *code)
 {
     const struct kz_signature *signature = &entry->signature;
     struct kz_actor_fields actor;
-    if (!kz_machine_actor(core->machine, entry->actor, &actor)) return object(KZ_REASON_OTHER_KEY);
-    if (signature->key_size > 0 && !signed_by(signature, &actor))
-        return object(KZ_REASON_OTHER_KEY);
+    if (!kz_machine_actor(core->machine, entry->actor, &actor)) return deny(KZ_REASON_OTHER_KEY);
+    if (signature->key_size > 0 && !signed_by(signature, &actor)) return deny(KZ_REASON_OTHER_KEY);
     switch ((enum kz_role)actor.role) {
     case KZ_ADMINISTRATOR:
     case KZ_CLERK:
-    case KZ_ROLE_KINDERGARTEN: return signature->key_size > 0 ? none : object(KZ_REASON_NOT_SIGNED);
+    case KZ_ROLE_KINDERGARTEN:
+        return signature->key_size > 0 ? allowed : deny(KZ_REASON_NOT_SIGNED);
     case KZ_PORTAL:
         if (memcmp(link->key_hash, actor.key_hash, KZ_HASH_SIZE) != 0)
-            return object(KZ_REASON_OTHER_KEY);
-        return judge_code(core, entry, code);
-    default: return object(KZ_REASON_ROLE);
+            return deny(KZ_REASON_OTHER_KEY);
+        return check_family_code(core, entry, code);
+    default: return deny(KZ_REASON_ROLE);
     }
 }
 
 struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
-                                          const struct kz_submitted *asked,
+                                          const struct kz_submitted *submitted,
                                           const struct kz_entry *entry)
 {
-    const struct kz_principal *asker = kz_authorization_principal(core, link);
-    struct kz_objection objection = none;
-    if (!asker->has_actors && !link->is_local) return object(KZ_REASON_NOT_LOCAL);
-    if (asker->has_actors && asker->actors == 0) return object(KZ_REASON_NO_ACTOR);
-    if (asker->has_actors) objection = judge_actor(core, link, entry, asked->command.code);
-    if (objection.result != KZ_RESULT_OK || entry->signature.key_size == 0) return objection;
-    return judge_signature(entry, asked->checked);
+    const struct kz_principal *principal = kz_authorization_principal(core, link);
+    struct kz_objection denial = allowed;
+    if (!principal->has_actors && !link->is_local) return deny(KZ_REASON_NOT_LOCAL);
+    if (principal->has_actors && principal->actors == 0) return deny(KZ_REASON_NO_ACTOR);
+    if (principal->has_actors) denial = check_actor(core, link, entry, submitted->command.code);
+    if (denial.result != KZ_RESULT_OK || entry->signature.key_size == 0) return denial;
+    return check_signature(entry, submitted->checked);
 }
 
-/* ---- Refused ---- */
+/* ---- Logging of refusals ---- */
 
 void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
                               uint32_t actor, enum kz_reason reason)
@@ -194,10 +200,10 @@ void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *
     struct kz_refused_askers *refused = &core->refused_askers;
     core->figures.refused_askers[reason]++;
     refused->untold++;
-    if (core->now_ms < refused->tell_ms) return; /* with the next one */
+    if (core->now_ms < refused->tell_ms) return; /* The next log message counts this refusal. */
 
     char key[2 * 8 + 1];
-    kz_hex_write(link->key_hash, 8, key); /* as `kezek actor list` begins it */
+    kz_hex_write(link->key_hash, 8, key); /* The same prefix as in `kezek actor list`. */
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
                    (unsigned long long)refused->untold, actor, key, link->is_local ? "yes" : "no",

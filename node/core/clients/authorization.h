@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Who asks. A client is known by the key of its connection, and may do what any actor with this key
- * may do (docs/reference/protocol.md, "Who asks"). Before the first actor, who is on this machine
- * may do all. */
+/* The authorization of clients, and the quotas on refused entries. A client is identified by the
+ * key of its connection, and has the rights of all actors with that key
+ * (docs/reference/protocol.md, "Authentication and authorization"). Until the ledger has an actor,
+ * clients on this machine have all rights. */
 #ifndef KZ_CLIENTS_AUTHORIZATION_H
 #define KZ_CLIENTS_AUTHORIZATION_H
 
@@ -11,79 +12,91 @@ struct kz_principal;
 struct kz_link_state;
 struct kz_submitted;
 
-/* What a role may do, besides commands, which are R30's. STATUS is for everybody. */
+/* The rights of a role, apart from commands, which rule R30 governs. A STATUS query needs no
+ * right. */
 enum kz_right {
-    KZ_MAY_ASK = 1, /* all questions */
+    KZ_MAY_ASK = 1, /* The right to query the state machine. */
     KZ_MAY_SEE_MEMBERS = 2,
     KZ_MAY_WATCH = 4,
     KZ_MAY_CHANGE = 8,
     KZ_MAY_ACCEPT_CLOCKS = 16,
 };
 
-/* Returns: who is at the other end of the client's LINK; valid until the next entry is applied. */
+/* Returns the principal of the client on LINK. It is valid until the next entry is applied. */
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
                                                       struct kz_link_state *link);
 
-/* Returns: why LINK lacks RIGHT, which is counted as a refusal; NONE: it has it; STARTING: the node
- * does not know yet. */
+/* Checks that the client on LINK has RIGHT. Returns KZ_REASON_NONE if it does, and
+ * KZ_REASON_STARTING if the node cannot decide yet. Otherwise it counts a refusal and returns its
+ * reason. */
 enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
                                        enum kz_right right);
 
-/* Returns: how much of a BOUND that all clients share LINK may fill: all of it, or a quarter if
- * nobody knows the client: it is no actor, or before the first one not on this machine. So
- * strangers keep nobody else out. */
+/* Returns how much of LIMIT, which all clients share, may be in use for LINK to add to it. This is
+ * the whole limit for a known client, and a quarter for an unknown one, so that unknown clients
+ * cannot lock out the others. A client is known if its key belongs to an actor or, while there are
+ * no actors, if it is on this machine. */
 uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
-                                uint32_t bound);
+                                uint32_t limit);
 
 struct kz_objection {
-    enum kz_reason reason; /* NONE: see `result` */
-    enum kz_result result; /* OK: there is no objection */
-    bool is_of_state;      /* another leader may know better */
+    /* Why authorization failed, or KZ_REASON_NONE if `result` alone explains the outcome. */
+    enum kz_reason reason;
+    /* The result for the client, or KZ_RESULT_OK if the command is not denied. */
+    enum kz_result result;
+    /* True if the denial depends on the state, so that a newer leader might decide differently. */
+    bool is_of_state;
 };
 
-/* Returns: why LINK may not ask for the command ASKED, which is ENTRY. The rules judge it besides.
- */
+/* Checks whether the client on LINK may submit the command SUBMITTED, whose decoded form is ENTRY.
+ * Returns the denial, whose result is KZ_RESULT_OK if the client may. The rules check the command
+ * separately. */
 struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
-                                          const struct kz_submitted *asked,
+                                          const struct kz_submitted *submitted,
                                           const struct kz_entry *entry);
 
-/* What the journal was not told yet, so that nobody fills it. */
+/* The state of the rate limit on log messages about refused requests, which keeps clients from
+ * flooding the service log. */
 struct kz_refused_askers {
     uint64_t untold;
     uint64_t tell_ms;
 };
 
-/* Counts a refusal of who asks, and tells it in the journal. ACTOR: who the client says to be. */
+/* Counts an authorization failure and logs it, subject to a rate limit. ACTOR is the actor that the
+ * client claims to be. */
 void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
                               uint32_t actor, enum kz_reason reason);
 
 /* ---- Quotas ---- */
 
-/* Counts the refused entries of each actor in the present minute, so that nobody fills the ledger
- * with refusals. The minute is one of the ledger's time: all nodes count the same, and an actor has
- * no more left with the next leader.
+/* A quota counts each actor's refused entries in the current minute, so that no actor can fill the
+ * ledger with refusals. Minutes are measured in the ledger's time. All nodes therefore have the
+ * same counts, and a new leader does not reset them.
  *
- * Actors whose numbers differ by a multiple of KZ_QUOTA_COUNTERS − 1 share a counter, which keeps
- * the memory bounded. Actor 0 has one of its own. */
+ * Actors whose numbers differ by a multiple of KZ_QUOTA_COUNTERS − 1 share a counter, which bounds
+ * the memory. Actor 0 has a counter of its own.
+ */
 #define KZ_QUOTA_COUNTERS 65536
 
 struct kz_quota {
     uint32_t per_minute;
-    int64_t minute; /* since 1970 */
+    int64_t minute; /* The current minute, counted from 1970. */
     uint32_t refused[KZ_QUOTA_COUNTERS];
 };
 
-/* PER_MINUTE > 0. */
+/* Initializes QUOTA to allow each actor PER_MINUTE refused entries. PER_MINUTE must be positive. */
 void kz_quota_init(struct kz_quota *quota, uint32_t per_minute);
 
-/* Counts an entry of ACTOR that was refused. Its TIME is not before the last one's. */
+/* Counts a refused entry of ACTOR. TIME is its timestamp, and must not be earlier than in the
+ * previous call. */
 void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time);
 
-/* Returns: 0 when ACTOR may append at TIME, else the milliseconds until it may again. */
+/* Returns 0 if ACTOR may append an entry at TIME, or else the number of milliseconds until it
+ * may. */
 uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time);
 
-/* Returns: whose quota a refusal of ENTRY counts for. Actors that do not exist share that
- * of actor 0: else each made-up number would bring a quota of its own. */
+/* Returns the actor whose quota is charged if ENTRY is refused. Nonexistent actors share the quota
+ * of actor 0, because each invented actor number would otherwise get its own quota. */
 uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

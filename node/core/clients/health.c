@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node is ready while an entry could be written now, and this node would store it. What is first
- * in kz_core_health() explains what follows, so the first reason is told. */
+/* Computes the write gate and the node's readiness. A node is ready if the cluster could write an
+ * entry now and this node would store it. kz_core_health() reports only the first problem that it
+ * finds, because it checks causes before their consequences. */
 #include "node/core/clients/health.h"
 
 #include "node/core/ledger/storage_requests.h"
@@ -17,24 +18,25 @@
 #include <stdio.h>
 #include <string.h>
 
-/* ---- The gate ---- */
+/* ---- The write gate ---- */
 
 static struct kz_gate closed(enum kz_reason reason)
 {
     return (struct kz_gate){KZ_ANSWER_UNAVAILABLE, reason, 0};
 }
 
-static void notice_ledger_size(struct kz_core *core, uint64_t last_index)
+static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
 {
     if (core->ledger_noticed || last_index <= core->options.entries_max / 2) return;
     core->ledger_noticed = true;
-    kz_core_notice(
-        core, KZ_LEVEL_WARNING,
-        "ledger_large last_index=%llu max=%llu hint=\"at the largest nothing is taken any more\"",
-        (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
+    kz_core_notice(core, KZ_LEVEL_WARNING,
+                   "ledger_large last_index=%llu max=%llu hint=\"at the maximum, the ledger "
+                   "accepts no more entries\"",
+                   (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
 }
 
-/* Returns: what any node knows to stand in the way of the present leader. */
+/* Returns the gate according to the conditions that block the current leader's writes and that
+ * every node can see. */
 static struct kz_gate gate_of_cluster(struct kz_core *core)
 {
     uint64_t full = kz_storage_full_node(core);
@@ -52,19 +54,20 @@ struct kz_gate kz_gate_of(struct kz_core *core)
     if (core->leader == 0) return closed(KZ_REASON_NO_LEADER);
     if (core->role != KZ_LEADER) return (struct kz_gate){.code = KZ_ANSWER_NOT_LEADER};
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
-        return closed(KZ_REASON_NO_LEADER); /* a majority has not followed it yet */
+        return closed(KZ_REASON_NO_LEADER); /* A quorum has not yet confirmed the new leader. */
+    /* The leader first has to append a `version` entry (see membership_changes.h). */
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
-        return closed(KZ_REASON_NO_LEADER); /* it begins with them (membership_changes.h) */
+        return closed(KZ_REASON_NO_LEADER);
 
-    notice_ledger_size(core, kz_driver_last_index(core->driver));
+    warn_if_ledger_large(core, kz_driver_last_index(core->driver));
     return gate_of_cluster(core);
 }
 
 /* ---- Readiness ---- */
 
-/* Adds to the sentence. */
-__attribute__((format(printf, 2, 3))) static void say(struct kz_health *health, const char *format,
-                                                      ...)
+/* Appends formatted text to the status line in HEALTH. */
+__attribute__((format(printf, 2, 3))) static void append_text(struct kz_health *health,
+                                                              const char *format, ...)
 {
     size_t used = strlen(health->text);
     va_list arguments;
@@ -73,29 +76,30 @@ __attribute__((format(printf, 2, 3))) static void say(struct kz_health *health, 
     va_end(arguments);
 }
 
-static void tell_start(const struct kz_core *core, struct kz_health *out)
+static void describe_startup(const struct kz_core *core, struct kz_health *out)
 {
     if (core->options.ledger.last_index > 0) {
-        say(out, "starting: entry %llu of %llu is applied", (unsigned long long)core->applied,
-            (unsigned long long)core->options.ledger.applied);
+        append_text(out, "starting: applied entry %llu of %llu", (unsigned long long)core->applied,
+                    (unsigned long long)core->options.ledger.applied);
     } else if (core->options.join) {
-        say(out, "joining: node %llu waits to be added to the cluster (kezek member add)",
-            (unsigned long long)core->options.id);
+        append_text(out, "joining: node %llu waits to be added to the cluster (kezek member add)",
+                    (unsigned long long)core->options.id);
     } else {
-        say(out, "new: waits until every node of --cluster runs, and reaches the others");
+        append_text(
+            out, "new: waiting until all nodes in --cluster are running and can reach each other");
     }
 }
 
-static void name_all(struct kz_health *out, const uint64_t *nodes, unsigned count)
+static void append_nodes(struct kz_health *out, const uint64_t *nodes, unsigned count)
 {
-    say(out, "node%s", count == 1 ? "" : "s");
+    append_text(out, "node%s", count == 1 ? "" : "s");
     for (unsigned i = 0; i < count; i++) {
         const char *before = i == 0 ? "" : i + 1 == count ? " and" : ",";
-        say(out, "%s %llu", before, (unsigned long long)nodes[i]);
+        append_text(out, "%s %llu", before, (unsigned long long)nodes[i]);
     }
 }
 
-static void say_since(const struct kz_core *core, struct kz_health *out)
+static void append_leaderless_since(const struct kz_core *core, struct kz_health *out)
 {
     uint64_t passed_ms = core->led_ms == 0 ? 0 : core->now_ms - core->led_ms;
     char date[KZ_DATE_TEXT_SIZE];
@@ -103,12 +107,13 @@ static void say_since(const struct kz_core *core, struct kz_health *out)
     int32_t minutes;
     kz_date_format(kz_date_at(core->wall_ms - (int64_t)passed_ms, 0, &minutes), date);
     kz_hour_format(minutes, hour);
-    say(out, "no leader since %s %s UTC: ", date, hour);
+    append_text(out, "no leader since %s %s UTC: ", date, hour);
 }
 
-/* Says that the ledger knows this node at another address, or names the voters that do not answer,
- * if they are too many for an election. A node can not know whether they run. */
-static void tell_leaderless(struct kz_core *core, struct kz_health *out)
+/* Explains why there is no leader. It reports that the ledger lists a different address for this
+ * node, or names the unreachable voters if they are too many for an election. This node cannot know
+ * whether those voters are running. */
+static void describe_leaderless(struct kz_core *core, struct kz_health *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     unsigned voters = kz_member_voters(members);
@@ -116,9 +121,9 @@ static void tell_leaderless(struct kz_core *core, struct kz_health *out)
     unsigned count = 0;
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_elsewhere(core, elsewhere);
-    say_since(core, out);
+    append_leaderless_since(core, out);
     if (elsewhere[0] != '\0') {
-        say(out, "%s", elsewhere);
+        append_text(out, "%s", elsewhere);
         return;
     }
     for (unsigned i = 0; i < members->count; i++) {
@@ -127,21 +132,25 @@ static void tell_leaderless(struct kz_core *core, struct kz_health *out)
             silent[count++] = member->id;
     }
     if (voters - count > voters / 2) {
-        say(out, "an election is going on");
+        append_text(out, "an election is in progress");
         return;
     }
-    name_all(out, silent, count);
-    say(out, " %s not answer", count == 1 ? "does" : "do");
+    append_nodes(out, silent, count);
+    append_text(out, " %s not answer", count == 1 ? "does" : "do");
     if (count > voters / 2) {
-        say(out,
-            ". If they run, node %llu is cut off, and they go on without it; if not, start them",
-            (unsigned long long)core->options.id);
+        append_text(out,
+                    ". If they are running, node %llu is cut off and they continue without it; if "
+                    "not, start them",
+                    (unsigned long long)core->options.id);
     } else {
-        say(out, "; more than half of the voting nodes have to run and reach each other");
+        append_text(
+            out,
+            "; more than half of the voting nodes must be running and able to reach each other");
     }
 }
 
-/* Returns: how late this node hears its leader, 0 if that is soon enough. */
+/* Returns the delay of the leader's messages to this node in milliseconds, or 0 if the delay is
+ * acceptable. */
 static uint64_t lateness_ms(struct kz_core *core)
 {
     const struct kz_peer *leader = kz_peers_find(core, core->leader);
@@ -149,63 +158,63 @@ static uint64_t lateness_ms(struct kz_core *core)
     return late_ms > KZ_CLOCK_FRESH_MS ? late_ms : 0;
 }
 
-/* Half of what was too much must be here before it is no more, so that clients do not come and go.
- */
-static bool lacks_much(const struct kz_core *core)
+/* Returns true if this node lacks too many committed entries. Once clients were notified of this,
+ * the threshold is halved, so that they do not switch back and forth between nodes. */
+static bool is_lagging(const struct kz_core *core)
 {
-    uint64_t bound = core->options.pending_max; /* what it lacks can not all be in flight */
-    if (core->behind_told) bound /= 2;
-    return kz_driver_told_commit(core->driver) > core->applied + bound;
+    uint64_t threshold = core->options.pending_max; /* A larger gap cannot be merely in flight. */
+    if (core->behind_told) threshold /= 2;
+    return kz_driver_told_commit(core->driver) > core->applied + threshold;
 }
 
 bool kz_health_is_behind(struct kz_core *core)
 {
     return core->role != KZ_LEADER && core->leader != 0 &&
-           (lacks_much(core) || lateness_ms(core) > 0);
+           (is_lagging(core) || lateness_ms(core) > 0);
 }
 
-/* Returns: whether this node can not follow its leader; then OUT says why. */
+/* Returns true if this node cannot keep up with its leader, and then writes the reason to OUT. */
 static bool is_left_behind(struct kz_core *core, struct kz_health *out)
 {
     if (core->role == KZ_LEADER) return false;
-    uint64_t told = kz_driver_told_commit(core->driver);
-    out->behind = told > core->applied ? told - core->applied : 0;
+    uint64_t leader_commit = kz_driver_told_commit(core->driver);
+    out->behind = leader_commit > core->applied ? leader_commit - core->applied : 0;
     if (core->own.disk_stands) {
-        say(out,
-            "stands: node %llu's disk is full, and has no room even for what the leader sends; it "
-            "follows when an operator makes room",
-            (unsigned long long)core->options.id);
+        append_text(out,
+                    "stands: node %llu's disk is full, so it cannot store the leader's entries; it "
+                    "will catch up when an operator frees disk space",
+                    (unsigned long long)core->options.id);
         return true;
     }
     if (!kz_health_is_behind(core) && kz_core_members(core)->count > 0) return false;
     uint64_t late_ms = lateness_ms(core);
     if (late_ms > 0) {
-        say(out,
-            "behind: node %llu hears node %llu, which leads, %llu s late: the link between them is "
-            "full, or was cut",
-            (unsigned long long)core->options.id, (unsigned long long)core->leader,
-            (unsigned long long)late_ms / 1000);
+        append_text(out,
+                    "behind: node %llu receives messages from the leader, node %llu, %llu s late: "
+                    "the link between them is congested or was interrupted",
+                    (unsigned long long)core->options.id, (unsigned long long)core->leader,
+                    (unsigned long long)late_ms / 1000);
         return true;
     }
-    say(out, "behind: node %llu has applied entry %llu of %llu; the leader is node %llu",
-        (unsigned long long)core->options.id, (unsigned long long)core->applied,
-        (unsigned long long)told, (unsigned long long)core->leader);
+    append_text(out, "behind: node %llu has applied entry %llu of %llu; the leader is node %llu",
+                (unsigned long long)core->options.id, (unsigned long long)core->applied,
+                (unsigned long long)leader_commit, (unsigned long long)core->leader);
     return true;
 }
 
-/* Returns: whether the cluster takes no entry now; then OUT says why. */
+/* Returns true if the cluster accepts no entries now, and then writes the reason to OUT. */
 static bool is_closed(struct kz_core *core, struct kz_health *out)
 {
     char why[KZ_REASON_SIZE_MAX];
     const struct kz_gate gate = gate_of_cluster(core);
     if (gate.reason != KZ_REASON_NONE) {
         kz_reason_write((uint8_t)gate.reason, gate.node, why);
-        say(out, "no writes: %s", why);
+        append_text(out, "no writes: %s", why);
         return true;
     }
     if (core->role != KZ_LEADER || kz_driver_established(core->driver)) return false;
-    say(out, "no writes: node %llu was elected, and waits for the answers of a majority",
-        (unsigned long long)core->options.id);
+    append_text(out, "no writes: node %llu was elected and is waiting for a quorum to respond",
+                (unsigned long long)core->options.id);
     return true;
 }
 
@@ -214,24 +223,26 @@ void kz_core_health(struct kz_core *core, struct kz_health *out_health)
     struct kz_health health = {.ready = false};
     uint64_t damaged = core->repairing.repair.fault.index;
     if (core->halted) {
-        say(&health, "halted: %s", core->halt.text);
+        append_text(&health, "halted: %s", core->halt.text);
     } else if (core->stopping) {
-        say(&health, "stopping: leadership is handed over and what is in flight is finished");
+        append_text(&health,
+                    "stopping: transferring the leadership and finishing pending requests");
     } else if (core->phase != KZ_RUNNING ||
                (core->leader == 0 && kz_core_members(core)->count == 0)) {
-        tell_start(core, &health);
+        describe_startup(core, &health);
     } else if (core->leader == 0) {
-        tell_leaderless(core, &health);
+        describe_leaderless(core, &health);
     } else if (!is_left_behind(core, &health) && !is_closed(core, &health)) {
         health.ready = true;
-        say(&health, "ready: node %llu is at entry %llu, the leader is node %llu",
-            (unsigned long long)core->options.id, (unsigned long long)core->applied,
-            (unsigned long long)core->leader);
+        append_text(&health, "ready: node %llu is at entry %llu, the leader is node %llu",
+                    (unsigned long long)core->options.id, (unsigned long long)core->applied,
+                    (unsigned long long)core->leader);
     }
     if (damaged > 0) {
-        say(&health,
-            "; entry %llu can not be read on this node's disk, and is asked for from the others",
-            (unsigned long long)damaged);
+        append_text(&health,
+                    "; entry %llu cannot be read from this node's disk and is being fetched from "
+                    "the other nodes",
+                    (unsigned long long)damaged);
     }
     *out_health = health;
 }

@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Whether this node and its cluster take writes, and if not, why: as a gate for commands, and in
- * words by kz_core_health() of core.h. */
+/* Determines whether this node and its cluster accept writes, and if not, why. The "gate" gives the
+ * result for commands, and kz_core_health() in core.h gives it as text. */
 #ifndef KZ_CLIENTS_HEALTH_H
 #define KZ_CLIENTS_HEALTH_H
 
 #include "node/core/core.h"
 
-/* Whether an entry may be appended now. */
+/* The decision whether an entry may be appended now. */
 struct kz_gate {
-    enum kz_answer_code code; /* APPLIED: yes */
-    enum kz_reason reason;    /* why not */
-    uint64_t node;            /* the node that the reason is about, 0: no single one */
+    /* KZ_ANSWER_APPLIED if an entry may be appended, or else the code for the client's response. */
+    enum kz_answer_code code;
+    enum kz_reason reason; /* The reason why no entry may be appended. */
+    /* The node that the reason concerns, or 0 if it concerns no particular node. */
+    uint64_t node;
 };
 
 struct kz_gate kz_gate_of(struct kz_core *core);
 
-/* Returns: whether what this node answers by itself may be old. Who watches or reads locally is
- * better served elsewhere then. */
+/* Returns true if this node lags so far behind the leader that its local state may be stale.
+ * Clients that watch or send local queries should then use another node. */
 bool kz_health_is_behind(struct kz_core *core);
 
 #endif

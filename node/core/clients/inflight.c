@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements the ring buffer of waiters, its index by request id, and the list of deferred
+ * commands. */
 #include "node/core/clients/inflight.h"
 
 #include "statemachine/base/checksum.h"
@@ -6,7 +8,7 @@
 
 #include <string.h>
 
-/* ---- The request ids in flight ---- */
+/* ---- The index of request ids ---- */
 
 static uint64_t hash_of(const struct kz_inflight *inflight, const uint8_t *request)
 {
@@ -16,18 +18,18 @@ static uint64_t hash_of(const struct kz_inflight *inflight, const uint8_t *reque
 bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE])
 {
     struct kz_index_search search = kz_index_look(&inflight->places, hash_of(inflight, request));
-    uint32_t place;
-    while ((place = kz_index_next(&search)) != KZ_NO_SLOT)
-        if (memcmp(inflight->ring[place].request, request, KZ_ID_SIZE) == 0) return true;
+    uint32_t slot;
+    while ((slot = kz_index_next(&search)) != KZ_NO_SLOT)
+        if (memcmp(inflight->ring[slot].request, request, KZ_ID_SIZE) == 0) return true;
     return false;
 }
 
-/* ---- The ring ---- */
+/* ---- The ring buffer ---- */
 
-static uint32_t place_of(const struct kz_inflight *inflight, uint32_t i)
+static uint32_t slot_of(const struct kz_inflight *inflight, uint32_t i)
 {
-    uint32_t place = inflight->front + i;
-    return place < inflight->capacity ? place : place - inflight->capacity;
+    uint32_t slot = inflight->front + i;
+    return slot < inflight->capacity ? slot : slot - inflight->capacity;
 }
 
 void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t seed)
@@ -107,11 +109,11 @@ void kz_inflight_add(struct kz_inflight *inflight, const struct kz_waiter *waite
     KZ_ASSERT(inflight->waiters == 0 || kz_inflight_back(inflight)->index < waiter->index);
     KZ_ASSERT(inflight->waiters < inflight->capacity);
 
-    uint32_t place = place_of(inflight, inflight->waiters++);
-    inflight->ring[place] = *waiter;
+    uint32_t slot = slot_of(inflight, inflight->waiters++);
+    inflight->ring[slot] = *waiter;
     count_actor(inflight, waiter, 1);
     if (kz_has_request(waiter->request))
-        kz_index_add(&inflight->places, hash_of(inflight, waiter->request), place);
+        kz_index_add(&inflight->places, hash_of(inflight, waiter->request), slot);
 }
 
 const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight)
@@ -122,15 +124,15 @@ const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight)
 const struct kz_waiter *kz_inflight_back(const struct kz_inflight *inflight)
 {
     return inflight->waiters == 0 ? NULL
-                                  : &inflight->ring[place_of(inflight, inflight->waiters - 1)];
+                                  : &inflight->ring[slot_of(inflight, inflight->waiters - 1)];
 }
 
-/* Forgets the waiter at PLACE, which leaves the ring. Returns: it. */
-static struct kz_waiter take(struct kz_inflight *inflight, uint32_t place)
+/* Removes the waiter in SLOT from the index and the counters, and returns it. */
+static struct kz_waiter remove_waiter(struct kz_inflight *inflight, uint32_t slot)
 {
-    const struct kz_waiter *waiter = &inflight->ring[place];
+    const struct kz_waiter *waiter = &inflight->ring[slot];
     if (kz_has_request(waiter->request))
-        kz_index_remove(&inflight->places, hash_of(inflight, waiter->request), place);
+        kz_index_remove(&inflight->places, hash_of(inflight, waiter->request), slot);
     count_actor(inflight, waiter, -1);
     inflight->waiters--;
     return *waiter;
@@ -138,12 +140,12 @@ static struct kz_waiter take(struct kz_inflight *inflight, uint32_t place)
 
 struct kz_waiter kz_inflight_pop_front(struct kz_inflight *inflight)
 {
-    struct kz_waiter waiter = take(inflight, inflight->front);
-    inflight->front = place_of(inflight, 1);
+    struct kz_waiter waiter = remove_waiter(inflight, inflight->front);
+    inflight->front = slot_of(inflight, 1);
     return waiter;
 }
 
 struct kz_waiter kz_inflight_pop_back(struct kz_inflight *inflight)
 {
-    return take(inflight, place_of(inflight, inflight->waiters - 1));
+    return remove_waiter(inflight, slot_of(inflight, inflight->waiters - 1));
 }

@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands that wait for an answer.
+/* The commands that are in flight, which means that they wait for an answer.
  *
- *   submission ── one SUBMIT frame: a slot for the answer of each of its commands
- *       ^
- *   ring of waiters, in order of ledger index
- *      ^
- *      └── index of the request ids in flight
- *
- *   deferred, in order of their coming: commands that are judged again once a majority has
- *   confirmed that this node leads, and what was in flight is applied
+ * - A submission represents one SUBMIT frame, and has a slot for the answer to each command.
+ * - A waiter is a command that was appended to the log, and points to its submission. Waiters are
+ *   kept in a ring buffer in ledger order, with a hash index by request id.
+ * - A deferred command is checked again after a quorum has confirmed this node's leadership and the
+ *   entries that it depends on are applied. Deferred commands are kept in order of arrival.
  *
  * Invariants:
- * 1. Waiters are in order of index; every request id in the index belongs to one waiter.
- * 2. A submission is answered once, when each of its slots has its answer.
- * 3. Waiters and deferred commands together are at most `capacity`.
- * 4. `changing` counts the waiters that change an actor, by its number modulo the counters. */
+ * 1. Waiters are ordered by ledger index. Each request id in the hash index belongs to one waiter.
+ * 2. A submission is answered once, when all its slots are filled.
+ * 3. The number of waiters and deferred commands together is at most `capacity`.
+ * 4. `changing` counts the waiters that change an actor, indexed by the actor's number modulo
+ *    KZ_CHANGING_COUNTERS.
+ */
 #ifndef KZ_CLIENTS_INFLIGHT_H
 #define KZ_CLIENTS_INFLIGHT_H
 
@@ -26,85 +25,95 @@ struct kz_submission {
     kz_link link;
     uint64_t tag;
     uint16_t count;
-    uint16_t waiting; /* slots without an answer */
+    uint16_t waiting; /* The number of slots that have no answer yet. */
     struct kz_answer answers[];
 };
 
-/* A command of a SUBMIT. */
+/* One command of a SUBMIT message. */
 struct kz_submitted {
     struct kz_command command;
     struct kz_submission *submission;
     uint16_t slot;
-    enum kz_check checked; /* of its signature; KZ_CHECK_END: not yet */
+    /* The result of verifying its signature, or KZ_CHECK_END if it was not verified. */
+    enum kz_check checked;
 };
 
-/* A command that was appended as entry `index`, in `term`. */
+/* A command that was appended as the entry `index` in `term`, and waits for that entry to be
+ * applied. */
 struct kz_waiter {
     uint64_t index;
     uint64_t term;
     struct kz_submission *submission;
     uint16_t slot;
-    uint32_t changed_actor;      /* by an `actor` entry; 0: none */
-    uint8_t request[KZ_ID_SIZE]; /* all zero: none */
+    /* The actor that this command changes if it is an `actor` entry, or else 0. */
+    uint32_t changed_actor;
+    uint8_t request[KZ_ID_SIZE]; /* The request id, or all zero if the command has none. */
 };
 
-/* A command that is refused as the state is now: an independent one by the rules, or any because of
- * who asks; or one whose actor is being changed; or one whose request id is in flight already. */
+/* A command whose decision is postponed, for one of these reasons:
+ * - Authorization refuses it in the current state.
+ * - It is an independent command, and the rules refuse it in the current state.
+ * - An entry in flight changes its actor.
+ * - A command with the same request id is already in flight. */
 struct kz_deferred {
     struct kz_deferred *next;
     struct kz_submitted submitted;
-    uint64_t round;  /* read_requests.h: that confirms it */
-    uint64_t index;  /* to be applied before it is answered */
-    bool repeats;    /* a command in flight, which may come to be applied */
-    uint8_t bytes[]; /* the command's code and record */
+    /* The round that must confirm this node's leadership first (see read_requests.h). */
+    uint64_t round;
+    uint64_t index; /* The index that must be applied before the command is checked again. */
+    /* True if the command duplicates one that is in flight and may still be applied. */
+    bool repeats;
+    uint8_t bytes[]; /* The storage for the command's family code and record. */
 };
 
 #define KZ_CHANGING_COUNTERS 256
 
 struct kz_inflight {
-    struct kz_waiter *ring; /* of `capacity` places */
+    struct kz_waiter *ring; /* The ring buffer of waiters, with `capacity` slots. */
     uint32_t front;
     uint32_t waiters;
     uint32_t deferred;
     uint32_t capacity;
-    uint32_t actors; /* waiters that change one */
+    uint32_t actors; /* The number of waiters that change an actor. */
     uint32_t changing[KZ_CHANGING_COUNTERS];
-    struct kz_index places; /* in the ring, by request id */
+    struct kz_index places; /* A hash index from request ids to slots in `ring`. */
     uint64_t seed;
     struct kz_deferred *first_deferred;
     struct kz_deferred *last_deferred;
 };
 
-/* Room for CAPACITY commands in flight. */
+/* Initializes INFLIGHT for at most CAPACITY commands. */
 void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t seed);
 void kz_inflight_finish(struct kz_inflight *inflight);
 
-/* Returns: a submission whose COUNT slots wait. */
+/* Allocates a submission with COUNT empty slots. */
 struct kz_submission *kz_submission_create(kz_link link, uint64_t tag, uint16_t count);
 
 uint32_t kz_inflight_count(const struct kz_inflight *inflight);
 
 bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE]);
 
-/* Returns: whether an `actor` entry in flight may be about ACTOR. Rarely it is about another one.
- */
+/* Returns true if an `actor` entry in flight may change ACTOR. Rare false positives are possible,
+ * because actors share counters. */
 bool kz_inflight_changes(const struct kz_inflight *inflight, uint32_t actor);
 
-/* Adds a waiter behind the last; its request id, if any, is not in flight. */
+/* Adds WAITER after the last one. Its request id, if it has one, must not be in flight already. */
 void kz_inflight_add(struct kz_inflight *inflight, const struct kz_waiter *waiter);
 
-/* Returns: the first waiter, NULL when nobody waits; valid until the next call. */
+/* Return the first or the last waiter, or NULL if there is none. The pointer is valid until the
+ * next call. */
 const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight);
 const struct kz_waiter *kz_inflight_back(const struct kz_inflight *inflight);
 
-/* Take the first or the last waiter out. Return: it. */
+/* Remove the first or the last waiter, and return it. */
 struct kz_waiter kz_inflight_pop_front(struct kz_inflight *inflight);
 struct kz_waiter kz_inflight_pop_back(struct kz_inflight *inflight);
 
-/* Adds DEFERRED, which it owns from now on, behind the last. */
+/* Adds DEFERRED to the end of the list, and takes ownership of it. */
 void kz_inflight_defer(struct kz_inflight *inflight, struct kz_deferred *deferred);
 
-/* Takes the first deferred command, of which there is one, out. The caller answers and frees it. */
+/* Removes and returns the first deferred command, which must exist. The caller answers and frees
+ * it. */
 struct kz_deferred *kz_inflight_pop_deferred(struct kz_inflight *inflight);
 
 #endif

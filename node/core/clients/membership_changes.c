@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A change names the state that is wanted, so a client that lost its connection can ask the same
- * again. It is judged when it comes:
+/* Handles CHANGE requests. A request names the desired state, so it is idempotent, and a client
+ * that lost its connection can send it again. Each request is evaluated when it arrives:
  *
- *   it holds already        answered once its membership is applied here
- *   it needs an entry       one is appended; answered once that is applied here
- *   another leader          raft hands over; answered once the other node is known to lead
- *   it can not be done      refused, once a majority has confirmed that this node leads
- *   else                    to be asked again later
+ *   CASE                            RESPONSE
+ *   The state already holds.        Success, once its membership entry is applied on this node.
+ *   An entry is needed.             Success, once the new entry is applied on this node.
+ *   Another node should lead.       Success, once that node is known to be the leader.
+ *   The change is not possible.     A refusal, once a quorum has confirmed this node's leadership.
+ *   Any other case.                 The client is asked to retry later.
  *
- * What a change of the members or the leader comes to, membership_checks.c says. `kezek clock
- * accept` appends a `version` entry with the version that holds, which changes nothing but the
- * ledger's time. */
+ * membership_checks.c validates changes of the members and of the leader. `kezek clock accept`
+ * appends a `version` entry with the current version of the rules, which changes nothing except the
+ * ledger's time.
+ */
 #include "node/core/clients/membership_changes.h"
 
 #include "node/core/clients/answers.h"
@@ -31,29 +33,30 @@
 
 #include <string.h>
 
-/* ---- Answers ---- */
+/* ---- Responses ---- */
 
-static void answer(struct kz_core *core, const struct kz_change_waiting *asked,
-                   struct kz_changed changed, const char *sentence)
+static void respond(struct kz_core *core, const struct kz_change_waiting *request,
+                    struct kz_changed changed, const char *message)
 {
-    struct kz_link_state *link = kz_links_find(&core->links, asked->link);
+    struct kz_link_state *link = kz_links_find(&core->links, request->link);
     if (link == NULL) return;
 
     changed.leader = core->leader;
-    changed.sentence = (struct kz_text){sentence, (uint16_t)strlen(sentence)};
+    changed.sentence = (struct kz_text){message, (uint16_t)strlen(message)};
     struct kz_writer writer = kz_links_writer(link, KZ_CHANGE_FRAME_SIZE_MAX);
-    kz_changed_encode(&writer, asked->tag, &changed);
+    kz_changed_encode(&writer, request->tag, &changed);
     kz_links_written(&core->links, link, &writer);
 }
 
-/* The change holds once entry INDEX is applied; 0: it needs none. */
+/* Returns the response for a change that is complete once entry INDEX is applied. INDEX is 0 if the
+ * change needs no entry. */
 static struct kz_changed done(uint64_t index)
 {
     return (struct kz_changed){.code = KZ_ANSWER_APPLIED, .index = index};
 }
 
-/* The client may ask again after a while. */
-static struct kz_changed not_now(enum kz_answer_code code, enum kz_reason reason)
+/* Returns a response that asks the client to retry later. */
+static struct kz_changed retry_later(enum kz_answer_code code, enum kz_reason reason)
 {
     return (struct kz_changed){
         .code = (uint8_t)code, .reason = (uint8_t)reason, .retry_ms = KZ_RETRY_MS};
@@ -65,29 +68,30 @@ static struct kz_changed refused(enum kz_reason reason, enum kz_result result)
         .code = KZ_ANSWER_REFUSED, .reason = (uint8_t)reason, .result = (uint8_t)result};
 }
 
-/* ---- Who waits ---- */
+/* ---- Waiting requests ---- */
 
-/* Returns: whether WAITING can be answered now. LOST: this node leads no more. */
+/* Returns true if WAITING can be answered now, with the response in OUT_CHANGED. LOST is true if
+ * this node has just lost its leadership. */
 static bool is_settled(struct kz_core *core, const struct kz_change_waiting *waiting, bool lost,
                        struct kz_changed *out_changed)
 {
     *out_changed = waiting->changed;
-    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* another leader may know better */
+    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* A newer leader might accept it. */
         if (kz_reads_confirmed_round(core) >= waiting->round) return true;
-        *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
+        *out_changed = retry_later(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
         return lost;
     }
     if (waiting->changed.index > 0) {
         if (core->applied >= waiting->changed.index) return true;
-        *out_changed = not_now(KZ_ANSWER_UNKNOWN, KZ_REASON_NONE);
+        *out_changed = retry_later(KZ_ANSWER_UNKNOWN, KZ_REASON_NONE);
         return lost && waiting->changed.index > kz_driver_committed(core->driver);
     }
     if (core->leader == waiting->node) return true;
 
-    *out_changed = not_now(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
+    *out_changed = retry_later(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
     if (core->role != KZ_LEADER && core->leader != 0) return true;
 
-    *out_changed = not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_BEHIND);
+    *out_changed = retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_BEHIND);
     return core->now_ms >= waiting->deadline_ms;
 }
 
@@ -99,29 +103,30 @@ void kz_changes_settle(struct kz_core *core, bool lost)
         const struct kz_change_waiting waiting = changes->waiting[i];
         struct kz_changed changed;
         if (is_settled(core, &waiting, lost, &changed))
-            answer(core, &waiting, changed,
-                   changed.code == KZ_ANSWER_REFUSED ? waiting.sentence : "");
+            respond(core, &waiting, changed,
+                    changed.code == KZ_ANSWER_REFUSED ? waiting.sentence : "");
         else
             changes->waiting[kept++] = waiting;
     }
     changes->waiting_count = kept;
 }
 
-/* ---- Judging: each returns the answer, which may have to wait ---- */
+/* ---- Evaluation. Each function returns the response, which may have to wait. ---- */
 
 static struct kz_changed propose(struct kz_core *core, const struct kz_entry *entry)
 {
     if (kz_proposals_alone(core, entry)) return done(kz_driver_last_index(core->driver));
-    return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
+    return retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
 }
 
-/* Appends NEXT, unless an earlier change is on its way. It repeats the last entry's time (R1), so
- * it needs no clock. */
+/* Appends the membership NEXT, unless an earlier change is not yet committed (Raft thesis, section
+ * 4.1). The entry repeats the previous entry's timestamp (rule R1), so it does not need a trusted
+ * clock. */
 static struct kz_changed change_to(struct kz_core *core, uint32_t actor,
                                    const struct kz_membership_fields *next)
 {
     if (kz_driver_membership_index(core->driver) > kz_driver_committed(core->driver))
-        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING);
+        return retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_CHANGING);
 
     struct kz_entry entry = {
         .type = KZ_MEMBERSHIP, .time = kz_timestamps_last(core), .actor = actor};
@@ -133,7 +138,7 @@ static struct kz_changed move_leader(struct kz_core *core, uint64_t node)
 {
     if (node == core->options.id) return done(0);
     if (!kz_driver_transfer(core->driver, core->now_ms, node))
-        return not_now(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
+        return retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
 
     kz_leader_preference_on_moved(core, node);
     return done(0);
@@ -143,7 +148,7 @@ static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
 {
     if (core->clock_trouble == KZ_REASON_NONE) return done(0);
     if (core->clock_trouble != KZ_REASON_CLOCK_STEP)
-        return not_now(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
+        return retry_later(KZ_ANSWER_UNAVAILABLE, core->clock_trouble);
 
     struct kz_entry entry = {
         .type = KZ_VERSION_ENTRY, .time = kz_timestamps_time(core), .actor = actor};
@@ -151,40 +156,43 @@ static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
     return propose(core, &entry);
 }
 
-/* SENTENCE, which is empty, gets the words for what stands in the way, if there are any. */
-static struct kz_changed judge(struct kz_core *core, struct kz_link_state *link,
-                               const struct kz_change *change,
-                               char sentence[static KZ_CHANGE_SENTENCE_SIZE_MAX])
+/* Authorizes, validates and starts CHANGE. MESSAGE must be empty, and may receive an explanation of
+ * why the change is not possible. */
+static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *link,
+                                  const struct kz_change *change,
+                                  char message[static KZ_CHANGE_SENTENCE_SIZE_MAX])
 {
-    /* The gate looks at the clock last, and a change needs none. */
+    /* A change does not need a trusted clock. The gate checks the clock last, so a clock problem
+     * means that all its other checks passed. */
     const struct kz_gate gate = kz_gate_of(core);
     enum kz_reason reason = gate.reason;
     bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
     if (gate.code != KZ_ANSWER_APPLIED && !lacks_clock) {
-        if (gate.node != 0) kz_reason_write((uint8_t)reason, gate.node, sentence);
-        return not_now(gate.code, reason);
+        if (gate.node != 0) kz_reason_write((uint8_t)reason, gate.node, message);
+        return retry_later(gate.code, reason);
     }
-    if (core->inflight.actors > 0) /* they may say what this actor may do */
-        return not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
+    if (core->inflight.actors > 0) /* An `actor` entry in flight may change the client's rights. */
+        return retry_later(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
 
-    bool is_of_clock = change->what == KZ_CHANGE_CLOCK;
+    bool is_clock_change = change->what == KZ_CHANGE_CLOCK;
     reason =
-        kz_authorization_demand(core, link, is_of_clock ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+        kz_authorization_demand(core, link, is_clock_change ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
     if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
 
-    const struct kz_principal *asker = kz_authorization_principal(core, link);
-    uint32_t actor = asker->operator_number != 0 ? asker->operator_number : asker->chief_number;
-    if (is_of_clock) return accept_clock(core, actor);
+    const struct kz_principal *principal = kz_authorization_principal(core, link);
+    uint32_t actor =
+        principal->operator_number != 0 ? principal->operator_number : principal->chief_number;
+    if (is_clock_change) return accept_clock(core, actor);
 
-    struct kz_membership_check_result verdict;
-    kz_membership_check(core, change, &verdict);
-    memcpy(sentence, verdict.sentence, sizeof(verdict.sentence));
-    reason = verdict.reason;
+    struct kz_membership_check_result validation;
+    kz_membership_check(core, change, &validation);
+    memcpy(message, validation.sentence, sizeof(validation.sentence));
+    reason = validation.reason;
     if (reason == KZ_REASON_BEHIND || reason == KZ_REASON_CHANGING || reason == KZ_REASON_NO_LEADER)
-        return not_now(KZ_ANSWER_UNAVAILABLE, reason); /* these pass by themselves */
+        return retry_later(KZ_ANSWER_UNAVAILABLE, reason); /* These conditions are temporary. */
     if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_OK);
     if (change->what == KZ_CHANGE_LEADER) return move_leader(core, change->node);
-    if (verdict.next.count > 0) return change_to(core, actor, &verdict.next);
+    if (validation.next.count > 0) return change_to(core, actor, &validation.next);
     return done(kz_driver_membership_index(core->driver));
 }
 
@@ -196,29 +204,30 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const str
         kz_sessions_dismiss(core, link, "the CHANGE is malformed: see docs/reference/protocol.md");
         return;
     }
-    struct kz_change_waiting asked = {.link = link->number, .tag = frame->tag, .node = change.node};
-    asked.changed = judge(core, link, &change, asked.sentence);
+    struct kz_change_waiting request = {
+        .link = link->number, .tag = frame->tag, .node = change.node};
+    request.changed = evaluate(core, link, &change, request.sentence);
 
-    bool is_refused = asked.changed.code == KZ_ANSWER_REFUSED;
-    bool is_under_way = asked.changed.index > 0 || (asked.changed.code == KZ_ANSWER_APPLIED &&
-                                                    change.what == KZ_CHANGE_LEADER);
+    bool is_refused = request.changed.code == KZ_ANSWER_REFUSED;
+    bool is_under_way = request.changed.index > 0 || (request.changed.code == KZ_ANSWER_APPLIED &&
+                                                      change.what == KZ_CHANGE_LEADER);
     if (!is_refused && !is_under_way) {
-        answer(core, &asked, asked.changed, asked.sentence);
+        respond(core, &request, request.changed, request.sentence);
     } else if (changes->waiting_count >= kz_authorization_share(core, link, KZ_CHANGES_MAX)) {
-        answer(core, &asked, not_now(KZ_ANSWER_BUSY, KZ_REASON_PENDING), asked.sentence);
+        respond(core, &request, retry_later(KZ_ANSWER_BUSY, KZ_REASON_PENDING), request.sentence);
     } else {
         uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_round_trip_to(core, change.node);
-        asked.deadline_ms =
+        request.deadline_ms =
             core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
-        if (is_refused) asked.round = kz_reads_order_round(core);
-        changes->waiting[changes->waiting_count++] = asked;
+        if (is_refused) request.round = kz_reads_order_round(core);
+        changes->waiting[changes->waiting_count++] = request;
     }
 }
 
-/* ---- What a leader changes by itself ---- */
+/* ---- Changes that a leader makes by itself ---- */
 
-/* Returns: whether NEXT, the present membership, lacked a key that is known. It is filled in, one
- * at a time, as memberships change. */
+/* Adds one known key that the membership NEXT lacks, and returns true if it did. It adds only one,
+ * because each membership entry may change only one member. */
 static bool add_key(const struct kz_core *core, struct kz_membership_fields *next)
 {
     for (unsigned i = 0; i < next->count; i++) {
@@ -232,7 +241,7 @@ static bool add_key(const struct kz_core *core, struct kz_membership_fields *nex
     return false;
 }
 
-/* What raft does not take now is tried again in the next step. */
+/* If Raft does not accept the entry now, the next step tries again. */
 void kz_changes_complete(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING || core->role != KZ_LEADER || core->stopping) return;

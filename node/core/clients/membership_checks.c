@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checks of this file return false once they have written the verdict, and true when nothing is
- * against the change so far. */
+/* Validates each kind of membership change. A check in this file returns true if it finds no
+ * problem. Otherwise it writes the reason to the result and returns false. */
 #include "node/core/clients/membership_checks.h"
 
 #include "node/core/ledger/leader_preference.h"
@@ -15,41 +15,44 @@
 #include <stdio.h>
 #include <string.h>
 
-#define CANDIDATE_MS 10000 /* a node that is to be added is dialed, since it was last asked for */
+/* How long the leader dials a node that is to be added, counted from the last request. */
+#define CANDIDATE_MS 10000
 
 typedef unsigned long long number;
 
-/* A change that is being judged. */
-struct question {
+/* The change that is being validated, and its context. */
+struct validation {
     struct kz_core *core;
     const struct kz_change *change;
     const struct kz_membership_fields *present;
-    const struct kz_member *member; /* of `present`, whom the change is about; NULL: it is none */
-    const struct kz_peer *peer;     /* the same node; NULL: it was not met */
+    /* The member of `present` that the change concerns, or NULL if the node is not a member. */
+    const struct kz_member *member;
+    /* The peer that the change concerns, or NULL if this node has not met it. */
+    const struct kz_peer *peer;
     struct kz_membership_check_result *out;
 };
 
-/* Writes the verdict that REASON is against the change. Returns: false. */
+/* Rejects the change with REASON and a formatted message. Returns false. */
 __attribute__((format(printf, 3, 4))) static bool
-object(const struct question *it, enum kz_reason reason, const char *format, ...)
+reject(const struct validation *context, enum kz_reason reason, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(it->out->sentence, sizeof(it->out->sentence), format, arguments);
+    vsnprintf(context->out->sentence, sizeof(context->out->sentence), format, arguments);
     va_end(arguments);
-    it->out->reason = reason;
+    context->out->reason = reason;
     return false;
 }
 
-/* Returns: the next membership, which is the present one so far. */
-static struct kz_membership_fields *append(const struct question *it)
+/* Initializes the next membership as a copy of the current one, and returns it. */
+static struct kz_membership_fields *begin_next_membership(const struct validation *context)
 {
-    it->out->next = *it->present;
-    return &it->out->next;
+    context->out->next = *context->present;
+    return &context->out->next;
 }
 
-/* Returns: whether MEMBER has the addresses of CHANGE already. */
-static bool is_there(const struct kz_member *member, const struct kz_change *change)
+/* Returns true if MEMBER already has the addresses in CHANGE. */
+static bool has_addresses(const struct kz_member *member, const struct kz_change *change)
 {
     return kz_member_same_text(member->peer, change->peer) &&
            kz_member_same_text(member->client, change->client);
@@ -57,208 +60,219 @@ static bool is_there(const struct kz_member *member, const struct kz_change *cha
 
 /* ---- New members ---- */
 
-static bool check_number(const struct question *it)
+static bool check_id(const struct validation *context)
 {
-    number next = it->core->id_max + 1;
-    if (it->present->count == KZ_MEMBERS_MAX) {
-        return object(it, KZ_REASON_MEMBERS, "a cluster has at most %d members: remove one first",
-                      KZ_MEMBERS_MAX);
+    number next = context->core->id_max + 1;
+    if (context->present->count == KZ_MEMBERS_MAX) {
+        return reject(context, KZ_REASON_MEMBERS,
+                      "a cluster has at most %d members: remove one first", KZ_MEMBERS_MAX);
     }
-    if (it->change->node < next) {
-        return object(it, KZ_REASON_MEMBERS,
-                      "a new node's number is above all that were ever given, so at least %llu",
+    if (context->change->node < next) {
+        return reject(context, KZ_REASON_MEMBERS,
+                      "a new node's id must be higher than all earlier ids, so at least %llu",
                       next);
     }
-    if (it->change->node >= next + KZ_IDS_AHEAD_MAX) {
-        return object(it, KZ_REASON_MEMBERS,
-                      "a new node's number is one of the next %d: %llu to %llu", KZ_IDS_AHEAD_MAX,
+    if (context->change->node >= next + KZ_IDS_AHEAD_MAX) {
+        return reject(context, KZ_REASON_MEMBERS,
+                      "a new node's id must be one of the next %d: %llu to %llu", KZ_IDS_AHEAD_MAX,
                       next, next + KZ_IDS_AHEAD_MAX - 1);
     }
     return true;
 }
 
-static bool refuse_as_taken(const struct question *it, const struct kz_member *member,
+static bool refuse_as_taken(const struct validation *context, const struct kz_member *member,
                             const char *hint)
 {
-    return object(it, KZ_REASON_MEMBERS,
+    return reject(context, KZ_REASON_MEMBERS,
                   "node %llu is a member already, at %.*s (peers) and %.*s (clients)%s",
                   (number)member->id, (int)member->peer.size, member->peer.bytes,
                   (int)member->client.size, member->client.bytes, hint);
 }
 
-/* No other member may have one of the addresses. */
-static bool check_addresses(const struct question *it)
+/* Checks that no other member has one of the new addresses. */
+static bool check_addresses(const struct validation *context)
 {
     char hint[64] = "";
-    for (unsigned i = 0; i < it->present->count; i++) {
-        const struct kz_member *other = &it->present->members[i];
-        if (other == it->member) continue;
-        if (!kz_member_same_text(other->peer, it->change->peer) &&
-            !kz_member_same_text(other->client, it->change->client))
+    for (unsigned i = 0; i < context->present->count; i++) {
+        const struct kz_member *other = &context->present->members[i];
+        if (other == context->member) continue;
+        if (!kz_member_same_text(other->peer, context->change->peer) &&
+            !kz_member_same_text(other->client, context->change->client))
             continue;
-        if (it->change->what == KZ_CHANGE_ADD)
+        if (context->change->what == KZ_CHANGE_ADD)
             snprintf(hint, sizeof(hint), "; if it is lost, add: --replaces %llu",
                      (number)other->id);
-        return refuse_as_taken(it, other, hint);
+        return refuse_as_taken(context, other, hint);
     }
     return true;
 }
 
-/* A host name is taken once each member can look it up. That was so if one is there already. */
-static bool check_name(const struct question *it)
+/* Accepts a host name only if every member can resolve names. If the membership already contains a
+ * host name, this was checked earlier. */
+static bool check_name(const struct validation *context)
 {
-    const struct kz_text name = it->change->peer;
+    const struct kz_text name = context->change->peer;
     if (!kz_member_has_name(name)) return true;
-    for (unsigned i = 0; i < it->present->count; i++)
-        if (kz_member_has_name(it->present->members[i].peer)) return true;
+    for (unsigned i = 0; i < context->present->count; i++)
+        if (kz_member_has_name(context->present->members[i].peer)) return true;
 
-    for (unsigned i = 0; i < it->present->count; i++) {
-        uint64_t id = it->present->members[i].id;
-        const struct kz_peer *peer = kz_peers_find(it->core, id);
+    for (unsigned i = 0; i < context->present->count; i++) {
+        uint64_t id = context->present->members[i].id;
+        const struct kz_peer *peer = kz_peers_find(context->core, id);
         uint32_t version = peer != NULL ? peer->state.version : 0;
-        if (id == it->core->options.id || version >= KZ_PEER_VERSION_WITH_NAMES) continue;
-        return object(it, KZ_REASON_MEMBERS,
-                      "%.*s is a host name, and node %llu %s: install the new program there and "
-                      "start it, or give an IP address",
+        if (id == context->core->options.id || version >= KZ_PEER_VERSION_WITH_NAMES) continue;
+        return reject(context, KZ_REASON_MEMBERS,
+                      "%.*s is a host name, and node %llu %s: upgrade and start that node, or use "
+                      "an IP address",
                       (int)name.size, name.bytes, (number)id,
-                      version > 0 ? "has an older program that knows none"
-                                  : "was not heard from yet");
+                      version > 0 ? "runs an older version that does not support host names"
+                                  : "has not connected yet");
     }
     return true;
 }
 
-/* Gives STANDBY the key of who answers at its address, which is dialed for some time. */
-static bool find_key(const struct question *it, struct kz_member *standby)
+/* Sets the key of STANDBY to that of the node at its address. If that node is not connected yet,
+ * this function has it dialed for CANDIDATE_MS and rejects the change for now. */
+static bool find_key(const struct validation *context, struct kz_member *standby)
 {
-    struct kz_core *core = it->core;
-    const struct kz_change *change = it->change;
+    struct kz_core *core = context->core;
+    const struct kz_change *change = context->change;
     const struct kz_member *dialed = kz_member_find(&core->dialed.fields, change->node);
-    if (core->candidate == change->node && dialed != NULL && is_there(dialed, change) &&
-        it->peer != NULL && it->peer->dialed != NULL) {
-        memcpy(standby->key, it->peer->dialed->key, KZ_PUBLIC_KEY_SIZE);
+    if (core->candidate == change->node && dialed != NULL && has_addresses(dialed, change) &&
+        context->peer != NULL && context->peer->dialed != NULL) {
+        memcpy(standby->key, context->peer->dialed->key, KZ_PUBLIC_KEY_SIZE);
         return true;
     }
     kz_members_dial_candidate(core, standby, CANDIDATE_MS);
     if (change->what == KZ_CHANGE_FIND) {
-        return object(it, KZ_REASON_BEHIND,
-                      "nobody answers at %.*s yet: start node %llu there with --join",
+        return reject(context, KZ_REASON_BEHIND,
+                      "no node answers at %.*s yet: start node %llu there with --join",
                       (int)change->peer.size, change->peer.bytes, (number)change->node);
     }
-    return object(it, KZ_REASON_BEHIND,
-                  "nobody answers at %.*s yet: start node %llu there with --join, or give its key: "
-                  "%llu=%.*s#KEY",
-                  (int)change->peer.size, change->peer.bytes, (number)change->node,
-                  (number)change->node, (int)change->peer.size, change->peer.bytes);
+    return reject(
+        context, KZ_REASON_BEHIND,
+        "no node answers at %.*s yet: start node %llu there with --join, or give its key: "
+        "%llu=%.*s#KEY",
+        (int)change->peer.size, change->peer.bytes, (number)change->node, (number)change->node,
+        (int)change->peer.size, change->peer.bytes);
 }
 
-/* Who answers there may be a member, by another name of its machine. */
-static bool check_key(const struct question *it, const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
+/* Checks KEY, which the node at the new address presented. It must match the key in the request, if
+ * there is one. It must not belong to a member, which may be reachable under another name of its
+ * machine. */
+static bool check_key(const struct validation *context,
+                      const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
-    const struct kz_change *change = it->change;
-    for (unsigned i = 0; i < it->present->count; i++) {
-        const struct kz_member *other = &it->present->members[i];
+    const struct kz_change *change = context->change;
+    for (unsigned i = 0; i < context->present->count; i++) {
+        const struct kz_member *other = &context->present->members[i];
         if (memcmp(other->key, key, KZ_PUBLIC_KEY_SIZE) != 0) continue;
-        return object(it, KZ_REASON_MEMBERS, "node %llu answers at %.*s, and is a member already",
-                      (number)other->id, (int)change->peer.size, change->peer.bytes);
+        return reject(context, KZ_REASON_MEMBERS,
+                      "node %llu answers at %.*s, and is a member already", (number)other->id,
+                      (int)change->peer.size, change->peer.bytes);
     }
     if (!kz_member_is_key(change->key) || memcmp(change->key, key, KZ_PUBLIC_KEY_SIZE) == 0)
         return true;
-    return object(it, KZ_REASON_MEMBERS,
-                  "who answers at %.*s has another key than the one that was given",
-                  (int)change->peer.size, change->peer.bytes);
+    return reject(context, KZ_REASON_MEMBERS,
+                  "the key of the node at %.*s differs from the given key", (int)change->peer.size,
+                  change->peer.bytes);
 }
 
-/* ADD, and FIND, which asks for the same and changes nothing. */
-static void add(const struct question *it)
+/* Validates an ADD or a FIND. A FIND has the same arguments as an ADD, but changes nothing. */
+static void add(const struct validation *context)
 {
-    const struct kz_change *change = it->change;
+    const struct kz_change *change = context->change;
     bool finds = change->what == KZ_CHANGE_FIND;
     struct kz_member standby = {
         .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
 
-    if (!check_number(it)) return;
-    if (!finds && !check_addresses(it)) return; /* the lost node may have them */
-    if (!check_name(it)) return;
+    if (!check_id(context)) return;
+    /* For a FIND, the lost node may still hold the addresses. */
+    if (!finds && !check_addresses(context)) return;
+    if (!check_name(context)) return;
     if (finds || !kz_member_is_key(change->key)) {
-        if (!find_key(it, &standby)) return;
-        if (!check_key(it, standby.key) || finds) return;
+        if (!find_key(context, &standby)) return;
+        if (!check_key(context, standby.key) || finds) return;
     } else {
         memcpy(standby.key, change->key, KZ_PUBLIC_KEY_SIZE);
     }
-    struct kz_membership_fields *next = append(it);
+    struct kz_membership_fields *next = begin_next_membership(context);
     next->members[next->count++] = standby;
 }
 
-/* ---- Present members ---- */
+/* ---- Existing members ---- */
 
-/* The member is to be added again. Its directory was lost if another key answers at its address, or
- * is to be added there. */
-static void add_again(const struct question *it)
+/* Validates a request to add a node that is already a member. If the request or the node at that
+ * address has a different key, the member's data directory was lost. */
+static void add_again(const struct validation *context)
 {
-    const struct kz_member *member = it->member;
-    bool is_given = kz_member_is_key(it->change->key) && kz_member_is_key(member->key) &&
-                    memcmp(it->change->key, member->key, KZ_PUBLIC_KEY_SIZE) != 0;
-    number next = kz_members_next_id(it->core);
-    if (!is_there(member, it->change))
-        refuse_as_taken(it, member, "; `kezek member update` changes that");
-    else if (is_given || (it->peer != NULL && it->peer->has_other_key))
-        object(it, KZ_REASON_MEMBERS,
-               "node %llu's directory was lost: start it empty, with --id %llu --join, then "
-               "type: kezek member add %llu=… --client … --replaces %llu",
+    const struct kz_member *member = context->member;
+    bool is_given = kz_member_is_key(context->change->key) && kz_member_is_key(member->key) &&
+                    memcmp(context->change->key, member->key, KZ_PUBLIC_KEY_SIZE) != 0;
+    number next = kz_members_next_id(context->core);
+    if (!has_addresses(member, context->change))
+        refuse_as_taken(context, member, "; use `kezek member update` to change its addresses");
+    else if (is_given || (context->peer != NULL && context->peer->has_other_key))
+        reject(context, KZ_REASON_MEMBERS,
+               "node %llu's directory was lost: start it empty, with --id %llu --join, then run: "
+               "kezek member add %llu=… --client … --replaces %llu",
                (number)member->id, next, next, (number)member->id);
 }
 
-/* There may be one voter more or fewer once a checkpoint names the members as they are (README.md,
- * "Checkpoints"). A cluster that gets none can be repaired after a while. */
-static bool check_signed(const struct question *it)
+/* Allows a voter to be added or removed only after a checkpoint covers the current membership
+ * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_LOST_POINT_MS, so that a
+ * cluster that cannot produce checkpoints remains repairable. */
+static bool check_signed(const struct validation *context)
 {
-    const struct kz_core *core = it->core;
-    struct kz_changes *changes = &it->core->changes;
+    const struct kz_core *core = context->core;
+    struct kz_changes *changes = &context->core->changes;
     uint64_t last = kz_driver_membership_index(core->driver);
     if (kz_digests_last(core->agreement.digests) >= last) return true;
 
     if (changes->unsigned_index != last) changes->unsigned_ms = core->now_ms;
     changes->unsigned_index = last;
     if (core->now_ms >= changes->unsigned_ms + KZ_LOST_POINT_MS) return true;
-    return object(it, KZ_REASON_CHANGING,
+    return reject(context, KZ_REASON_CHANGING,
                   "a majority of the voters has yet to sign the last change, entry %llu: try again "
-                  "in some seconds; after a minute it is done without",
+                  "in a few seconds; after a minute the change proceeds without signatures",
                   (number)last);
 }
 
-/* The majority may need the new voter at once, so it has to be there and have room. */
-static void promote(const struct question *it)
+/* Validates the promotion of a standby (Raft thesis, section 4.2.1). The quorum may need the new
+ * voter immediately, so it must be caught up, be connected and have free disk space. */
+static void promote(const struct validation *context)
 {
-    const struct kz_driver *driver = it->core->driver;
-    uint64_t id = it->member->id;
-    if (it->member->role == KZ_VOTER) return;
+    const struct kz_driver *driver = context->core->driver;
+    uint64_t id = context->member->id;
+    if (context->member->role == KZ_VOTER) return;
     if (!kz_driver_has_caught_up(driver, id))
-        object(it, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries", (number)id,
+        reject(context, KZ_REASON_BEHIND, "node %llu has %llu of %llu entries", (number)id,
                (number)kz_driver_match(driver, id), (number)kz_driver_last_index(driver));
-    else if (!kz_peers_is_connected(it->core, id))
-        object(it, KZ_REASON_BEHIND, "node %llu is not connected: start it first", (number)id);
-    else if (it->peer->state.disk_full)
-        object(it, KZ_REASON_DISK_FULL, "node %llu's disk is full: make room there first",
-               (number)id);
-    else if (check_signed(it))
-        append(it)->members[it->member - it->present->members].role = KZ_VOTER;
+    else if (!kz_peers_is_connected(context->core, id))
+        reject(context, KZ_REASON_BEHIND, "node %llu is not connected: start it first", (number)id);
+    else if (context->peer->state.disk_full)
+        reject(context, KZ_REASON_DISK_FULL,
+               "node %llu's disk is full: free disk space there first", (number)id);
+    else if (check_signed(context))
+        begin_next_membership(context)->members[context->member - context->present->members].role =
+            KZ_VOTER;
 }
 
-/* The voters without the member. */
+/* The state of the voters other than the member that the change concerns. */
 struct others {
-    unsigned able; /* they are connected and have room */
-    uint64_t away; /* one that is not connected, 0: none */
-    uint64_t full; /* one whose disk is full, 0: none */
+    unsigned able; /* The number of voters that are connected and have free disk space. */
+    uint64_t away; /* The id of one voter that is not connected, or 0. */
+    uint64_t full; /* The id of one voter whose disk is full, or 0. */
 };
 
-static struct others count_others(const struct question *it)
+static struct others count_others(const struct validation *context)
 {
     struct others others = {0};
-    for (unsigned i = 0; i < it->present->count; i++) {
-        const struct kz_member *other = &it->present->members[i];
-        const struct kz_peer *peer = kz_peers_find(it->core, other->id);
-        if (other == it->member || other->role != KZ_VOTER) continue;
-        if (!kz_peers_is_connected(it->core, other->id))
+    for (unsigned i = 0; i < context->present->count; i++) {
+        const struct kz_member *other = &context->present->members[i];
+        const struct kz_peer *peer = kz_peers_find(context->core, other->id);
+        if (other == context->member || other->role != KZ_VOTER) continue;
+        if (!kz_peers_is_connected(context->core, other->id))
             others.away = other->id;
         else if (peer != NULL && peer->state.disk_full)
             others.full = other->id;
@@ -268,120 +282,127 @@ static struct others count_others(const struct question *it)
     return others;
 }
 
-/* Without the member, a voter, a majority has to be there and have room: else the removal would be
- * the last entry, or not even that. */
-static bool check_majority(const struct question *it)
+/* Checks that a quorum of the remaining voters is connected and has free disk space. Otherwise the
+ * cluster could commit nothing after the voter's removal, and perhaps not even the removal
+ * itself. */
+static bool check_majority(const struct validation *context)
 {
-    const struct others others = count_others(it);
-    number id = it->member->id;
-    if (others.able >= (kz_member_voters(it->present) - 1) / 2 + 1) return true;
+    const struct others others = count_others(context);
+    number id = context->member->id;
+    if (others.able >= (kz_member_voters(context->present) - 1) / 2 + 1) return true;
     if (others.full != 0) {
-        return object(it, KZ_REASON_DISK_FULL,
-                      "without node %llu nothing could be written, as node %llu's disk is full: "
-                      "make room there first",
-                      id, (number)others.full);
+        return reject(
+            context, KZ_REASON_DISK_FULL,
+            "without node %llu nothing could be written, because node %llu's disk is full: "
+            "free disk space there first",
+            id, (number)others.full);
     }
-    return object(it, KZ_REASON_BEHIND,
-                  "without node %llu nothing could be written, as node %llu is not connected: "
-                  "start that one first",
+    return reject(context, KZ_REASON_BEHIND,
+                  "without node %llu nothing could be written, because node %llu is not connected: "
+                  "start that node first",
                   id, (number)others.away);
 }
 
-static void take_out(const struct question *it)
+static void remove_member(const struct validation *context)
 {
-    struct kz_core *core = it->core;
-    const struct kz_member *member = it->member;
+    struct kz_core *core = context->core;
+    const struct kz_member *member = context->member;
     if (member->role == KZ_VOTER) {
-        if (kz_member_voters(it->present) == 1) {
-            object(it, KZ_REASON_MEMBERS,
+        if (kz_member_voters(context->present) == 1) {
+            reject(context, KZ_REASON_MEMBERS,
                    "node %llu is the only voter: add and promote another first",
                    (number)member->id);
             return;
         }
-        if (!check_signed(it) || !check_majority(it)) return;
+        if (!check_signed(context) || !check_majority(context)) return;
     }
-    if (member->id == core->options.id) { /* a leader is removed by its successor */
+    if (member->id == core->options.id) { /* A leader is removed by its successor. */
         kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
-        object(it, KZ_REASON_NO_LEADER, "%s", "");
+        reject(context, KZ_REASON_NO_LEADER, "%s", "");
         return;
     }
-    struct kz_membership_fields *next = append(it);
+    struct kz_membership_fields *next = begin_next_membership(context);
     next->count--;
-    for (unsigned i = (unsigned)(member - it->present->members); i < next->count; i++)
-        next->members[i] = it->present->members[i + 1];
+    for (unsigned i = (unsigned)(member - context->present->members); i < next->count; i++)
+        next->members[i] = context->present->members[i + 1];
 }
 
-/* A mistyped address of the member, a voter, must not be the last entry. So the others have to be
- * enough without it, unless it says itself that it is there. */
-static bool check_reach(const struct question *it)
+/* Checks that a mistyped address of a voter cannot stop the cluster. Either the other voters must
+ * form a quorum without it, or the voter itself must report the new address. */
+static bool check_reachable(const struct validation *context)
 {
-    const struct kz_member *member = it->member;
+    const struct kz_member *member = context->member;
     struct kz_text own =
-        member->id == it->core->options.id ? it->core->options.self.peer : member->peer;
-    if (it->peer != NULL && it->peer->peer.size > 0) own = it->peer->peer;
-    unsigned voters = kz_member_voters(it->present);
-    if (member->role != KZ_VOTER || voters == 1 || kz_member_same_text(own, it->change->peer) ||
-        kz_member_same_text(member->peer, it->change->peer) || count_others(it).able > voters / 2)
+        member->id == context->core->options.id ? context->core->options.self.peer : member->peer;
+    if (context->peer != NULL && context->peer->peer.size > 0) own = context->peer->peer;
+    unsigned voters = kz_member_voters(context->present);
+    if (member->role != KZ_VOTER || voters == 1 ||
+        kz_member_same_text(own, context->change->peer) ||
+        kz_member_same_text(member->peer, context->change->peer) ||
+        count_others(context).able > voters / 2)
         return true;
-    return object(it, KZ_REASON_MEMBERS,
-                  "without node %llu nothing could be written, and it says that it is at %.*s. If "
-                  "it moves, write the new address below [cluster] on every machine first, and "
+    return reject(context, KZ_REASON_MEMBERS,
+                  "without node %llu nothing could be written, and it reports that it is at %.*s. "
+                  "To move it, first set the new address in [cluster] on every machine and "
                   "restart the nodes",
                   (number)member->id, (int)own.size, own.bytes);
 }
 
-static void update(const struct question *it)
+static void update(const struct validation *context)
 {
-    if (is_there(it->member, it->change)) return;
-    if (!check_addresses(it) || !check_name(it) || !check_reach(it)) return;
-    struct kz_member *moved = &append(it)->members[it->member - it->present->members];
-    moved->peer = it->change->peer;
-    moved->client = it->change->client;
+    if (has_addresses(context->member, context->change)) return;
+    if (!check_addresses(context) || !check_name(context) || !check_reachable(context)) return;
+    struct kz_member *moved =
+        &begin_next_membership(context)->members[context->member - context->present->members];
+    moved->peer = context->change->peer;
+    moved->client = context->change->client;
 }
 
-#define GIVES_BACK "node %llu would give the lead back at once: "
+#define WOULD_STEP_DOWN "node %llu would give up the leadership at once: "
 
-static void move_leader(const struct question *it)
+static void move_leader(const struct validation *context)
 {
-    const struct kz_peer_state *own = &it->core->own;
-    number id = it->member->id;
+    const struct kz_peer_state *own = &context->core->own;
+    number id = context->member->id;
 
-    if (id == it->core->options.id) return;
-    if (it->member->role != KZ_VOTER)
-        object(it, KZ_REASON_MEMBERS, "node %llu does not vote: promote it first", id);
-    else if (!kz_peers_is_connected(it->core, id))
-        object(it, KZ_REASON_BEHIND, "node %llu is not connected", id);
-    else if (it->peer->state.disk_full && !own->disk_full)
-        object(it, KZ_REASON_DISK_FULL, GIVES_BACK "its disk is full", id);
-    else if (it->peer->state.memory_full && !own->memory_full)
-        object(it, KZ_REASON_MEMORY_FULL, GIVES_BACK "its memory is full", id);
-    else if (it->peer->state.lead == KZ_LEAD_NEVER && it->core->options.lead != KZ_LEAD_NEVER)
-        object(it, KZ_REASON_MEMBERS, GIVES_BACK "it has lead = never in its kezekd.conf", id);
+    if (id == context->core->options.id) return;
+    if (context->member->role != KZ_VOTER)
+        reject(context, KZ_REASON_MEMBERS, "node %llu does not vote: promote it first", id);
+    else if (!kz_peers_is_connected(context->core, id))
+        reject(context, KZ_REASON_BEHIND, "node %llu is not connected", id);
+    else if (context->peer->state.disk_full && !own->disk_full)
+        reject(context, KZ_REASON_DISK_FULL, WOULD_STEP_DOWN "its disk is full", id);
+    else if (context->peer->state.memory_full && !own->memory_full)
+        reject(context, KZ_REASON_MEMORY_FULL, WOULD_STEP_DOWN "its memory is full", id);
+    else if (context->peer->state.lead == KZ_LEAD_NEVER &&
+             context->core->options.lead != KZ_LEAD_NEVER)
+        reject(context, KZ_REASON_MEMBERS, WOULD_STEP_DOWN "it has lead = never in its kezekd.conf",
+               id);
 }
 
 void kz_membership_check(struct kz_core *core, const struct kz_change *change,
-                         struct kz_membership_check_result *out_verdict)
+                         struct kz_membership_check_result *out_result)
 {
     const struct kz_membership_fields *present = kz_driver_membership(core->driver);
     const struct kz_member *member = kz_member_find(present, change->node);
     const struct kz_peer *peer = kz_peers_find(core, change->node);
-    const struct question it = {core, change, present, member, peer, out_verdict};
+    const struct validation context = {core, change, present, member, peer, out_result};
     bool adds = change->what == KZ_CHANGE_ADD || change->what == KZ_CHANGE_FIND;
-    *out_verdict = (struct kz_membership_check_result){.reason = KZ_REASON_NONE};
-    if (it.member == NULL) {
+    *out_result = (struct kz_membership_check_result){.reason = KZ_REASON_NONE};
+    if (context.member == NULL) {
         if (adds)
-            add(&it);
+            add(&context);
         else if (change->what != KZ_CHANGE_REMOVE)
-            object(&it, KZ_REASON_NO_MEMBER, "%s", "");
+            reject(&context, KZ_REASON_NO_MEMBER, "%s", "");
         return;
     }
     switch (change->what) {
     case KZ_CHANGE_ADD:
-    case KZ_CHANGE_FIND: add_again(&it); break;
-    case KZ_CHANGE_PROMOTE: promote(&it); break;
-    case KZ_CHANGE_REMOVE: take_out(&it); break;
-    case KZ_CHANGE_UPDATE: update(&it); break;
-    case KZ_CHANGE_LEADER: move_leader(&it); break;
+    case KZ_CHANGE_FIND: add_again(&context); break;
+    case KZ_CHANGE_PROMOTE: promote(&context); break;
+    case KZ_CHANGE_REMOVE: remove_member(&context); break;
+    case KZ_CHANGE_UPDATE: update(&context); break;
+    case KZ_CHANGE_LEADER: move_leader(&context); break;
     default: KZ_ASSERT(false);
     }
 }

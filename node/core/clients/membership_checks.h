@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a change of the members or the leader comes to: whether it may be, and what it needs.
+/* The validation of membership changes and leadership transfers. It decides whether a change is
+ * allowed, and computes the new membership (Raft thesis, section 4.1).
  *
- * Invariants, without which libraft would fail:
- * 1. Only one member differs, and the others keep their order. libraft finds a follower's progress
- *    by its place in the list when the number of members stays the same.
- * 2. A new voter was a standby before, and has the ledger.
- * 3. A voter is not demoted, and a leader does not remove itself: so a lone voter is the leader.
- *    Otherwise a node that alone has this entry would neither stand for election nor vote for the
- *    nodes without it. Another voter may be removed, since it is not sent the entry. */
+ * libraft relies on these invariants:
+ * 1. Only one member differs, and the others keep their order. If the number of members stays the
+ *    same, libraft finds a follower's progress by its index in the list.
+ * 2. A new voter was a standby before, and has the ledger (Raft thesis, section 4.2.1).
+ * 3. A voter is never demoted, and a leader never removes itself, so a single voter is always the
+ *    leader. Otherwise, a node that is the only one with such an entry would neither start an
+ *    election nor vote for the nodes without it. Removing another voter is safe, because that voter
+ *    is not sent the entry.
+ */
 #ifndef KZ_CLIENTS_MEMBERSHIP_CHECKS_H
 #define KZ_CLIENTS_MEMBERSHIP_CHECKS_H
 
@@ -15,14 +18,17 @@
 #include "node/core/core.h"
 
 struct kz_membership_check_result {
-    enum kz_reason reason;                      /* what is against the change; NONE: nothing */
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX]; /* the same in words; may be empty */
-    /* To be appended; count 0: nothing. Its texts are those of the change and of the driver. */
+    /* The reason why the change is not possible, or KZ_REASON_NONE if it is. */
+    enum kz_reason reason;
+    /* A human-readable explanation of `reason`. It may be empty. */
+    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX];
+    /* The membership to append. Its count is 0 if no entry is needed. Its strings point into the
+     * request and into the driver's membership. */
     struct kz_membership_fields next;
 };
 
-/* Judges CHANGE, any but a CLOCK, by what this leader knows. */
+/* Validates CHANGE against this leader's state. CHANGE must not be a KZ_CHANGE_CLOCK. */
 void kz_membership_check(struct kz_core *core, const struct kz_change *change,
-                         struct kz_membership_check_result *out_verdict);
+                         struct kz_membership_check_result *out_result);
 
 #endif

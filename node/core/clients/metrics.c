@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What a node tells of itself in numbers: kz_core_figures() of core.h. */
+/* Collects the core's metrics. This file implements kz_core_figures(), which core.h declares. */
 #include "node/core/clients/inflight.h"
 #include "node/core/core.h"
 #include "node/core/ledger/extent.h"
@@ -14,11 +14,11 @@ static bool serves(const struct kz_core *core)
 {
     if (core->halted || core->stopping) return false;
     if (core->phase != KZ_RUNNING || core->leader == 0) return false;
-    if (kz_core_members(core)->count == 0) return false; /* it joins */
+    if (kz_core_members(core)->count == 0) return false; /* The node is still joining. */
     return core->role != KZ_LEADER || kz_driver_established(core->driver);
 }
 
-static void raft_figures(const struct kz_core *core, struct kz_core_figures *out)
+static void raft_metrics(const struct kz_core *core, struct kz_core_figures *out)
 {
     out->role = 3;
     out->last_index = out->stored_index = kz_extent_last(core);
@@ -33,7 +33,7 @@ static void raft_figures(const struct kz_core *core, struct kz_core_figures *out
     out->is_due = kz_machine_due(core->machine, core->wall_ms, &due, 1) > 0;
 }
 
-static void member_figures(const struct kz_core *core, struct kz_core_figures *out)
+static void member_metrics(const struct kz_core *core, struct kz_core_figures *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     out->voters = kz_member_voters(members);
@@ -45,29 +45,29 @@ static void member_figures(const struct kz_core *core, struct kz_core_figures *o
     }
 }
 
-void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_figures)
+void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_metrics)
 {
-    *out_figures = core->figures;
-    raft_figures(core, out_figures);
-    member_figures(core, out_figures);
-    if (core->halted) out_figures->role = 4;
-    out_figures->applied_index = core->applied;
-    out_figures->clients = core->links.clients;
-    out_figures->watchers = core->links.watchers;
-    out_figures->pending_commands = kz_inflight_count(&core->inflight);
-    out_figures->pending_reads = core->reads.count;
-    out_figures->ledger_time = kz_machine_time(core->machine);
-    out_figures->ledger_ahead_ms = kz_timestamps_ahead(core);
-    out_figures->clock_off_ms = kz_timestamps_off(core);
-    out_figures->serves = serves(core);
-    out_figures->clock_trouble = core->clock_trouble;
-    out_figures->disk_full = core->own.disk_full;
-    out_figures->memory_full = core->own.memory_full;
-    out_figures->ledger_large = out_figures->last_index > core->options.entries_max / 2;
-    out_figures->damaged_index = core->repairing.repair.fault.index;
-    out_figures->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;
-    out_figures->replay_target = core->options.ledger.applied;
-    kz_state_comparison_metrics(core, out_figures);
-    kz_machine_figures(core->machine, &out_figures->machine);
-    out_figures->machine.bytes += core->image_size;
+    *out_metrics = core->figures;
+    raft_metrics(core, out_metrics);
+    member_metrics(core, out_metrics);
+    if (core->halted) out_metrics->role = 4;
+    out_metrics->applied_index = core->applied;
+    out_metrics->clients = core->links.clients;
+    out_metrics->watchers = core->links.watchers;
+    out_metrics->pending_commands = kz_inflight_count(&core->inflight);
+    out_metrics->pending_reads = core->reads.count;
+    out_metrics->ledger_time = kz_machine_time(core->machine);
+    out_metrics->ledger_ahead_ms = kz_timestamps_ahead(core);
+    out_metrics->clock_off_ms = kz_timestamps_off(core);
+    out_metrics->serves = serves(core);
+    out_metrics->clock_trouble = core->clock_trouble;
+    out_metrics->disk_full = core->own.disk_full;
+    out_metrics->memory_full = core->own.memory_full;
+    out_metrics->ledger_large = out_metrics->last_index > core->options.entries_max / 2;
+    out_metrics->damaged_index = core->repairing.repair.fault.index;
+    out_metrics->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;
+    out_metrics->replay_target = core->options.ledger.applied;
+    kz_state_comparison_metrics(core, out_metrics);
+    kz_machine_figures(core->machine, &out_metrics->machine);
+    out_metrics->machine.bytes += core->image_size;
 }

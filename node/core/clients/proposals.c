@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A command is judged in this order, and the first that holds answers it:
- *   1. too many commands are in flight                                    BUSY
- *   2. not exactly one record, or a type of the clock or the cluster      MALFORMED
- *   3. a repeat of an applied entry (R29)                                 REPEATED, or REFUSED
- *   4. a repeat of a command in flight                                    waits for the first
- *   5. it needs rules that do not hold yet                                UNAVAILABLE
- *   6. who asks may not (authorization.h)                                        REFUSED, after a
- * round
- *   7. independent, and the rules refuse it                               REFUSED, after a round
- *   8. an `actor` entry about its actor is in flight                      waits for that one
- *   9. the memory is used up, first that for applications                 UNAVAILABLE
- *  10. too many entries of its actor were refused in this minute          BUSY
- *  11. appended                                                           APPLIED, later
+/* Validates the clients' commands and proposes them to Raft. The first of these conditions that
+ * holds decides a command's answer:
  *
- * An answer of 3 is final, since the remembered entry is committed. One of 6 or 7 is a
- * linearizable read: a majority confirms that this node leads, then the command is judged again,
- * and is appended if nothing stands in its way now. */
+ *    1. Too many commands are in flight.                          BUSY
+ *    2. It is not exactly one record, or its type is reserved     MALFORMED
+ *       for the clock or the cluster.
+ *    3. It duplicates an applied entry (rule R29).                REPEATED or REFUSED
+ *    4. It duplicates a command in flight.                        deferred until that is applied
+ *    5. It needs a version of the rules that is not in force.     UNAVAILABLE
+ *    6. The client is not authorized (see authorization.h).       REFUSED, after confirmation
+ *    7. It is independent, and the rules refuse it.               REFUSED, after confirmation
+ *    8. An `actor` entry that changes its actor is in flight.     deferred until that is applied
+ *    9. Memory is exhausted. Applications are refused first.      UNAVAILABLE
+ *   10. Its actor has too many refused entries in this minute.    BUSY
+ *   11. Otherwise, the command is appended.                       APPLIED, once it is applied
+ *
+ * The answer in case 3 is final, because the original entry is committed (Raft thesis, section
+ * 6.3). The refusals in cases 6 and 7 are linearizable reads (section 6.4). A quorum first confirms
+ * this node's leadership. The command is then checked again, and is appended if it passes.
+ */
 #include "node/core/clients/proposals.h"
 
 #include "node/core/clients/answers.h"
@@ -38,11 +41,16 @@
 
 #include <string.h>
 
-#define TURNED_AWAY_A_MS 100 /* as if those before were served at 100,000 a second */
+/* The retry delay grows by 1 ms for this many rejected commands, which assumes a throughput of
+ * 100,000 commands per second. */
+#define REJECTIONS_PER_MS 100
 
-#define MEMORY_RETRY_MS 10000 /* somebody has to add memory before it is of use */
+/* The retry delay when memory is exhausted. It is long, because an operator must add memory
+ * first. */
+#define MEMORY_RETRY_MS 10000
 
-#define DUE_SIZE_MAX (KZ_RECORD_HEADER_SIZE + 16) /* of what the clock makes due: a grant */
+/* The size of the largest clock entry, which is a `grant`. */
+#define DUE_SIZE_MAX (KZ_RECORD_HEADER_SIZE + 16)
 
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
@@ -54,18 +62,21 @@ void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 /* ---- The batch ---- */
 
 struct proposal {
-    struct kz_batch *batch; /* NULL: nothing was added yet */
-    uint64_t last_index;    /* of the ledger with what was added */
+    struct kz_batch *batch; /* The batch, or NULL if no entry was added yet. */
+    uint64_t last_index;    /* The ledger's last index, including the added entries. */
     uint64_t term;
     int64_t time;
-    uint64_t confirmed; /* the last round of read_requests.h that a majority confirmed */
-    bool lacks_memory;  /* for new applications */
-    bool lacks_reserve; /* for everything else */
-    uint32_t count_max; /* upper bounds, for the batch's one allocation */
+    /* The last round in which a quorum confirmed this node's leadership (see read_requests.h). */
+    uint64_t confirmed;
+    bool lacks_memory;  /* True if there is no memory for new applications. */
+    bool lacks_reserve; /* True if the memory reserve for all other commands is also exhausted. */
+    /* Upper bounds on the number and the size of the entries, so that the batch needs only one
+     * allocation. */
+    uint32_t count_max;
     size_t size_max;
 };
 
-/* Returns: a proposal for TIME with room for one entry of any size. */
+/* Returns an empty proposal with the timestamp TIME and the capacity for one entry of any size. */
 static struct proposal begin(const struct kz_core *core, int64_t time)
 {
     return (struct proposal){.last_index = kz_driver_last_index(core->driver),
@@ -75,16 +86,16 @@ static struct proposal begin(const struct kz_core *core, int64_t time)
                              .size_max = KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX};
 }
 
-/* Appends a copy of the SIZE bytes at RECORD, with the proposal's time. */
+/* Appends a copy of the SIZE bytes at RECORD, and sets its timestamp to that of the proposal. */
 static void append(struct proposal *proposal, const uint8_t *record, size_t size)
 {
     uint64_t index = ++proposal->last_index;
     if (proposal->batch == NULL)
         proposal->batch = kz_batch_create(index, proposal->count_max, proposal->size_max);
-    uint8_t *room = kz_batch_add(proposal->batch, proposal->term, (uint32_t)size);
-    KZ_ASSERT(room != NULL);
-    memcpy(room, record, size);
-    kz_record_set_time(room, proposal->time);
+    uint8_t *copy = kz_batch_add(proposal->batch, proposal->term, (uint32_t)size);
+    KZ_ASSERT(copy != NULL);
+    memcpy(copy, record, size);
+    kz_record_set_time(copy, proposal->time);
 }
 
 static void append_entry(struct proposal *proposal, const struct kz_entry *entry)
@@ -95,8 +106,8 @@ static void append_entry(struct proposal *proposal, const struct kz_entry *entry
     append(proposal, record, size);
 }
 
-/* Gives the batch to raft. If this node leads no more, whoever waits for an entry of it is told.
- * Returns: whether it was appended. */
+/* Submits the batch to Raft, and returns true if it was appended. If this node is no longer the
+ * leader, the commands in the batch are answered with UNAVAILABLE. */
 static bool propose(struct kz_core *core, const struct proposal *proposal)
 {
     bool is_appended = kz_driver_submit(core->driver, core->now_ms, proposal->batch);
@@ -116,17 +127,18 @@ bool kz_proposals_alone(struct kz_core *core, const struct kz_entry *entry)
     return propose(core, &proposal);
 }
 
-/* ---- Judging one command ---- */
+/* ---- Checking one command ---- */
 
-/* A command that is being judged. */
+/* A command that is being checked. */
 struct command {
     struct kz_submitted submitted;
-    enum kz_status status; /* KZ_OK: it is decoded */
+    enum kz_status status; /* The status of decoding the command's record. */
     struct kz_link_state *link;
-    bool confirmed; /* since it was refused, a majority said that this node leads */
+    /* True if a quorum has confirmed this node's leadership since the command was deferred. */
+    bool confirmed;
 };
 
-/* Stands for the answer of a command that waits. */
+/* A placeholder that means that the command will be answered later. */
 static const struct kz_answer later = {.code = KZ_ANSWER_APPLIED};
 
 static struct kz_answer answer_with(enum kz_answer_code code, enum kz_reason reason,
@@ -153,9 +165,9 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
     return later;
 }
 
-/* Keeps COMMAND until a majority has confirmed that this node leads, and judges it again then. What
- * is on its way to the ledger is waited for if COMMAND REPEATS some of it, or if there are actors:
- * one may be who asks. */
+/* Defers COMMAND until a quorum has confirmed this node's leadership. The command also waits for
+ * all entries in flight if REPEATS says that it duplicates one of them, or if any of them is an
+ * `actor` entry, which may change the client's rights. */
 static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
                               const struct command *command, bool repeats)
 {
@@ -175,44 +187,46 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
     return later;
 }
 
-/* Returns: what stands against COMMAND: who asks, or the rules. */
-static struct kz_objection object(struct kz_core *core, const struct command *command,
-                                  const struct kz_entry *entry)
+/* Returns the reason to refuse COMMAND, from authorization or, for an independent command, from the
+ * rules. */
+static struct kz_objection find_denial(struct kz_core *core, const struct command *command,
+                                       const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
-    struct kz_objection objection = kz_authorization_deny(core, command->link, submitted, entry);
-    if (objection.result != KZ_RESULT_OK || !submitted->command.independent) return objection;
+    struct kz_objection denial = kz_authorization_deny(core, command->link, submitted, entry);
+    if (denial.result != KZ_RESULT_OK || !submitted->command.independent) return denial;
     return (struct kz_objection){KZ_REASON_NONE, kz_machine_judge(core->machine, entry), true};
 }
 
 static struct kz_answer refused(struct kz_core *core, const struct command *command,
-                                const struct kz_entry *entry, struct kz_objection objection)
+                                const struct kz_entry *entry, struct kz_objection denial)
 {
     core->figures.refused_without_entry++;
-    if (objection.reason != KZ_REASON_NONE)
-        kz_authorization_refused(core, command->link, entry->actor, objection.reason);
+    if (denial.reason != KZ_REASON_NONE)
+        kz_authorization_refused(core, command->link, entry->actor, denial.reason);
     return (struct kz_answer){.code = KZ_ANSWER_REFUSED,
-                              .result = (uint8_t)objection.result,
-                              .reason = (uint8_t)objection.reason,
+                              .result = (uint8_t)denial.result,
+                              .reason = (uint8_t)denial.reason,
                               .index = core->applied};
 }
 
-/* The more commands of a step are told to come back, the later each: else they all come back at
- * once, and again. */
-static struct kz_answer turned_away(struct kz_core *core)
+/* Returns a BUSY answer. The retry delay grows with the number of commands rejected in this step,
+ * so that they do not all return at the same time and get rejected again. */
+static struct kz_answer busy_answer(struct kz_core *core)
 {
-    uint32_t retry_ms = KZ_RETRY_MS + core->turned_away++ / TURNED_AWAY_A_MS;
+    uint32_t retry_ms = KZ_RETRY_MS + core->turned_away++ / REJECTIONS_PER_MS;
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, retry_ms);
 }
 
-/* Returns: the answer to COMMAND, by the steps at the head of this file; or `later`. */
+/* Returns the answer to COMMAND according to the table at the top of this file, or `later` if the
+ * command has to wait. */
 static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
                                const struct command *command, const struct kz_entry *entry)
 {
     struct kz_inflight *inflight = &core->inflight;
     if (kz_inflight_count(inflight) >=
         kz_authorization_share(core, command->link, inflight->capacity))
-        return turned_away(core);
+        return busy_answer(core);
     if (command->status != KZ_OK) return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_RECORD, 0);
     if (kz_type_is_clock(entry->type) || kz_type_is_cluster(entry->type))
         return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_TYPE, 0);
@@ -224,17 +238,19 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
 
-    /* Without a check of the signature, who asks was not known yet. */
-    const struct kz_objection objection = object(core, command, entry);
-    if (objection.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
+    /* If the host did not verify the signature, the client was still unknown when the command
+     * arrived. The client must retry. */
+    const struct kz_objection denial = find_denial(core, command, entry);
+    if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
         return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
 
-    /* Another leader may know better, and an `actor` entry in flight may bring another key. */
-    bool is_refused = objection.result != KZ_RESULT_OK;
-    bool may_change = is_refused ? objection.is_of_state && !command->confirmed
+    /* A newer leader might not refuse the command, and an `actor` entry in flight may change the
+     * actor's key. */
+    bool is_refused = denial.result != KZ_RESULT_OK;
+    bool may_change = is_refused ? denial.is_of_state && !command->confirmed
                                  : kz_inflight_changes(inflight, entry->actor);
     if (may_change) return defer(core, proposal, command, false);
-    if (is_refused) return refused(core, command, entry, objection);
+    if (is_refused) return refused(core, command, entry, denial);
     if (entry->type == KZ_APPLICATION ? proposal->lacks_memory : proposal->lacks_reserve)
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_MEMORY_FULL, MEMORY_RETRY_MS);
 
@@ -244,16 +260,16 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_REFUSALS, wait_ms);
 }
 
-/* Judges COMMAND and answers it, unless it waits. */
-static void judge(struct kz_core *core, struct proposal *proposal, const struct command *command,
-                  const struct kz_entry *entry)
+/* Checks COMMAND and answers it, unless it has to wait. */
+static void process_command(struct kz_core *core, struct proposal *proposal,
+                            const struct command *command, const struct kz_entry *entry)
 {
     const struct kz_answer answer = decide(core, proposal, command, entry);
     if (answer.code != later.code)
         kz_submission_answer(core, command->submitted.submission, command->submitted.slot, &answer);
 }
 
-/* Decodes COMMAND as an entry of TIME. */
+/* Decodes COMMAND into an entry with the timestamp TIME. */
 static void decode(struct command *command, int64_t time, struct kz_entry *out_entry)
 {
     const struct kz_command *given = &command->submitted.command;
@@ -266,30 +282,31 @@ static void decode(struct command *command, int64_t time, struct kz_entry *out_e
 
 /* ---- SUBMIT frames ---- */
 
-/* Judges all commands of a SUBMIT. KZ_AHEAD at a time are decoded, so that the memory can be asked
- * for what they will look at. */
-static void judge_all(struct kz_core *core, struct proposal *proposal,
-                      struct kz_submission *submission, struct kz_command_reader *reader,
-                      struct kz_link_state *link, const uint8_t *verdicts)
+/* Checks all commands of a SUBMIT. They are decoded in groups of KZ_AHEAD, so that the state that
+ * they access can be prefetched. */
+static void process_commands(struct kz_core *core, struct proposal *proposal,
+                             struct kz_submission *submission, struct kz_command_reader *reader,
+                             struct kz_link_state *link, const uint8_t *signature_checks)
 {
     struct command commands[KZ_AHEAD];
     struct kz_entry entries[KZ_AHEAD];
-    while (reader->taken < reader->count) { /* the last answer frees SUBMISSION */
+    while (reader->taken < reader->count) { /* The last answer frees SUBMISSION. */
         uint32_t count;
         for (count = 0; count < KZ_AHEAD; count++) {
             struct kz_submitted next = {.submission = submission, .slot = reader->taken};
             if (!kz_command_next(reader, &next.command)) break;
-            next.checked = verdicts != NULL ? (enum kz_check)verdicts[next.slot] : KZ_CHECK_END;
+            next.checked = signature_checks != NULL ? (enum kz_check)signature_checks[next.slot]
+                                                    : KZ_CHECK_END;
             commands[count] = (struct command){.submitted = next, .link = link};
             decode(&commands[count], proposal->time, &entries[count]);
         }
         kz_machine_prefetch(core->machine, entries, count);
         for (uint32_t i = 0; i < count; i++)
-            judge(core, proposal, &commands[i], &entries[i]);
+            process_command(core, proposal, &commands[i], &entries[i]);
     }
 }
 
-/* Gives all commands of SUBMISSION the same ANSWER. */
+/* Gives the same ANSWER to all commands of SUBMISSION. */
 static void answer_all(struct kz_core *core, struct kz_submission *submission,
                        struct kz_answer answer)
 {
@@ -298,8 +315,10 @@ static void answer_all(struct kz_core *core, struct kz_submission *submission,
         kz_submission_answer(core, submission, slot, &answer);
 }
 
-/* LINK: who is answered, NULL when it is gone. */
-static struct kz_answer shut_out(const struct kz_gate *gate, const struct kz_link_state *link)
+/* Returns the answer to a command while GATE is closed. LINK is the client's link, or NULL if the
+ * client has disconnected. */
+static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
+                                           const struct kz_link_state *link)
 {
     bool names_node = link != NULL && link->version > 1;
     return (struct kz_answer){.code = (uint8_t)gate->code,
@@ -308,7 +327,7 @@ static struct kz_answer shut_out(const struct kz_gate *gate, const struct kz_lin
                               .index = names_node ? gate->node : 0};
 }
 
-/* PROPOSAL: NULL when GATE is closed. */
+/* Processes one SUBMIT frame. PROPOSAL is NULL if GATE is closed. */
 static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct proposal *proposal,
                         const struct kz_event *submit)
 {
@@ -324,11 +343,11 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct
     link->pending += commands.count;
 
     if (proposal == NULL)
-        answer_all(core, submission, shut_out(gate, link));
+        answer_all(core, submission, closed_gate_answer(gate, link));
     else if (submit->status != KZ_OK || link->pending > KZ_PENDING_PER_LINK_MAX)
         answer_all(core, submission, answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS));
     else
-        judge_all(core, proposal, submission, &commands, link, submit->verdicts);
+        process_commands(core, proposal, submission, &commands, link, submit->verdicts);
 }
 
 /* ---- Deferred commands ---- */
@@ -353,15 +372,15 @@ static void take_deferred(struct kz_core *core, struct proposal *proposal)
         struct kz_entry entry;
         decode(&command, proposal->time, &entry);
         if (command.link != NULL)
-            judge(core, proposal, &command, &entry);
-        else /* nobody is there to hear it */
+            process_command(core, proposal, &command, &entry);
+        else /* The client has disconnected, so the answer is never sent. */
             kz_submission_answer(core, submitted->submission, submitted->slot,
                                  &(struct kz_answer){0});
         free(deferred);
     }
 }
 
-/* Nothing may be appended, so nothing can be said of the deferred commands. */
+/* The deferred commands cannot be decided, because this node may not append any entry. */
 void kz_proposals_lose(struct kz_core *core)
 {
     const struct kz_gate gate = kz_gate_of(core);
@@ -369,7 +388,8 @@ void kz_proposals_lose(struct kz_core *core)
     while (core->inflight.deferred > 0) {
         struct kz_deferred *deferred = kz_inflight_pop_deferred(&core->inflight);
         struct kz_submission *submission = deferred->submitted.submission;
-        struct kz_answer answer = shut_out(&gate, kz_links_find(&core->links, submission->link));
+        struct kz_answer answer =
+            closed_gate_answer(&gate, kz_links_find(&core->links, submission->link));
         if (deferred->repeats) answer.code = KZ_ANSWER_UNKNOWN;
         kz_submission_answer(core, submission, deferred->submitted.slot, &answer);
         free(deferred);
@@ -378,8 +398,8 @@ void kz_proposals_lose(struct kz_core *core)
 
 /* ---- The step ---- */
 
-/* Makes room in PROPOSAL for DUE entries of the clock, and for all commands of this step. */
-static void measure(const struct kz_core *core, struct proposal *proposal, uint32_t due)
+/* Raises the capacity of PROPOSAL to fit DUE clock entries and all commands of this step. */
+static void reserve_capacity(const struct kz_core *core, struct proposal *proposal, uint32_t due)
 {
     proposal->count_max += due;
     proposal->size_max += (size_t)due * (KZ_ENTRY_PREFIX_SIZE + DUE_SIZE_MAX);
@@ -398,8 +418,8 @@ static void measure(const struct kz_core *core, struct proposal *proposal, uint3
     }
 }
 
-/* Proposes what the clock has made due, then an entry on which the voters have agreed, then the
- * commands. */
+/* Proposes the clock entries that are due, then a checkpoint if the voters have agreed on one, and
+ * then the commands. */
 static void propose_all(struct kz_core *core, const struct kz_gate *gate)
 {
     struct proposal proposal = begin(core, kz_timestamps_time(core));
@@ -410,8 +430,9 @@ static void propose_all(struct kz_core *core, const struct kz_gate *gate)
     uint64_t last_due = proposal.last_index + due;
     struct kz_entry agreed;
     bool has_agreed = kz_state_comparison_due(core, &agreed);
-    if (!has_agreed) proposal.size_max = 0; /* no spare room: batches stay in memory */
-    measure(core, &proposal, due);
+    /* Avoid spare capacity, because batches stay in memory. */
+    if (!has_agreed) proposal.size_max = 0;
+    reserve_capacity(core, &proposal, due);
 
     for (uint32_t i = 0; i < due; i++)
         append_entry(&proposal, &core->clockwork.entries[i]);

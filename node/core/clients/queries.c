@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes the answers to queries. This file handles STATUS and MEMBERS itself, and leaves the
+ * queries about the state machine to client/common/replies. */
 #include "node/core/clients/queries.h"
 
 #include "client/common/replies/replies.h"
@@ -18,26 +20,27 @@
 
 #include <string.h>
 
-#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24) /* frame, answer's header */
+/* The size of the frame header and the answer header. */
+#define PREAMBLE_SIZE (KZ_FRAME_HEADER_SIZE + 24)
 
-/* ---- Contents ---- */
+/* ---- The content of answers ---- */
 
 static void write_status(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
-    struct kz_core_figures figures;
+    struct kz_core_figures metrics;
     struct kz_health health;
-    kz_core_figures(core, &figures);
+    kz_core_figures(core, &metrics);
     kz_core_health(core, &health);
     struct kz_status_view view = {
         .node = core->options.id,
-        .leader = figures.leader,
-        .term = figures.term,
-        .last_index = figures.last_index,
-        .commit_index = figures.commit_index,
-        .applied_index = figures.applied_index,
+        .leader = metrics.leader,
+        .term = metrics.term,
+        .last_index = metrics.last_index,
+        .commit_index = metrics.commit_index,
+        .applied_index = metrics.applied_index,
         .used_bytes = core->used_bytes,
-        .waiting = figures.machine.waiting,
-        .role = figures.role,
+        .waiting = metrics.machine.waiting,
+        .role = metrics.role,
         .ready = health.ready,
         .health = {health.text, (uint16_t)strlen(health.text)},
     };
@@ -53,8 +56,9 @@ static uint64_t match_of(const struct kz_core *core, uint64_t id)
     return kz_driver_match(core->driver, id);
 }
 
-/* The applied members, and how far each of them is. A change that is only appended may still be
- * lost, and clients forget the key of a removed node for ever. */
+/* Writes the applied membership and each member's replication progress. It does not use a
+ * membership that is only appended, because that may still be lost, and clients permanently forget
+ * the key of a removed node. */
 static void write_members(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
     const struct kz_membership_fields *members = &core->members.fields;
@@ -84,7 +88,7 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
     kz_item_write_members(writer, version, &all);
 }
 
-/* As kz_replies_find(), for the questions about this node too. */
+/* Works like kz_replies_find(), but also handles the STATUS and MEMBERS queries. */
 static bool find(const struct kz_core *core, const struct kz_query *query, size_t *out_size)
 {
     if (query->what == KZ_QUERY_STATUS) {
@@ -100,7 +104,7 @@ static bool find(const struct kz_core *core, const struct kz_query *query, size_
 
 /* ---- Answers ---- */
 
-/* Sends HEADER, and the content that QUERY asks for; NULL: none. */
+/* Sends HEADER and the content that QUERY asks for. If QUERY is NULL, it sends only the header. */
 static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
                   struct kz_answer_header header, const struct kz_query *query)
 {
@@ -125,9 +129,9 @@ static void reply(struct kz_core *core, struct kz_link_state *link, uint64_t tag
 
 uint32_t kz_queries_cost(const struct kz_core *core, const struct kz_query *query)
 {
-    bool is_of_territory = query->what == KZ_QUERY_BULLETINS || query->what == KZ_QUERY_PLACES;
+    bool covers_territory = query->what == KZ_QUERY_BULLETINS || query->what == KZ_QUERY_PLACES;
     uint32_t inventory =
-        is_of_territory ? kz_machine_inventory(core->machine, query->territory) : 0;
+        covers_territory ? kz_machine_inventory(core->machine, query->territory) : 0;
     return 1 + query->count + inventory;
 }
 

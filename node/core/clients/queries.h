@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The answer to a query, from the machine as it is now. read_requests.h says when it may be asked.
- */
+/* Answers a query from the current state of the state machine. read_requests.h decides when a query
+ * may be answered. */
 #ifndef KZ_CLIENTS_QUERIES_H
 #define KZ_CLIENTS_QUERIES_H
 
@@ -9,12 +9,12 @@
 
 struct kz_link_state;
 
-/* Returns: how many things have to be looked up for QUERY. */
+/* Returns the number of lookups that QUERY needs. */
 uint32_t kz_queries_cost(const struct kz_core *core, const struct kz_query *query);
-/* Answers the query in BODY. */
+/* Authorizes and answers the encoded query in BODY. */
 void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
                        const uint8_t *body, size_t size);
-/* Says that there is no answer now. */
+/* Responds to a query with the error CODE and REASON. */
 void kz_queries_refuse(struct kz_core *core, struct kz_link_state *link, uint64_t tag, uint8_t what,
                        enum kz_answer_code code, enum kz_reason reason);
 

@@ -1,20 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Linearizable reads without an entry (Raft thesis, 6.4).
+/* Linearizable reads by the read index method, which appends no entry (Raft thesis, section 6.4).
  *
- *   leader:    read arrives → R := commit index → confirm {term, round} to all voters
- *              → confirmed by a majority in this term, and applied ≥ R → answer
- *   follower:  read arrives → "read index {round}" to the leader → R comes → applied ≥ R → answer
+ * A leader takes its commit index as the read index R, and sends its term and a round number to all
+ * voters. It answers the read when a quorum has confirmed the round in that term and R is applied.
+ * A follower asks the leader for R, and answers the read when it has applied R.
  *
- * A round serves all reads that wait when it is sent, and a later round confirms the earlier ones.
+ * One round serves all reads that are waiting when it is sent. A later round also confirms the
+ * earlier ones.
  *
  * Invariants:
- * 1. Reads stand in the order of their coming; so do their rounds and indexes: first those whose
- *    index is known, then those that were asked for, then the others, from `unasked` on.
- * 2. A round counts in the term in which it was sent, and no other; rounds never go back.
- * 3. A leader that is handing over (it names no leader meanwhile) begins no round: it may come back
- *    as the leader of the same term, and rounds of before count no more.
- * 4. R is the commit index that raft knows, not what is stored here: a follower may have shown
- *    entries that this disk does not hold yet. */
+ * 1. Reads are queued in order of arrival, which is also the order of their rounds and indexes.
+ *    First come the reads whose index is known, then those whose index was requested, and then,
+ *    from `unasked` on, the rest.
+ * 2. A round counts only in the term in which it was sent. Round numbers never decrease.
+ * 3. A leader begins no round during a leadership transfer, in which the driver reports no leader.
+ *    It may resume as the leader of the same term, and its earlier rounds then no longer count.
+ * 4. R is Raft's commit index, even if that entry is not yet durable on this node. A follower may
+ *    already have exposed entries that the leader's disk does not hold yet.
+ */
 #include "node/core/clients/read_requests.h"
 
 #include "node/core/clients/authorization.h"
@@ -34,12 +37,13 @@ void kz_reads_init(struct kz_core *core)
 {
     core->reads.local.end = &core->reads.local.first;
     core->reads.waiting.end = &core->reads.waiting.first;
-    /* Rounds of an earlier process of this node are never taken for this one's. */
+    /* Start at a random round number, so that responses to an earlier process of this node are not
+     * mistaken for responses to this one. */
     core->reads.round = core->options.seed << 24 >> 1;
     core->reads.confirmed = core->reads.round;
 }
 
-/* Takes the first read of QUEUE, which is one of READS'. */
+/* Removes and returns the first read of QUEUE, which is one of the two queues in READS. */
 static struct kz_read *pop(struct kz_reads *reads, struct kz_read_queue *queue)
 {
     struct kz_read *read = queue->first;
@@ -59,8 +63,8 @@ void kz_reads_finish(struct kz_core *core)
         free(pop(&core->reads, &core->reads.waiting));
 }
 
-/* Lets FRAME wait in QUEUE until it may be answered, which takes LOOKUPS. Returns: false when too
- * much waits already. */
+/* Adds the query in FRAME to QUEUE. LOOKUPS is the cost of answering it. Returns false if too many
+ * reads are already waiting. */
 static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_link_state *link,
                 const struct kz_frame *frame, uint32_t lookups)
 {
@@ -69,11 +73,11 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
         reads->bytes >= kz_authorization_share(core, link, KZ_PENDING_READS_SIZE) ||
         link->pending >= KZ_PENDING_PER_LINK_MAX)
         return false;
-    uint64_t patience_ms = 4 * (uint64_t)core->options.election_timeout_ms + 500;
+    uint64_t timeout_ms = 4 * (uint64_t)core->options.election_timeout_ms + 500;
     struct kz_read *read = kz_memory_resize(NULL, sizeof(*read) + frame->body_size);
     *read = (struct kz_read){.link = link->number,
                              .tag = frame->tag,
-                             .deadline_ms = core->now_ms + patience_ms,
+                             .deadline_ms = core->now_ms + timeout_ms,
                              .lookups = lookups,
                              .size = frame->body_size};
     if (frame->body_size > 0) memcpy(read->body, frame->body, frame->body_size);
@@ -110,57 +114,58 @@ void kz_reads_ask_end(struct kz_core *core, struct kz_link_state *link)
         link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
-/* Unless it IS_SURE, nobody leads who could say what is committed: a query is refused, and a
- * watcher asks again. */
-static void tell(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
-                 bool is_sure)
+/* Responds to READ. If IS_SURE is false, no leader could confirm the commit index. A query is then
+ * refused, and a watcher's check is repeated later. */
+static void respond(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
+                    bool is_sure)
 {
     if (read->size > 0 && is_sure) {
         kz_queries_answer(core, link, read->tag, read->body, read->size);
     } else if (read->size > 0) {
         kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
                           KZ_REASON_NO_LEADER);
-    } else if (link->watch.tag == read->tag) { /* else a later WATCH has taken its place */
+    } else if (link->watch.tag == read->tag) { /* Otherwise a later WATCH has replaced it. */
         link->watch.is_asked = false;
         link->watch.is_sure = is_sure;
-        core->has_more |= is_sure; /* the watchers had their turn in this step */
+        core->has_more |= is_sure; /* The watchers were already served in this step. */
     }
 }
 
-/* The first read of QUEUE waits no more. Returns: how much had to be looked up. */
-static uint32_t end_first(struct kz_core *core, struct kz_read_queue *queue, bool is_sure)
+/* Removes the first read of QUEUE and responds to it. Returns its cost in lookups. */
+static uint32_t complete_first(struct kz_core *core, struct kz_read_queue *queue, bool is_sure)
 {
     struct kz_read *read = pop(&core->reads, queue);
     struct kz_link_state *link = kz_links_find(&core->links, read->link);
     uint32_t lookups = link != NULL ? read->lookups : 0;
     if (link != NULL) {
         link->pending -= lookups;
-        tell(core, link, read, is_sure);
+        respond(core, link, read, is_sure);
     }
     core->figures.reads += is_sure;
     free(read);
     return lookups;
 }
 
-/* ---- What other nodes say ---- */
+/* ---- Messages from peers ---- */
 
 void kz_reads_on_ask(struct kz_core *core, struct kz_peer *peer, uint64_t nonce)
 {
     struct kz_reads *reads = &core->reads;
     if (core->role != KZ_LEADER) return;
     for (uint32_t i = 0; i < reads->remote_count; i++) {
-        struct kz_read_index *ask = &reads->remote[i];
-        if (ask->peer != peer->id || ask->round != 0) continue;
-        ask->nonce = nonce;
+        struct kz_read_index *request = &reads->remote[i];
+        if (request->peer != peer->id || request->round != 0) continue;
+        request->nonce = nonce;
         return;
     }
-    if (reads->remote_count == KZ_READ_INDEXES_MAX) return; /* it asks again */
+    if (reads->remote_count == KZ_READ_INDEXES_MAX) return; /* The follower will ask again. */
     reads->remote[reads->remote_count++] = (struct kz_read_index){.peer = peer->id, .nonce = nonce};
 }
 
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair)
 {
-    /* An answer to an earlier process of this node may come on the leader's link to this one. */
+    /* Ignore a response to an earlier process of this node. The leader may send one on its link to
+     * the current process. */
     if (pair.first > core->reads.round) return;
     for (struct kz_read *read = core->reads.waiting.first; read != NULL; read = read->next) {
         if (read == core->reads.unasked || read->round > pair.first) break;
@@ -175,16 +180,16 @@ void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz
     if (pair.second > peer->confirmed) peer->confirmed = pair.second;
 }
 
-/* ---- Rounds ---- */
+/* ---- Confirmation rounds ---- */
 
-/* Another term or leader: no round of the last one counts any more. A leader that was one can not
- * know what is committed now. */
-static void start_anew(struct kz_core *core)
+/* Discards all rounds after the term or the leader has changed. A former leader also fails its
+ * waiting reads, because it cannot know what is committed now. */
+static void reset_rounds(struct kz_core *core)
 {
     struct kz_reads *reads = &core->reads;
     if (reads->leader == core->options.id) {
         while (reads->waiting.first != NULL)
-            end_first(core, &reads->waiting, false);
+            complete_first(core, &reads->waiting, false);
     }
     reads->unasked = reads->waiting.first;
     while (reads->unasked != NULL && reads->unasked->index != 0)
@@ -208,7 +213,8 @@ static void send_confirms(struct kz_core *core)
     core->figures.confirm_rounds++;
 }
 
-/* Gives all that wait for no round yet the next one. Returns: whether there are any. */
+/* Assigns the next round and INDEX to all reads that have no round yet. Returns true if anything
+ * waits for that round. */
 static bool begin_round(struct kz_core *core, uint64_t index)
 {
     struct kz_reads *reads = &core->reads;
@@ -220,10 +226,10 @@ static bool begin_round(struct kz_core *core, uint64_t index)
         any = true;
     }
     for (uint32_t i = 0; i < reads->remote_count && index > 0; i++) {
-        struct kz_read_index *ask = &reads->remote[i];
-        if (ask->round != 0) continue;
-        ask->round = round;
-        ask->index = index;
+        struct kz_read_index *request = &reads->remote[i];
+        if (request->round != 0) continue;
+        request->round = round;
+        request->index = index;
         any = true;
     }
     if (any) reads->round = round;
@@ -271,19 +277,21 @@ static void run_leader(struct kz_core *core)
         send_confirms(core);
     uint64_t confirmed = kz_reads_confirmed_round(core);
     if (confirmed > reads->confirmed) {
-        core->has_more |= reads->ordered > reads->confirmed; /* who ordered it had its turn */
+        /* Deferred commands and changes wait for this round, but were already handled in this
+         * step. */
+        core->has_more |= reads->ordered > reads->confirmed;
         reads->confirmed = confirmed;
     }
 
     uint32_t kept = 0;
     for (uint32_t i = 0; i < reads->remote_count; i++) {
-        const struct kz_read_index ask = reads->remote[i];
-        if (ask.round == 0 || ask.round > reads->confirmed) {
-            reads->remote[kept++] = ask;
+        const struct kz_read_index request = reads->remote[i];
+        if (request.round == 0 || request.round > reads->confirmed) {
+            reads->remote[kept++] = request;
             continue;
         }
-        kz_peers_send_pair(core, ask.peer, KZ_PEER_READ_INDEX_ANSWER,
-                           (struct kz_peer_pair){ask.nonce, ask.index});
+        kz_peers_send_pair(core, request.peer, KZ_PEER_READ_INDEX_ANSWER,
+                           (struct kz_peer_pair){request.nonce, request.index});
     }
     reads->remote_count = kept;
 }
@@ -298,7 +306,7 @@ static void run_follower(struct kz_core *core)
                        (struct kz_peer_pair){reads->round, 0});
 }
 
-/* Returns: whether there is a linearizable read, and the first may be answered. */
+/* Returns true if the first linearizable read exists and may be answered. */
 static bool may_answer_next(const struct kz_core *core)
 {
     const struct kz_read *read = core->reads.waiting.first;
@@ -306,14 +314,15 @@ static bool may_answer_next(const struct kz_core *core)
     return core->role != KZ_LEADER || read->round <= core->reads.confirmed;
 }
 
-/* The two queues take turns, so that neither keeps the other waiting. */
-static void answer(struct kz_core *core)
+/* Answers the reads that are ready. It alternates between the two queues, so that neither starves
+ * the other. */
+static void answer_ready_reads(struct kz_core *core)
 {
     struct kz_reads *reads = &core->reads;
     uint32_t lookups = 0;
     while (lookups < KZ_STEP_LOOKUPS_MAX && (reads->local.first != NULL || may_answer_next(core))) {
-        if (reads->local.first != NULL) lookups += end_first(core, &reads->local, true);
-        if (may_answer_next(core)) lookups += end_first(core, &reads->waiting, true);
+        if (reads->local.first != NULL) lookups += complete_first(core, &reads->local, true);
+        if (may_answer_next(core)) lookups += complete_first(core, &reads->waiting, true);
     }
     core->has_more |= lookups >= KZ_STEP_LOOKUPS_MAX;
 }
@@ -321,14 +330,14 @@ static void answer(struct kz_core *core)
 void kz_reads_run(struct kz_core *core)
 {
     struct kz_reads *reads = &core->reads;
-    if (reads->term != core->term || reads->leader != core->leader) start_anew(core);
+    if (reads->term != core->term || reads->leader != core->leader) reset_rounds(core);
     if (core->role != KZ_LEADER && core->leader != 0)
         run_follower(core);
     else if (core->leader == core->options.id)
         run_leader(core);
 
-    answer(core);
+    answer_ready_reads(core);
     while (reads->waiting.first != NULL && !may_answer_next(core) &&
            reads->waiting.first->deadline_ms <= core->now_ms)
-        end_first(core, &reads->waiting, false);
+        complete_first(core, &reads->waiting, false);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Queries. A local one is answered from the applied state, any other once a majority confirmed the
- * leader. One step looks up at most some KZ_STEP_LOOKUPS_MAX things; the next one goes on. */
+/* The queues of queries that wait to be answered. A local query is answered from the applied state.
+ * Any other query is linearizable, and is answered after a quorum has confirmed the leader in a
+ * "confirmation round" (Raft thesis, section 6.4). One step performs about KZ_STEP_LOOKUPS_MAX
+ * lookups at most, and the next step continues. */
 #ifndef KZ_CLIENTS_READ_REQUESTS_H
 #define KZ_CLIENTS_READ_REQUESTS_H
 
@@ -11,19 +13,22 @@ struct kz_read {
     struct kz_read *next;
     kz_link link;
     uint64_t tag;
-    uint64_t round; /* that it was asked for in */
-    uint64_t index; /* to be applied before it is answered; 0: not known yet (on a follower) */
+    uint64_t round; /* The confirmation round or read index request that covers this read. */
+    /* The index that must be applied before the read is answered, or 0 if it is not known yet. */
+    uint64_t index;
     uint64_t deadline_ms;
-    uint32_t lookups; /* that its answer takes */
-    size_t size;      /* 0: no question, but a watcher that waits for the end (kz_reads_ask_end) */
+    uint32_t lookups; /* The number of lookups that the answer needs. */
+    /* The size of the query in `body`. It is 0 if this read is a watcher's check from
+     * kz_reads_ask_end(). */
+    size_t size;
     uint8_t body[];
 };
 
-/* A follower's question for the read index. */
+/* A follower's request for the read index, as the leader stores it. */
 struct kz_read_index {
     uint64_t peer;
     uint64_t nonce;
-    uint64_t round; /* 0: not asked for yet */
+    uint64_t round; /* The confirmation round for this request, or 0 if none was sent yet. */
     uint64_t index;
 };
 
@@ -36,15 +41,20 @@ struct kz_read_queue {
 
 struct kz_reads {
     struct kz_read_queue local;
-    struct kz_read_queue waiting; /* linearizable ones */
-    struct kz_read *unasked;      /* the first of these that no round was sent for; NULL: none */
-    uint32_t count;               /* of both queues */
+    struct kz_read_queue waiting; /* The linearizable reads. */
+    /* The first read in `waiting` for which no round was sent yet, or NULL. */
+    struct kz_read *unasked;
+    uint32_t count; /* The number of reads in both queues. */
     size_t bytes;
-    uint64_t round;     /* the last confirmation round (leader) or question (follower) sent */
-    uint64_t confirmed; /* rounds up to it are confirmed (leader) */
-    uint64_t ordered;   /* the last round that somebody else waits for (leader) */
+    /* The number of the last confirmation round that a leader sent, or of the last read index
+     * request that a follower sent. */
+    uint64_t round;
+    uint64_t confirmed; /* On a leader, the last round that a quorum has confirmed. */
+    /* On a leader, the last round that was requested with kz_reads_order_round(). */
+    uint64_t ordered;
     uint64_t sent_ms;
-    uint64_t term; /* in which the rounds are; another term or leader starts anew */
+    /* The term to which the rounds belong. A new term or a new leader invalidates them. */
+    uint64_t term;
     uint64_t leader;
     struct kz_read_index remote[KZ_READ_INDEXES_MAX];
     uint32_t remote_count;
@@ -53,20 +63,21 @@ struct kz_reads {
 void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
 void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame);
-/* Finds out whether the entry that LINK's watcher has can still come. It can not once all entries
- * are here that were ever shown to anybody: then `watch.is_sure` is set. */
+/* Finds out whether the entry that the watcher on LINK already has can still reach this node. It
+ * cannot once this node has applied every entry that any client could have seen. `watch.is_sure` is
+ * then set. */
 void kz_reads_ask_end(struct kz_core *core, struct kz_link_state *link);
-/* A follower asks for the read index. */
+/* Handles a follower's request for the read index. */
 void kz_reads_on_ask(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);
-/* The leader told it. */
+/* Handles the leader's response to a read index request. */
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair);
 void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz_peer_pair pair);
-/* Orders that a majority be asked, after now, whether this node still leads. Returns: the number of
- * that round. */
+/* Requests a new round in which a quorum confirms that this node is still the leader. Returns the
+ * number of that round. */
 uint64_t kz_reads_order_round(struct kz_core *core);
-/* Returns: the last round that a majority of the voters confirmed, this node's own word counted. */
+/* Returns the last round that a quorum has confirmed. This node counts towards the quorum. */
 uint64_t kz_reads_confirmed_round(struct kz_core *core);
-/* Sends the rounds that are due, and answers the reads that may be. */
+/* Sends the rounds that are due, and answers the reads that are ready. */
 void kz_reads_run(struct kz_core *core);
 
 #endif

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Handles a client's HELLO, and sends the WELCOME and GOODBYE messages. */
 #include "node/core/clients/sessions.h"
 
 #include "node/core/clients/authorization.h"
@@ -12,17 +13,17 @@
 #include <string.h>
 
 static void dismiss(struct kz_core *core, struct kz_link_state *link, uint64_t tag,
-                    const char *sentence)
+                    const char *message)
 {
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);
-    kz_goodbye_encode(&writer, tag, sentence);
+    kz_goodbye_encode(&writer, tag, message);
     kz_links_written(&core->links, link, &writer);
     kz_links_close(&core->links, link);
 }
 
-void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *sentence)
+void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *message)
 {
-    dismiss(core, link, 0, sentence);
+    dismiss(core, link, 0, message);
 }
 
 bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
@@ -36,24 +37,24 @@ bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, u
 
 static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
 {
-    const struct kz_principal *asker = kz_authorization_principal(core, link);
+    const struct kz_principal *principal = kz_authorization_principal(core, link);
     const uint8_t *leader_key = kz_pins_key(core, core->leader);
-    struct kz_welcome message = {
+    struct kz_welcome fields = {
         .node = core->options.id,
         .leader = core->leader,
         .leader_client = kz_peers_client(core, core->leader),
-        .actor = asker->actor,
-        .actors = asker->actors,
-        .role = asker->role,
-        .has_actors = asker->has_actors,
+        .actor = principal->actor,
+        .actors = principal->actors,
+        .role = principal->role,
+        .has_actors = principal->has_actors,
         .is_local = link->is_local,
         .is_behind = core->behind_told,
     };
-    if (leader_key != NULL) memcpy(message.leader_key, leader_key, KZ_PUBLIC_KEY_SIZE);
-    link->told = *asker;
-    memcpy(message.cluster, core->identity.cluster, KZ_ID_SIZE);
+    if (leader_key != NULL) memcpy(fields.leader_key, leader_key, KZ_PUBLIC_KEY_SIZE);
+    link->told = *principal;
+    memcpy(fields.cluster, core->identity.cluster, KZ_ID_SIZE);
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);
-    kz_welcome_encode(&writer, tag, &message);
+    kz_welcome_encode(&writer, tag, &fields);
     kz_links_written(&core->links, link, &writer);
 }
 
@@ -62,13 +63,13 @@ void kz_sessions_greet(struct kz_core *core, struct kz_link_state *link,
 {
     struct kz_hello hello;
     if (kz_hello_decode(frame, &hello) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the first message of a connection is HELLO");
+        kz_sessions_dismiss(core, link, "the first message of a connection must be HELLO");
         return;
     }
     if (kz_has_request(hello.cluster) &&
         memcmp(hello.cluster, core->identity.cluster, KZ_ID_SIZE) != 0) {
         kz_sessions_dismiss(core, link,
-                            "this node belongs to another cluster than the one asked for");
+                            "this node belongs to another cluster, not the requested one");
         return;
     }
     link->greeted = true;
@@ -84,13 +85,14 @@ void kz_sessions_welcome_all(struct kz_core *core)
     }
 }
 
-/* Tells LINK who it is now if that has changed, and ends a watch that it may not have any more. */
-static void follow_actors(struct kz_core *core, struct kz_link_state *link)
+/* Sends LINK a new WELCOME if its principal has changed, and ends its watch if it is no longer
+ * authorized. */
+static void refresh_principal(struct kz_core *core, struct kz_link_state *link)
 {
-    const struct kz_principal *told = &link->told;
+    const struct kz_principal *previous = &link->told;
     const struct kz_principal *now = kz_authorization_principal(core, link);
-    bool is_same = now->actor == told->actor && now->actors == told->actors &&
-                   now->role == told->role && now->has_actors == told->has_actors;
+    bool is_same = now->actor == previous->actor && now->actors == previous->actors &&
+                   now->role == previous->role && now->has_actors == previous->has_actors;
     if (!is_same) welcome(core, link, 0);
     if (link->watch.next > 0) kz_sessions_admit_watch(core, link, link->watch.tag);
 }
@@ -99,14 +101,15 @@ void kz_sessions_run(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING) return;
     bool is_behind = kz_health_is_behind(core);
-    bool is_news = is_behind != core->behind_told || core->members_told != core->members_index;
+    bool has_changed = is_behind != core->behind_told || core->members_told != core->members_index;
     core->behind_told = is_behind;
     core->members_told = core->members_index;
-    if (is_news) kz_sessions_welcome_all(core);
+    if (has_changed) kz_sessions_welcome_all(core);
     if (core->actors_told == core->actors_index) return;
     core->actors_told = core->actors_index;
-    for (uint32_t i = core->links.count; i > 0; i--) { /* the last takes the place of who goes */
+    for (uint32_t i = core->links.count; i > 0;
+         i--) { /* Iterate backwards, because the last link moves into the slot of a closed one. */
         struct kz_link_state *link = core->links.all[i - 1];
-        if (link->kind == KZ_LINK_CLIENT && link->greeted) follow_actors(core, link);
+        if (link->kind == KZ_LINK_CLIENT && link->greeted) refresh_principal(core, link);
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A client's connection: its greeting and its end. */
+/* Client sessions: the handshake, notifications about the cluster, and disconnection. */
 #ifndef KZ_CLIENTS_SESSIONS_H
 #define KZ_CLIENTS_SESSIONS_H
 
@@ -8,17 +8,19 @@
 
 struct kz_link_state;
 
-/* Takes the first message of LINK, which has to be a HELLO. */
+/* Handles the first message on LINK, which must be a HELLO. */
 void kz_sessions_greet(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
-/* Says goodbye with SENTENCE, and closes LINK. */
-void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *sentence);
-/* Returns: whether LINK may have the WATCH with TAG; if not, it is told why and closed. A node that
- * starts admits any, and judges it when it runs. */
+/* Sends a GOODBYE with MESSAGE, and closes LINK. */
+void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *message);
+/* Returns true if the client on LINK may have the watch with TAG. Otherwise it sends the reason and
+ * closes LINK. A starting node admits every watch, and checks it again once it runs. */
 bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag);
-/* Says WELCOME again to all clients: another node leads, or the members are others. */
+/* Sends a new WELCOME to all clients, for example after the leader or the membership has
+ * changed. */
 void kz_sessions_welcome_all(struct kz_core *core);
-/* Tells clients when the members have changed, or who they are. */
+/* Notifies clients when the membership, their own identity, or this node's lagging state has
+ * changed. */
 void kz_sessions_run(struct kz_core *core);
 
 #endif

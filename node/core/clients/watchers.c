@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Entries come from the ledger by loads, and from memory as soon as they are there. What a watcher
- * has not read yet stays in the ledger: after SEND_MAX bytes nothing is sent until the runner says
- * that they have drained.
+/* Sends entries to watchers, from memory if they are cached and from the disk otherwise. Entries
+ * are not buffered for a slow watcher. After SEND_MAX bytes, nothing more is sent until the host
+ * reports that the send queue has drained.
  *
- * A watcher that has an entry which is not here has read a node that was ahead of this one, or a
- * ledger that is gone: all nodes were put back from a backup. Only committed entries are shown, so
- * this node asks the leader for the commit index, as for a linearizable read, and applies the
- * entries up to there. If the watcher's is still not among them, it is gone, and the watcher is
- * told where the ledger ends. */
+ * A watcher may already have an entry that this node lacks. It then either used a node that was
+ * ahead of this one, or all nodes were rolled back to a backup. Clients see only committed entries,
+ * so this node asks the leader for the commit index, as for a linearizable read, and applies the
+ * entries up to it. If the watcher's entry is still missing, it is lost, and the node reports where
+ * the ledger ends.
+ */
 #include "node/core/clients/watchers.h"
 
 #include "log/merkle/hash.h"
@@ -25,7 +26,7 @@
 #define LOAD_COUNT   4096
 #define LOAD_SIZE    (256u * 1024)
 #define HEADERS_SIZE (KZ_FRAME_HEADER_SIZE + 16)
-#define WATCHER_COST 64 /* of a frame, in entries */
+#define WATCHER_COST 64 /* The fixed cost of one frame, measured in entries. */
 
 void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
                       const struct kz_frame *frame)
@@ -44,8 +45,8 @@ void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
     memcpy(link->watch.last, last, KZ_HASH_SIZE);
 }
 
-/* Returns: whether the entry FROM of BATCH is the one that the watcher has. If it is not, it is
- * sent: so the watcher sees the difference. */
+/* Returns true if entry FROM of BATCH is the entry that the watcher already has. An entry that
+ * differs is sent, so that the watcher detects the difference. */
 static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, uint32_t from)
 {
     uint32_t size;
@@ -57,9 +58,9 @@ static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, u
     return memcmp(hash, link->watch.last, KZ_HASH_SIZE) == 0;
 }
 
-/* Sends entries FROM … TO − 1 of BATCH, as many as one frame of SEND_MAX bytes takes, or passes
- * over one that the watcher has. RESULTS are the batch's, NULL: those in memory. Returns: how many.
- */
+/* Sends the entries of BATCH from FROM to TO − 1, as many as fit into one frame of SEND_MAX bytes.
+ * If the watcher already has the first entry, it only skips that one. RESULTS holds the batch's
+ * results, or is NULL to use those in memory. Returns the number of entries sent or skipped. */
 static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
                              const struct kz_batch *batch, uint32_t from, uint32_t to,
                              const uint8_t *results)
@@ -90,8 +91,9 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
     return entries.count;
 }
 
-/* Says that all was sent; or that the ledger ends before what the watcher has. */
-static void tell_end(struct kz_core *core, struct kz_link_state *link)
+/* Sends an empty ENTRIES message. It means that the watcher has caught up, or that the ledger ends
+ * before the watcher's entry. */
+static void send_end(struct kz_core *core, struct kz_link_state *link)
 {
     struct kz_message_writer entries;
     struct kz_writer writer = kz_links_writer(link, HEADERS_SIZE);
@@ -102,7 +104,7 @@ static void tell_end(struct kz_core *core, struct kz_link_state *link)
     link->watch.caught_up = true;
 }
 
-/* Returns: how many entries were sent. */
+/* Sends cached entries to the watcher on LINK, and returns their number. */
 static uint32_t send_from_memory(struct kz_core *core, struct kz_link_state *link)
 {
     uint64_t next = link->watch.next;
@@ -118,16 +120,17 @@ static uint32_t send_from_memory(struct kz_core *core, struct kz_link_state *lin
 static void load(struct kz_core *core, struct kz_link_state *link)
 {
     uint64_t next = link->watch.next;
-    if (next > core->results.stored) return; /* soon: results are stored within 200 ms */
+    /* Try again later. Results are stored within 200 ms. */
+    if (next > core->results.stored) return;
     uint64_t left = core->results.stored + 1 - next;
-    const struct kz_load_underway order = {
+    const struct kz_load_underway request = {
         .purpose = KZ_LOAD_WATCH,
         .link = link->number,
         .order = {.first = next,
                   .count_max = left < LOAD_COUNT ? (uint32_t)left : LOAD_COUNT,
                   .size_max = LOAD_SIZE,
                   .with_results = true}};
-    link->watch.load = kz_storage_load(core, &order);
+    link->watch.load = kz_storage_load(core, &request);
 }
 
 void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *load_done,
@@ -141,7 +144,8 @@ void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *
     (void)send_entries(core, link, batch, 0, batch->count, results);
 }
 
-/* Returns: the cost, in entries (KZ_STEP_ENTRIES_MAX). */
+/* Serves the watcher on LINK. Returns the cost in entries, which counts towards
+ * KZ_STEP_ENTRIES_MAX. */
 static uint32_t serve(struct kz_core *core, struct kz_link_state *link)
 {
     uint32_t cost = 0;
@@ -158,7 +162,7 @@ static uint32_t serve(struct kz_core *core, struct kz_link_state *link)
         kz_reads_ask_end(core, link);
         return cost;
     }
-    tell_end(core, link);
+    send_end(core, link);
     return cost + WATCHER_COST;
 }
 

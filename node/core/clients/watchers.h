@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* WATCH: a client is sent every applied entry with its result, from an index on. */
+/* The WATCH request, which streams every applied entry and its result to a client, starting at a
+ * given index. */
 #ifndef KZ_CLIENTS_WATCHERS_H
 #define KZ_CLIENTS_WATCHERS_H
 

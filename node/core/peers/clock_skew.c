@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Estimates the offset of each peer's clock, assuming that the peer read its clock halfway through
+ * the round trip. */
 #include "node/core/peers/clock_skew.h"
 
 #include "node/core/raft/member.h"
@@ -29,7 +31,7 @@ int64_t kz_clock_check(struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms)
     return jumped ? left : 0;
 }
 
-static struct kz_clock_reading *place_of(struct kz_clock *clock, uint64_t node)
+static struct kz_clock_reading *slot_of(struct kz_clock *clock, uint64_t node)
 {
     struct kz_clock_reading *oldest = &clock->others[0];
     for (int i = 0; i < clock->count; i++) {
@@ -43,10 +45,10 @@ void kz_clock_measured(struct kz_clock *clock, uint64_t node, bool synchronized,
                        uint64_t now_ms, int64_t wall_ms, int64_t node_wall_ms)
 {
     if (sent_ms > now_ms || now_ms - sent_ms > KZ_CLOCK_FRESH_MS) return;
-    if (!is_within(node_wall_ms, INT64_MAX / 4)) return; /* no clock shows that */
+    if (!is_within(node_wall_ms, INT64_MAX / 4)) return; /* Ignore an impossible time. */
 
     int64_t half_way = (int64_t)((now_ms - sent_ms) * clock->rate / 2);
-    *place_of(clock, node) =
+    *slot_of(clock, node) =
         (struct kz_clock_reading){node, node_wall_ms + half_way - wall_ms, now_ms, synchronized};
 }
 
@@ -65,14 +67,14 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
                      const struct kz_membership_fields *members, uint64_t id, bool synchronized)
 {
-    const struct kz_clock_reading *judged = kz_clock_read(clock, now_ms, id);
+    const struct kz_clock_reading *reference = kz_clock_read(clock, now_ms, id);
     unsigned agreeing = 0;
-    for (unsigned i = 0; i < members->count && judged != NULL; i++) {
+    for (unsigned i = 0; i < members->count && reference != NULL; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         const struct kz_clock_reading *voter = kz_clock_read(clock, now_ms, members->members[i].id);
         if (voter == NULL || (synchronized && !voter->synchronized)) continue;
-        agreeing +=
-            is_within(voter->ahead_ms - judged->ahead_ms, (int64_t)KZ_CLOCK_AGREE_MS * clock->rate);
+        agreeing += is_within(voter->ahead_ms - reference->ahead_ms,
+                              (int64_t)KZ_CLOCK_AGREE_MS * clock->rate);
     }
     return agreeing * 2 > kz_member_voters(members);
 }
@@ -80,7 +82,8 @@ bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members)
 {
-    int64_t sorted[KZ_MEMBERS_MAX]; /* how far the known clocks are ahead of ours */
+    /* The offsets of the known clocks from this node's clock, in ascending order. */
+    int64_t sorted[KZ_MEMBERS_MAX];
     unsigned known = 0;
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;

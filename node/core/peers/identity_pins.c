@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Maintains the pins in the node's identity, and determines which key each peer must present. */
 #include "node/core/peers/identity_pins.h"
 
 #include "node/core/peers/members.h"
@@ -8,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define KEY_SHOWN_SIZE 8 /* the beginning of a key, for people */
+#define KEY_SHOWN_SIZE 8 /* The number of leading bytes of a key that messages show. */
 
 bool kz_durable_has_fallen(const struct kz_durable *now, const struct kz_durable *earlier)
 {
@@ -25,8 +26,8 @@ const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t i
     return NULL;
 }
 
-/* Returns: whether MEMBERS are those of another cluster, whose ledger was restored. Its nodes had
- * our numbers and other keys. */
+/* Returns true if MEMBERS belongs to another cluster, from whose ledger this one was restored. That
+ * cluster's nodes may have had the same ids, but had different keys. */
 static bool is_foreign(const struct kz_core *core, const struct kz_membership_fields *members)
 {
     return kz_has_request(members->cluster) &&
@@ -41,13 +42,13 @@ const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id)
         const struct kz_member *member = kz_member_find(known[i], id);
         if (member == NULL || id == core->candidate || is_foreign(core, known[i])) continue;
         if (kz_member_is_key(member->key)) return member->key;
-        break; /* an older list may name the node of another cluster, whose ledger this was */
+        break; /* An older list may describe the cluster from which this ledger was restored. */
     }
     const struct kz_pinned_peer *pin = kz_pins_find(core, id);
     return pin != NULL && kz_member_is_key(pin->key) ? pin->key : NULL;
 }
 
-/* Returns: the member with that KEY, 0: none. */
+/* Returns the id of the member that has KEY, or 0 if there is none. */
 static uint64_t owner_of(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     const struct kz_membership_fields *members = &core->dialed.fields;
@@ -61,8 +62,8 @@ static uint64_t owner_of(const struct kz_core *core, const uint8_t key[static KZ
 bool kz_pins_match(const struct kz_core *core, uint64_t id,
                    const uint8_t key[static KZ_PUBLIC_KEY_SIZE], char why[static KZ_PINS_WHY_SIZE])
 {
-    const uint8_t *right = kz_pins_key(core, id);
-    if (right == NULL || memcmp(key, right, KZ_PUBLIC_KEY_SIZE) == 0) return true;
+    const uint8_t *expected = kz_pins_key(core, id);
+    if (expected == NULL || memcmp(key, expected, KZ_PUBLIC_KEY_SIZE) == 0) return true;
 
     char known[2 * KEY_SHOWN_SIZE + 1];
     char seen[2 * KEY_SHOWN_SIZE + 1];
@@ -70,20 +71,19 @@ bool kz_pins_match(const struct kz_core *core, uint64_t id,
     unsigned long long other = id;
     unsigned long long owner = owner_of(core, key);
     int size = snprintf(why, KZ_PINS_WHY_SIZE,
-                        "node %llu knows node %llu by the key %s…, and who is there as node %llu "
-                        "has the key %s…",
-                        own, other, kz_hex_write(right, KEY_SHOWN_SIZE, known), other,
+                        "node %llu knows node %llu by the key %s…, but the node that claims to be "
+                        "node %llu has the key %s…",
+                        own, other, kz_hex_write(expected, KEY_SHOWN_SIZE, known), other,
                         kz_hex_write(key, KEY_SHOWN_SIZE, seen));
-    size_t room = KZ_PINS_WHY_SIZE - (size_t)size;
+    size_t capacity = KZ_PINS_WHY_SIZE - (size_t)size;
     if (owner != 0) {
-        snprintf(why + size, room,
-                 ", which is node %llu's: an address or a key file is given twice", owner);
+        snprintf(why + size, capacity,
+                 ", which is node %llu's: an address or a key file is used twice", owner);
     } else {
-        snprintf(
-            why + size, room,
-            ": put the file `key` of node %llu back into its directory, or replace the node by "
-            "one with a new id",
-            other);
+        snprintf(why + size, capacity,
+                 ": restore the file `key` in the data directory of node %llu, or replace the node "
+                 "with one that has a new id",
+                 other);
     }
     return false;
 }
@@ -92,20 +92,20 @@ bool kz_pins_add(struct kz_core *core, uint64_t id, const uint8_t incarnation[st
                  const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     struct kz_identity *identity = &core->identity;
-    struct kz_pinned_peer *place = NULL;
+    struct kz_pinned_peer *slot = NULL;
     if (kz_pins_find(core, id) != NULL) return true;
 
-    unsigned room = kz_pins_is_marked(core) ? KZ_MEMBERS_MAX : KZ_MEMBERS_MAX - 1;
-    if (identity->peer_count < room) place = &identity->peers[identity->peer_count++];
-    for (unsigned i = 0; i < identity->peer_count && place == NULL; i++) {
+    unsigned capacity = kz_pins_is_marked(core) ? KZ_MEMBERS_MAX : KZ_MEMBERS_MAX - 1;
+    if (identity->peer_count < capacity) slot = &identity->peers[identity->peer_count++];
+    for (unsigned i = 0; i < identity->peer_count && slot == NULL; i++) {
         uint64_t other = identity->peers[i].id;
         if (other != identity->id && kz_member_find(kz_core_members(core), other) == NULL)
-            place = &identity->peers[i];
+            slot = &identity->peers[i];
     }
-    if (place == NULL) return false;
-    *place = (struct kz_pinned_peer){.id = id};
-    memcpy(place->incarnation, incarnation, KZ_ID_SIZE);
-    memcpy(place->key, key, KZ_PUBLIC_KEY_SIZE);
+    if (slot == NULL) return false;
+    *slot = (struct kz_pinned_peer){.id = id};
+    memcpy(slot->incarnation, incarnation, KZ_ID_SIZE);
+    memcpy(slot->key, key, KZ_PUBLIC_KEY_SIZE);
     core->identity_changed = true;
     return true;
 }
@@ -120,9 +120,9 @@ void kz_pins_mark(struct kz_core *core)
     struct kz_identity *identity = &core->identity;
     if (kz_pins_is_marked(core) || identity->peer_count == KZ_MEMBERS_MAX) return;
 
-    struct kz_pinned_peer *place = &identity->peers[identity->peer_count++];
-    place->id = core->options.id;
-    memcpy(place->incarnation, identity->incarnation, KZ_ID_SIZE);
+    struct kz_pinned_peer *slot = &identity->peers[identity->peer_count++];
+    slot->id = core->options.id;
+    memcpy(slot->incarnation, identity->incarnation, KZ_ID_SIZE);
     core->identity_changed = true;
 }
 

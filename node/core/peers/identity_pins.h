@@ -1,54 +1,62 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which directory stands behind each node's id, and which key.
+/* Pins, which bind each node id to one data directory and one key, and the detection of rollbacks.
  *
- * The identity file keeps a pin for each node that this one met: the incarnation, a random number
- * that was drawn when that node's directory was made. So a peer that comes back with an emptied
- * directory is recognized.
+ * The identity file holds a pin for each node that this node has met. A pin contains the node's
+ * "incarnation", a random number that was generated when its data directory was created. A peer
+ * that returns with an emptied directory is therefore recognized.
  *
- * It keeps the key too. A node's id has one key for ever, which the ledger names, or --cluster, or
- * else this pin: the key with which that node first came.
+ * A pin also contains a key. A node id has the same key forever. That key comes from the ledger or
+ * from --cluster, or else from the pin, which records the key that the node first presented.
  *
- * The mark is this node's pin of itself. It is set as soon as an entry is durable here. From then
- * on an empty ledger is a loss, and the node does not start. A spoiled mark is all zero: the
- * directory is an older copy of itself, and no process may start from it. */
+ * The "mark" is this node's pin for itself, and is set as soon as its first entry is durable. From
+ * then on, an empty ledger means that data was lost, and the node refuses to start. A mark whose
+ * incarnation is all zero means that the directory was rolled back, and no process may start from
+ * it.
+ */
 #ifndef KZ_PEERS_IDENTITY_PINS_H
 #define KZ_PEERS_IDENTITY_PINS_H
 
 #include "node/core/core.h"
 
-/* How far a node's disk is: all of it is durable. Peers remember the most that they heard, and so
- * notice when an older copy of a node's whole directory was put back. Such a copy fits together,
- * but the node could vote twice in a term, and lacks entries that it called durable.
+/* The durable progress of a node. Peers remember the highest value that they have seen, and so
+ * detect when a node's whole data directory was restored from an older copy. Such a copy is
+ * consistent, but the node could vote twice in one term, and lacks entries that it has
+ * acknowledged.
  *
- * Invariant: what one node says never falls, compared by term, then vote, then index:
- *   term       it is durable before anything is said in it
- *   vote       it is given once in a term
- *   index      of the last entry, if it is of the node's own term. The leader of that term only
- *              appends, and a later leader overwrites entries in a later term.
+ * Invariant: the progress that a node reports never decreases, when compared by term, then vote,
+ * then index. The reasons are:
+ * - A term is durable before the node sends any message in it.
+ * - A node votes only once per term.
+ * - The index counts only entries of the node's current term. The leader of that term only appends,
+ *   and a later leader overwrites entries only in a later term.
  *
- * Entries of earlier terms need not be told: a leader counts only nodes with one of its term. */
+ * Entries of earlier terms need not be reported, because a leader counts only replicas that have an
+ * entry of its own term (Raft thesis, section 3.6.2).
+ */
 struct kz_durable {
     uint64_t term;
-    uint64_t voted_for; /* in that term, 0: nobody */
-    uint64_t index;     /* of the last entry stored, when it is of that term; else 0 */
+    uint64_t voted_for; /* The node that was voted for in `term`, or 0 if there was no vote. */
+    /* The index of the last durable entry if that entry is of `term`, or else 0. */
+    uint64_t index;
 };
 
-/* Returns: whether NOW is less than what the same node said EARLIER. No whole disk falls back. */
+/* Returns true if NOW is less than the progress that the same node reported EARLIER. This never
+ * happens with an intact disk. */
 bool kz_durable_has_fallen(const struct kz_durable *now, const struct kz_durable *earlier);
 
-/* Returns: the pin of node ID, or NULL. */
+/* Returns the pin of node ID, or NULL if there is none. */
 const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t id);
-/* Pins the INCARNATION and the KEY that node ID came with, unless it is pinned already.
- * Returns: false when the table is full of members. */
+/* Pins the INCARNATION and KEY that node ID presented, unless the node is already pinned. Returns
+ * false if the table is full and holds only current members. */
 bool kz_pins_add(struct kz_core *core, uint64_t id, const uint8_t incarnation[static KZ_ID_SIZE],
                  const uint8_t key[static KZ_PUBLIC_KEY_SIZE]);
-/* Returns: the public key that node ID must have; NULL: any will do. */
+/* Returns the public key that node ID must have, or NULL if any key is acceptable. */
 const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id);
 
 #define KZ_PINS_WHY_SIZE 384
 
-/* Returns: whether KEY, with which a link to or from node ID stands, is the key that it must have.
- * If not, WHY names both keys, and what to do. */
+/* Returns true if KEY, which authenticated a link to or from node ID, is the key that this node
+ * must have. Otherwise WHY receives a message that names both keys and says what to do. */
 bool kz_pins_match(const struct kz_core *core, uint64_t id,
                    const uint8_t key[static KZ_PUBLIC_KEY_SIZE], char why[static KZ_PINS_WHY_SIZE]);
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Implements the table of links as an array with a hash index, and manages the links' send
+ * buffers. */
 #include "node/core/peers/links.h"
 
 #include "node/core/limits.h"
@@ -7,7 +9,7 @@
 
 #define BUFFER_SIZE_MIN 1024
 
-/* ---- Links ---- */
+/* ---- The table of links ---- */
 
 static uint64_t hash_of(kz_link number)
 {
@@ -92,7 +94,7 @@ void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t
     link->watch = (struct kz_watch){.next = next, .tag = tag, .place = place};
 }
 
-/* ---- What a step sends ---- */
+/* ---- Send buffers ---- */
 
 struct kz_writer kz_links_writer(struct kz_link_state *link, size_t size_max)
 {
@@ -120,7 +122,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
     link->dirty = links->dirty_count;
 }
 
-static void hand_out(struct kz_links *links, struct kz_link_state *link)
+static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
 {
     links->outgoing = kz_memory_room(links->outgoing, links->outgoing_count,
                                      &links->outgoing_capacity, sizeof(links->outgoing[0]));
@@ -137,7 +139,7 @@ void kz_links_close(struct kz_links *links, struct kz_link_state *link)
     links->closes = kz_memory_room(links->closes, links->close_count, &links->close_capacity,
                                    sizeof(links->closes[0]));
     links->closes[links->close_count++] = link->number;
-    if (link->dirty > 0) hand_out(links, link);
+    if (link->dirty > 0) move_to_outgoing(links, link);
     kz_links_remove(links, link);
 }
 
@@ -153,7 +155,7 @@ void kz_links_end_step(struct kz_links *links)
         struct kz_link_state *link = links->dirty[i];
         if (link == NULL) continue;
         link->dirty = 0;
-        hand_out(links, link);
+        move_to_outgoing(links, link);
     }
     links->dirty_count = 0;
 }

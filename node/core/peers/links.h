@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* All connections. What a step sends on one is put into a buffer of that link. At the end of the
- * step the runner gets the buffers.
+/* The core's table of connections ("links") to clients and peers. Everything that a step sends on a
+ * link is collected in that link's buffer. The host receives the buffers at the end of the step.
  *
  * Invariants:
- * 1. A link is found by its number until either side closes it.
- * 2. Frames are in a link's buffer whole, in the order in which they were written. */
+ * 1. A link can be found by its number until either side closes it.
+ * 2. A link's buffer holds complete frames, in the order in which they were written.
+ */
 #ifndef KZ_PEERS_LINKS_H
 #define KZ_PEERS_LINKS_H
 
@@ -14,57 +15,75 @@
 
 enum kz_link_kind {
     KZ_LINK_CLIENT,
-    KZ_LINK_DIALED,   /* to a peer: we speak */
-    KZ_LINK_ACCEPTED, /* from a peer: it speaks */
+    KZ_LINK_DIALED,   /* An outgoing connection to a peer, on which this node sends. */
+    KZ_LINK_ACCEPTED, /* An incoming connection from a peer, on which this node receives. */
 };
 
-/* A client's WATCH. */
+/* The state of a client's WATCH request. */
 struct kz_watch {
-    uint64_t next; /* the index to send next; 0: no watch */
+    uint64_t next; /* The index of the next entry to send, or 0 if the link has no watch. */
     uint64_t tag;
-    uint64_t load;  /* ticket of the load under way; 0: none */
-    bool caught_up; /* and was told so */
-    uint32_t place; /* in kz_links.watching */
-    /* The client has entry `next`, whose leaf hash is `last`. It is compared once it is here. */
+    uint64_t load;  /* The ticket of the load in progress, or 0 if there is none. */
+    bool caught_up; /* True if the client was notified that it has caught up. */
+    uint32_t place; /* The index of this link in kz_links.watching. */
+    /* True if the client already has the entry `next`, whose leaf hash is `last`. The hashes are
+     * compared once this node has that entry. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    bool is_asked; /* whether that entry is still to come: a read waits for it
-                      (clients/read_requests.h) */
-    bool is_sure;  /* it is not: all that was ever shown to anybody is here */
+    /* True while a read is pending that finds out whether the entry `next` can still arrive (see
+     * clients/read_requests.h). */
+    bool is_asked;
+    /* True if the entry `next` cannot arrive, because this node has every entry that any client
+     * could have seen. */
+    bool is_sure;
 };
 
-/* Who is at the other end of a client's link: the actors that have its key
- * (clients/authorization.h). */
+/* The authenticated client of a link, described by the actors that have its key (see
+ * clients/authorization.h). */
 struct kz_principal {
-    uint64_t as_of;           /* the `actor` entry that this reflects */
-    uint32_t actor;           /* the lowest number; 0: nobody */
-    uint32_t actors;          /* how many */
-    uint32_t operator_number; /* the lowest of an operator; 0: none */
-    uint32_t chief_number;    /* that of an administrator of all territories; 0: none */
-    uint8_t role;             /* of `actor` */
-    uint8_t rights;           /* of all of them together */
-    bool has_actors;          /* the ledger has any */
+    /* The index of the last `actor` entry that this description reflects. */
+    uint64_t as_of;
+    /* The lowest number of an actor with this key, or 0 if there is none. */
+    uint32_t actor;
+    uint32_t actors; /* The number of actors with this key. */
+    /* The lowest number of an operator with this key, or 0 if there is none. */
+    uint32_t operator_number;
+    /* The lowest number of an administrator of all territories with this key, or 0 if there is
+     * none. */
+    uint32_t chief_number;
+    uint8_t role;    /* The role of `actor`. */
+    uint8_t rights;  /* The combined rights (enum kz_right) of all actors with this key. */
+    bool has_actors; /* True if the ledger has any actors. */
 };
 
 struct kz_link_state {
     kz_link number;
     enum kz_link_kind kind;
-    const uint8_t *key;             /* the other side's public key; the runner's */
-    bool is_local;                  /* the other side is on this machine */
-    uint8_t key_hash[KZ_HASH_SIZE]; /* as an actor entry names it */
+    const uint8_t *key;             /* The remote side's public key. The host owns the memory. */
+    bool is_local;                  /* True if the remote side is on this machine. */
+    uint8_t key_hash[KZ_HASH_SIZE]; /* The hash of `key`, in the form that an `actor` entry uses. */
     struct kz_principal asker;
-    struct kz_principal told; /* what its last WELCOME said of it */
-    bool greeted;             /* its hello was accepted (DIALED: ours was sent) */
-    uint32_t version;         /* of a client's link: the newest of the messages that it knows */
+    struct kz_principal told; /* The principal that the last WELCOME reported to the client. */
+    /* True if the remote side's hello was accepted or, on a dialed link, if this node's hello was
+     * sent. */
+    bool greeted;
+    /* On a client's link, the newest message version that the client supports. */
+    uint32_t version;
     bool tell_drained;
-    size_t unread;        /* bytes for a client, since the runner last said that all had drained */
-    uint64_t peer;        /* of a peer's link: its raft id, 0 before its hello */
-    uint32_t pending;     /* commands, and things that queries ask for, that wait for an answer */
-    uint32_t place;       /* in kz_links.all */
-    uint32_t dirty;       /* place in kz_links.dirty + 1; 0: nothing to send */
-    uint64_t numbered;    /* of a peer's link: messages said (DIALED) or heard (ACCEPTED) on it */
-    uint64_t hello_hash;  /* of the hello last sent on a DIALED link */
-    uint64_t report_hash; /* of the digest report last sent there */
+    /* The number of bytes sent to a client since the host last reported that its send queue had
+     * drained. */
+    size_t unread;
+    /* On a peer's link, the peer's node id. It is 0 until the peer is identified. */
+    uint64_t peer;
+    /* The number of this client's commands and query lookups that wait for an answer. */
+    uint32_t pending;
+    uint32_t place; /* The index of this link in kz_links.all. */
+    /* The index of this link in kz_links.dirty plus 1, or 0 if it has nothing to send. */
+    uint32_t dirty;
+    /* The number of messages sent on a dialed link, or received on an accepted link. */
+    uint64_t numbered;
+    uint64_t hello_hash;  /* The hash of the last hello that was sent on a dialed link. */
+    uint64_t report_hash; /* The hash of the last digest report that was sent on a dialed link. */
     struct kz_watch watch;
     uint8_t *bytes;
     size_t size;
@@ -72,11 +91,12 @@ struct kz_link_state {
 };
 
 struct kz_links {
-    struct kz_link_state **all; /* dense, in no order that matters */
+    struct kz_link_state **all; /* All links, without gaps and in no particular order. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_index places;       /* in `all`, by number */
-    struct kz_link_state **dirty; /* those with something to send, in the order written */
+    struct kz_index places; /* A hash index from link numbers to indexes in `all`. */
+    /* The links that have data to send, in the order of their first writes. */
+    struct kz_link_state **dirty;
     uint32_t dirty_count;
     uint32_t dirty_capacity;
     struct kz_outgoing *outgoing;
@@ -85,9 +105,9 @@ struct kz_links {
     kz_link *closes;
     uint32_t close_count;
     uint32_t close_capacity;
-    struct kz_link_state **watching; /* those with a watch, dense */
+    struct kz_link_state **watching; /* The links that have a watch, without gaps. */
     uint32_t watchers;
-    uint32_t turn; /* the place in `watching` that is served first in the next step */
+    uint32_t turn; /* The index in `watching` of the link that the next step serves first. */
     uint32_t watching_capacity;
     uint32_t clients;
 };
@@ -96,28 +116,29 @@ void kz_links_init(struct kz_links *links);
 void kz_links_finish(struct kz_links *links);
 
 struct kz_link_state *kz_links_add(struct kz_links *links, kz_link number, enum kz_link_kind kind);
-/* Returns: NULL when there is none. */
+/* Returns the link with NUMBER, or NULL if there is none. */
 struct kz_link_state *kz_links_find(const struct kz_links *links, kz_link number);
 
-/* Forgets LINK and what it still had to send. */
+/* Removes and frees LINK, and discards its unsent data. */
 void kz_links_remove(struct kz_links *links, struct kz_link_state *link);
 
-/* Starts a watch at index NEXT > 0. An earlier watch of LINK ends. */
+/* Starts a watch at the index NEXT, which must be positive. It replaces any earlier watch of
+ * LINK. */
 void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t next,
                     uint64_t tag);
 
-/* Orders that LINK is closed after what is queued for it, and forgets it. */
+/* Asks the host to close LINK after it has sent the queued data, and removes and frees LINK. */
 void kz_links_close(struct kz_links *links, struct kz_link_state *link);
 
-/* Returns: a writer for the next frames of LINK, with room for SIZE_MAX bytes. A link has one
- * writer at a time; kz_links_written() takes what it wrote. */
+/* Returns a writer with a capacity of SIZE_MAX bytes for the next frames on LINK. A link has only
+ * one writer at a time. kz_links_written() adds the written bytes to the link's buffer. */
 struct kz_writer kz_links_writer(struct kz_link_state *link, size_t size_max);
 void kz_links_written(struct kz_links *links, struct kz_link_state *link,
                       const struct kz_writer *writer);
 
 void kz_links_begin_step(struct kz_links *links);
 
-/* Moves the buffers into `outgoing`, for the runner. */
+/* Moves the links' buffers to `outgoing`, for the host. */
 void kz_links_end_step(struct kz_links *links);
 
 #endif

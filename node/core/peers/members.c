@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Tracks the applied membership, computes the list of nodes to dial, and builds hints for
+ * operators. */
 #include "node/core/peers/members.h"
 
 #include "node/core/raft/driver.h"
@@ -15,7 +17,7 @@ void kz_members_copy(struct kz_members *out, const struct kz_membership_fields *
     memcpy(out->record, record, out->record_size);
 
     enum kz_status status = kz_record_decode(out->record, out->record_size, &entry);
-    KZ_ASSERT(out->record_size > 0 && status == KZ_OK); /* the largest membership fits */
+    KZ_ASSERT(out->record_size > 0 && status == KZ_OK); /* Even the largest membership fits. */
     out->fields = entry.membership;
 }
 
@@ -63,7 +65,7 @@ void kz_members_on_applied(struct kz_core *core, uint64_t index,
     if (kz_member_find(members, core->candidate) != NULL) core->candidate = 0;
 }
 
-/* ---- Whom to dial ---- */
+/* ---- The nodes to dial ---- */
 
 static bool are_same(const struct kz_membership_fields *a, const struct kz_membership_fields *b)
 {
@@ -73,7 +75,8 @@ static bool are_same(const struct kz_membership_fields *a, const struct kz_membe
     return true;
 }
 
-/* Called in each step, so what is dialed already costs no copy. */
+/* Sets the list of nodes to dial. This runs in every step, so it avoids the copy if the list is
+ * unchanged. */
 static void dial(struct kz_core *core, const struct kz_membership_fields *members)
 {
     if (are_same(members, &core->dialed.fields)) return;
@@ -120,7 +123,7 @@ void kz_members_follow(struct kz_core *core)
     dial(core, &next);
 }
 
-/* ---- Numbers and hints ---- */
+/* ---- Node ids and hints ---- */
 
 uint64_t kz_members_next_id(const struct kz_core *core)
 {
@@ -154,12 +157,12 @@ void kz_members_elsewhere(const struct kz_core *core, char out[static KZ_ELSEWHE
     const struct kz_member *known = kz_member_find(kz_core_members(core), core->options.id);
     out[0] = '\0';
     if (known == NULL) return;
-    /* A restored ledger has no addresses for clients: the nodes tell each other theirs. */
+    /* A restored ledger has no client addresses. The nodes learn them from each other's hellos. */
     const struct kz_text client = known->client.size > 0 ? known->client : own->client;
     if (kz_member_same_text(known->peer, own->peer) && kz_member_same_text(client, own->client))
         return;
     snprintf(out, KZ_ELSEWHERE_SIZE,
-             "the ledger knows this node at %.*s and %.*s, and it listens at %.*s and %.*s: type "
+             "the ledger lists this node at %.*s and %.*s, but it listens at %.*s and %.*s; run: "
              "kezek member update %llu=%.*s --client %.*s",
              (int)known->peer.size, known->peer.bytes, (int)client.size, client.bytes,
              (int)own->peer.size, own->peer.bytes, (int)own->client.size, own->client.bytes,

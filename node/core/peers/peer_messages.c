@@ -1,28 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Encodes and decodes the messages between nodes that peer_messages.h specifies. A small field is
+ * read and written as one number, together with the reserved bytes after it. */
 #include "node/core/peers/peer_messages.h"
 
 #include "client/common/protocol/common_fields.h"
 
-/* A small field is read and written as one number together with the reserved bytes behind it. */
-
+/* The bits of the flags byte in a hello. */
 #define FLAG_EMPTY        1
 #define FLAG_DISK_FULL    2
 #define FLAG_SYNCHRONIZED 4
 #define FLAG_MEMORY_FULL  8
-#define FLAG_DISK_STANDS  16
-#define FLAGS_LEAD        96 /* two bits: the place in `leads` */
+#define FLAG_DISK_STALLED 16
+#define FLAGS_LEAD        96 /* Two bits that hold an index into `leads`. */
 #define LEAD_SHIFT        5
 #define FLAG_KEEPS_LEADER 128
-#define SENTENCE_SIZE_MAX 512
+#define MESSAGE_SIZE_MAX  512
 
 static const enum kz_lead leads[] = {KZ_LEAD_ANY, KZ_LEAD_PREFER, KZ_LEAD_NEVER, KZ_LEAD_NOT_NOW};
 
-static unsigned place_of_lead(enum kz_lead lead)
+static unsigned index_of_lead(enum kz_lead lead)
 {
-    unsigned place = 0;
-    while (leads[place] != lead)
-        place++;
-    return place;
+    unsigned index = 0;
+    while (leads[index] != lead)
+        index++;
+    return index;
 }
 
 static void write_members(struct kz_writer *writer, const struct kz_membership_fields *members)
@@ -65,8 +66,8 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
                             (hello->state.disk_full ? FLAG_DISK_FULL : 0) |
                             (hello->state.synchronized ? FLAG_SYNCHRONIZED : 0) |
                             (hello->state.memory_full ? FLAG_MEMORY_FULL : 0) |
-                            (hello->state.disk_stands ? FLAG_DISK_STANDS : 0) |
-                            place_of_lead(hello->state.lead) << LEAD_SHIFT |
+                            (hello->state.disk_stands ? FLAG_DISK_STALLED : 0) |
+                            index_of_lead(hello->state.lead) << LEAD_SHIFT |
                             (hello->state.keeps_leader ? FLAG_KEEPS_LEADER : 0));
     kz_write_u8(writer, hello->state.rules);
     kz_parts_write_address(writer, hello->peer);
@@ -91,11 +92,11 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     hello.state.durable.term = kz_read_u64(&reader);
     hello.state.durable.voted_for = kz_read_u64(&reader);
     hello.state.durable.index = kz_read_u64(&reader);
-    (void)kz_read_u64(&reader); /* of nodes of 0.1.0 */
+    (void)kz_read_u64(&reader); /* Only nodes of version 0.1.0 use this field. */
     uint8_t flags = kz_read_u8(&reader);
     hello.state.empty = (flags & FLAG_EMPTY) != 0;
     hello.state.disk_full = (flags & FLAG_DISK_FULL) != 0;
-    hello.state.disk_stands = (flags & FLAG_DISK_STANDS) != 0;
+    hello.state.disk_stands = (flags & FLAG_DISK_STALLED) != 0;
     hello.state.memory_full = (flags & FLAG_MEMORY_FULL) != 0;
     hello.state.synchronized = (flags & FLAG_SYNCHRONIZED) != 0;
     hello.state.lead = leads[(flags & FLAGS_LEAD) >> LEAD_SHIFT];
@@ -112,26 +113,26 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     return KZ_OK;
 }
 
-void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const char *sentence)
+void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const char *message)
 {
-    size_t size = strnlen(sentence, SENTENCE_SIZE_MAX);
+    size_t size = strnlen(message, MESSAGE_SIZE_MAX);
     uint8_t *frame = kz_parts_begin(writer);
     kz_write_u16(writer, (uint16_t)why);
     kz_write_u16(writer, (uint16_t)size);
-    kz_write_bytes(writer, sentence, size);
+    kz_write_bytes(writer, message, size);
     kz_parts_seal(writer, frame, KZ_PEER_REFUSED, 0);
 }
 
 enum kz_status kz_peer_refused_decode(const struct kz_frame *frame, enum kz_refusal *out_why,
-                                      struct kz_text *out_sentence)
+                                      struct kz_text *out_message)
 {
     struct kz_reader reader = kz_parts_open(frame, KZ_PEER_REFUSED);
     uint16_t why = kz_read_u16(&reader);
-    struct kz_text sentence = kz_parts_read_text(&reader, kz_read_u16(&reader), SENTENCE_SIZE_MAX);
+    struct kz_text message = kz_parts_read_text(&reader, kz_read_u16(&reader), MESSAGE_SIZE_MAX);
     if (!kz_reader_done(&reader) || why == 0 || why >= KZ_REFUSAL_END) return KZ_MALFORMED;
 
     *out_why = (enum kz_refusal)why;
-    *out_sentence = sentence;
+    *out_message = message;
     return KZ_OK;
 }
 
@@ -295,10 +296,10 @@ enum kz_status kz_peer_fetched_decode(const struct kz_frame *frame,
     (void)kz_read_bytes(&reader, 24);
     fetched.size = kz_reader_left(&reader);
     fetched.content = kz_read_bytes(&reader, fetched.size);
-    bool is_whole = fetched.fetch.results ? fetched.size == fetched.fetch.count
-                                          : fetched.size > KZ_ENTRY_PREFIX_SIZE;
+    bool is_complete = fetched.fetch.results ? fetched.size == fetched.fetch.count
+                                             : fetched.size > KZ_ENTRY_PREFIX_SIZE;
     if (reader.failed || state >= KZ_FETCHED_END) return KZ_MALFORMED;
-    if (state == KZ_FETCHED_HERE ? !is_whole : fetched.size > 0) return KZ_MALFORMED;
+    if (state == KZ_FETCHED_HERE ? !is_complete : fetched.size > 0) return KZ_MALFORMED;
 
     fetched.state = (enum kz_fetched_state)state;
     *out_fetched = fetched;

@@ -1,74 +1,84 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The messages between nodes, except raft's, as bodies of frames. A node sends on the link that it
- * dialed, so an answer comes on the other link. Only "refused" goes back on the link of the message
- * that is refused. All fields are little-endian. Reserved bytes are zero, and checked.
+/* The wire format of all messages between nodes except Raft's. Each is the body of a frame. A node
+ * sends on the link that it dialed, so a response arrives on the other link of the pair. Only
+ * "refused" is sent back on the link of the refused message. All fields are little-endian. Reserved
+ * bytes must be zero, and the decoder checks them.
  *
- *   TYPE 0x61 hello         OFFSET SIZE FIELD
- *                                0   16 cluster id
- *                               16    8 id of the speaker
- *                               24    8 id of the node that the speaker wanted to dial
- *                               32   16 the speaker's incarnation
- *                               48   16 hash of its --cluster list, zero without one
- *                               64   16 hash of the first entry that it would write, zero: none
- *                               80   16 the dialed node's incarnation as it is known, zero: none
- *                               96    8 index of the last membership that it applied, 0: none
- *                              104    8 its durable term
- *                              112    8 the node that it voted for in that term, 0: nobody
- *                              120    8 index of its last stored entry if it has that term, else 0
- *                              128    8 all bits set. Nodes of 0.1.0 took turns by this field: this
- *                                       value lets them pass
- *                              136    1 flags: bit 0 = its ledger is empty, bit 1 = its disk is
- *                                       full, bit 2 = its clock is synchronized,
- *                                       bit 3 = its memory is full, bit 4 = its disk has no room
- *                                       even for what the leader sends, bits 5 and 6 = it is to
- *                                       lead: 0 like any other, 1 whenever it can, 2 only when no
- *                                       other can, 3 not now; bit 7 = an operator moved the leader,
- *                                       which is to stay
- *                              137    1 newest version of the rules that it knows, > 0
- *                              138    1 size of its peer address, then that
- *                                …    1 size of its client address, then that
- *                                …    4 newest version of these messages that it knows
- *                                …    2 size of the record that follows
- *                                …    … the membership that it applied last, as a record
- *   TYPE 0x62 refused            0    1 why (enum kz_refusal)
- *                                1    1 reserved
- *                                2    2 size of the sentence, then that
- *   TYPE 0x63 clock              0    8 monotonic time of the asker
- *   TYPE 0x64 clock answer       0    8 that time again
- *                                8    8 the answerer's wall clock
- *   TYPE 0x65 confirm            0    8 term of the leader, 8 nonce
- *   TYPE 0x66 confirmed          0    8 current term of the answerer, 8 that nonce
- *   TYPE 0x67 read index         0    8 nonce
- *   TYPE 0x68 read index answer  0    8 that nonce, 8 index
- *   TYPE 0x69 first entry        0    … to an empty node: the record of entry 1 if the cluster was
- *                                       founded with that node, nothing if it was added later
- *   TYPE 0x6a digest report      0    8 index that the report is about
- *                                8    8 the same of the last checkpoint: results begin after it
- *                               16    4 version of the rules, 4 reserved. Below 3 a node of 0.1.0
- *                                       reports of what has no checkpoint: that is passed over
- *                               24   16 the state's digest after that index
- *                               40   32 SHA-256 of the results between the two
- *                               72   32 the ledger's Merkle root
- *                              104    4 number of queues whose positions are hashed, 4 reserved
- *                              112   32 root of the positions
- *                              144   64 the node's signature of all this, all zero: none yet
- *   TYPE 0x6c fetch              0    8 index of the entry, or of the first result
- *                                8    4 count: 1; of results at most 1,024
- *                               12    1 what: 0 the entry, 1 results
- *                               13    3 reserved
- *                               16    8 term of the entry, 0 of results
- *                               24    8 zero; of nodes of 0.1.0 anything
- *   TYPE 0x6d fetched            0   32 as in the fetch that it answers
- *                               32    1 state (enum kz_fetched_state)
- *                               33    7 reserved
- *                               40   24 zero: to nodes of 0.1.0, that no more is known; of them
- *                                       anything
- *                               64    … if it is here: the entry as in a batch (log/batch.h), or
- *                                       the results
+ *   TYPE               OFFSET SIZE FIELD
+ *   0x61 hello              0   16 cluster id
+ *                          16    8 id of the sender
+ *                          24    8 id of the node that the sender intended to dial
+ *                          32   16 incarnation of the sender
+ *                          48   16 hash of the sender's --cluster list, or zero
+ *                          64   16 hash of the first entry that the sender would write, or zero
+ *                          80   16 the recipient's incarnation as the sender knows it, or zero
+ *                          96    8 index of the sender's last applied membership, or 0
+ *                         104    8 the sender's durable term
+ *                         112    8 the node that the sender voted for in that term, or 0
+ *                         120    8 index of its last durable entry if that has this term, or 0
+ *                         128    8 all bits set; nodes of version 0.1.0 took turns according to
+ *                                  this field, and this value lets them proceed
+ *                         136    1 flags that describe the sender:
+ *                                    bit 0     its ledger is empty
+ *                                    bit 1     its disk is full
+ *                                    bit 2     its clock is synchronized
+ *                                    bit 3     its memory is full
+ *                                    bit 4     it cannot even store the leader's entries
+ *                                    bits 5-6  its preference for leading: 0 none, 1 whenever it
+ *                                              can, 2 only if no other node can, 3 not now
+ *                                    bit 7     an operator chose the leader, which must stay
+ *                         137    1 newest version of the rules that the sender supports, > 0
+ *                         138    1 size of its peer address, followed by the address
+ *                           …    1 size of its client address, followed by the address
+ *                           …    4 newest version of these messages that it supports
+ *                           …    2 size of the following record
+ *                           …    … the record of its last applied membership
+ *   0x62 refused            0    1 reason (enum kz_refusal)
+ *                           1    1 reserved
+ *                           2    2 size of the error message, followed by the message
+ *   0x63 clock              0    8 the sender's monotonic time
+ *   0x64 clock answer       0    8 the monotonic time from the request
+ *                           8    8 the responder's wall-clock time
+ *   0x65 confirm            0    8 the leader's term
+ *                           8    8 nonce
+ *   0x66 confirmed          0    8 the responder's current term
+ *                           8    8 the nonce from the request
+ *   0x67 read index         0    8 nonce
+ *   0x68 read index answer  0    8 the nonce from the request
+ *                           8    8 the read index
+ *   0x69 first entry        0    … sent to an empty node: the record of entry 1 if that node is an
+ *                                  initial member, or nothing if it was added later
+ *   0x6a digest report      0    8 index that the report covers
+ *                           8    8 index that the previous checkpoint covers
+ *                          16    4 version of the rules; a report with a version below 3 comes
+ *                                  from a node of 0.1.0, is not for a checkpoint, and is ignored
+ *                          20    4 reserved
+ *                          24   16 digest of the state after the reported index
+ *                          40   32 SHA-256 of the results after the previous checkpoint's index,
+ *                                  up to the reported index
+ *                          72   32 Merkle root of the ledger
+ *                         104    4 number of queues whose positions are hashed
+ *                         108    4 reserved
+ *                         112   32 Merkle root of the positions
+ *                         144   64 the sender's signature of these values, or zero if not signed
+ *   0x6c fetch              0    8 index of the entry, or of the first result
+ *                           8    4 count: 1 for an entry, at most 1,024 for results
+ *                          12    1 kind: 0 for an entry, 1 for results
+ *                          13    3 reserved
+ *                          16    8 term of the entry, or 0 for results
+ *                          24    8 zero; nodes of 0.1.0 may send any value
+ *   0x6d fetched            0   32 a copy of the fetch request
+ *                          32    1 state (enum kz_fetched_state)
+ *                          33    7 reserved
+ *                          40   24 zero, which nodes of 0.1.0 read as "no further information";
+ *                                  those nodes may send any value
+ *                          64    … if available, the results, or the entry in the layout of a
+ *                                  batch (log/batch.h)
  *
- * A hello comes again on a link when the speaker's state has changed. It can grow: what follows the
- * fields that a node knows is passed over, and so are flags that it does not know; a field that is
- * added one day is zero where an older node left it out. */
+ * A node sends its hello again whenever its state has changed. The hello is extensible: a node
+ * ignores unknown flags and any bytes after the fields that it knows. A field that is added later
+ * counts as zero if an older node omits it.
+ */
 #ifndef KZ_PEERS_PEER_MESSAGES_H
 #define KZ_PEERS_PEER_MESSAGES_H
 
@@ -97,41 +107,53 @@ enum kz_peer_frame {
     KZ_PEER_FETCHED = 0x6d,
 };
 
-/* The newest version of these messages that this build knows; hellos tell it. */
+/* The newest version of these messages that this build supports. Each hello reports it. */
 #define KZ_PEER_VERSION            2
-#define KZ_PEER_VERSION_WITH_NAMES 2 /* from it on a node can dial host names */
+#define KZ_PEER_VERSION_WITH_NAMES 2 /* The first version in which a node can dial host names. */
 
-/* Holds any of these frames except a hello, a first entry and FETCHED. */
+/* A buffer size that fits any of these frames except "hello", "first entry" and "fetched". */
 #define KZ_PEER_SMALL_SIZE_MAX 1024
 #define KZ_PEER_HELLO_SIZE_MAX (KZ_PEER_SMALL_SIZE_MAX + KZ_RECORD_SIZE_MAX)
 
-/* Why a node refuses a peer's hello. */
+/* The reasons for which a node refuses a peer. */
 enum kz_refusal {
-    KZ_REFUSED_MISMATCH = 1,   /* the two are not set up as nodes of one cluster */
-    KZ_REFUSED_LOST = 2,       /* its id is known with another incarnation, or it is a voter with an
-                                  empty disk: it must not vote with this id again */
-    KZ_REFUSED_NOT_MEMBER = 3, /* nobody has added it yet */
-    KZ_REFUSED_STARTING = 4,   /* this node still reads its ledger: the peer tries again */
-    KZ_REFUSED_MALFORMED = 5,  /* it sent something malformed */
-    KZ_REFUSED_REMOVED = 6,    /* it is no member any more */
-    KZ_REFUSED_OLDER = 7,      /* its directory is an older copy of itself: the same */
+    /* The two nodes are not configured as members of the same cluster. */
+    KZ_REFUSED_MISMATCH = 1,
+    /* The peer's id is pinned to another incarnation, or the peer is a voter with an empty ledger.
+     * It must never vote with this id again. */
+    KZ_REFUSED_LOST = 2,
+    KZ_REFUSED_NOT_MEMBER = 3, /* The peer has not been added to the cluster yet. */
+    /* This node is still replaying its ledger, or does not know the peer yet. The peer retries. */
+    KZ_REFUSED_STARTING = 4,
+    KZ_REFUSED_MALFORMED = 5, /* The peer sent a malformed message. */
+    KZ_REFUSED_REMOVED = 6,   /* The peer was removed from the cluster. */
+    /* The peer's data directory was rolled back. It must never vote with this id again. */
+    KZ_REFUSED_OLDER = 7,
     KZ_REFUSAL_END,
 };
 
-/* How a node is, by its own word. */
+/* The state that a node reports about itself in its hello. */
 struct kz_peer_state {
-    struct kz_durable durable; /* all zero: nothing was heard yet */
-    uint8_t first[KZ_ID_SIZE]; /* hash of the first entry that it would write */
-    bool empty;                /* it has no ledger yet */
-    bool disk_full;            /* what is kept of the disk is being used, or used up */
-    bool disk_stands;          /* it is used up: what the leader sends waits for room */
-    bool memory_full;          /* the state has reached `state_bytes_max` */
-    bool synchronized;         /* the wall clock, by the kernel's word */
-    bool keeps_leader;         /* an operator moved the leader, which is to stay */
-    enum kz_lead lead;         /* as it can and is to lead now */
-    uint8_t rules;             /* the newest version that it knows */
-    uint32_t version;          /* the same of these messages, 0: not heard yet. The encoder writes
-                                  KZ_PEER_VERSION */
+    /* The node's durable progress, or all zero if it has not reported any. */
+    struct kz_durable durable;
+    uint8_t first[KZ_ID_SIZE]; /* The hash of the first entry that the node would write. */
+    bool empty;                /* True if the node has no ledger yet. */
+    /* True if the node's disk is full, so that its reserved space is in use or exhausted. */
+    bool disk_full;
+    /* True if the reserved space is exhausted too, so that the node cannot store the leader's
+     * entries. */
+    bool disk_stands;
+    bool memory_full; /* True if the node's state has reached `state_bytes_max`. */
+    /* True if the node's kernel reports its wall clock as synchronized. */
+    bool synchronized;
+    /* True if an operator chose the current leader, so that it must not be replaced
+     * automatically. */
+    bool keeps_leader;
+    enum kz_lead lead; /* The node's current preference for being the leader. */
+    uint8_t rules;     /* The newest version of the rules that the node supports. */
+    /* The newest version of these messages that the node supports, or 0 before its first hello. The
+     * encoder always writes KZ_PEER_VERSION. */
+    uint32_t version;
 };
 
 struct kz_peer_hello {
@@ -145,45 +167,46 @@ struct kz_peer_hello {
     struct kz_text peer;
     struct kz_text client;
     uint64_t members_index;
-    struct kz_membership_fields members; /* of entry `members_index`; count 0: none */
+    /* The membership in the entry `members_index`. Its count is 0 if there is none. */
+    struct kz_membership_fields members;
 };
 
-/* The body of the small messages: one number or two. */
+/* The body of a message that consists of one or two numbers. */
 struct kz_peer_pair {
     uint64_t first;
-    uint64_t second; /* 0 in messages that carry one */
+    uint64_t second; /* The second number, or 0 if the message has only one. */
 };
 
 #define KZ_FETCH_RESULTS_MAX 1024
-/* Holds any FETCHED. */
+/* A buffer size that fits any "fetched" frame. */
 #define KZ_PEER_FETCHED_SIZE_MAX \
     (KZ_FRAME_HEADER_SIZE + 64 + KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX)
 
-/* What a node asks for when its own copy is damaged. */
+/* A request for an entry or for results, which a node sends when its own copy is corrupted. */
 struct kz_peer_fetch {
     uint64_t index;
     uint32_t count;
     bool results;
-    uint64_t term; /* of the entry; 0: results */
+    uint64_t term; /* The term of the entry, or 0 in a request for results. */
 };
 
 enum kz_fetched_state {
     KZ_FETCHED_HERE = 0,
-    KZ_FETCHED_ABSENT = 1,  /* that entry, or its result, is not stored here */
-    KZ_FETCHED_DAMAGED = 2, /* this node's copy is damaged too */
+    KZ_FETCHED_ABSENT = 1,  /* The responder does not have the requested entry or results. */
+    KZ_FETCHED_DAMAGED = 2, /* The responder's copy is corrupted too. */
     KZ_FETCHED_END,
 };
 
 struct kz_peer_fetched {
     struct kz_peer_fetch fetch;
     enum kz_fetched_state state;
-    const uint8_t *content; /* HERE: in the frame */
+    const uint8_t *content; /* For KZ_FETCHED_HERE, the requested data. It points into the frame. */
     size_t size;
 };
 
-/* Each of these appends one whole frame. */
+/* Each encoder appends one complete frame to WRITER. */
 void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *hello);
-void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const char *sentence);
+void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const char *message);
 void kz_peer_pair_encode(struct kz_writer *writer, enum kz_peer_frame type,
                          struct kz_peer_pair pair);
 void kz_peer_first_entry_encode(struct kz_writer *writer, const uint8_t *record, size_t size);
@@ -193,22 +216,22 @@ void kz_peer_digest_report_encode(struct kz_writer *writer, const struct kz_dige
 void kz_peer_fetch_encode(struct kz_writer *writer, const struct kz_peer_fetch *fetch);
 void kz_peer_fetched_encode(struct kz_writer *writer, const struct kz_peer_fetched *fetched);
 
-/* Each of these returns KZ_MALFORMED unless the frame is exactly one message of its type. Texts
- * point into the frame. */
+/* Each decoder returns KZ_MALFORMED unless the frame is exactly one message of its type. Decoded
+ * strings point into the frame. */
 enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer_hello *out_hello);
 enum kz_status kz_peer_refused_decode(const struct kz_frame *frame, enum kz_refusal *out_why,
-                                      struct kz_text *out_sentence);
+                                      struct kz_text *out_message);
 enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_pair *out_pair);
-/* OUT_MEMBERS has a count of 0 when the message is empty. */
+/* OUT_MEMBERS gets a count of 0 if the message is empty. */
 enum kz_status kz_peer_first_entry_decode(const struct kz_frame *frame,
                                           struct kz_membership_fields *out_members);
-/* OUT_VALUE is at 0 when the report is passed over. */
+/* `at` in OUT_VALUE is 0 if the report must be ignored. */
 enum kz_status kz_peer_digest_report_decode(const struct kz_frame *frame,
                                             struct kz_digest_value *out_value,
                                             uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
 
 enum kz_status kz_peer_fetch_decode(const struct kz_frame *frame, struct kz_peer_fetch *out_fetch);
-/* Does not check the content of an entry: kz_batch_parse() does. */
+/* This function does not validate the content of an entry. kz_batch_parse() does that. */
 enum kz_status kz_peer_fetched_decode(const struct kz_frame *frame,
                                       struct kz_peer_fetched *out_fetched);
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Maintains the table of peers, sends numbered messages to them, and refuses their links. */
 #include "node/core/peers/peers.h"
 
 #include "node/core/log_events.h"
@@ -36,14 +37,14 @@ struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id)
 void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64_t id)
 {
     char why[KZ_PINS_WHY_SIZE];
-    bool is_right = kz_pins_match(core, id, link->key, why);
-    if (!is_right) {
+    bool has_expected_key = kz_pins_match(core, id, link->key, why);
+    if (!has_expected_key) {
         kz_core_notice(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
                        (unsigned long long)id, why);
     }
     struct kz_peer *peer = kz_peers_meet(core, id);
-    if (peer != NULL) peer->has_other_key = !is_right;
-    if (peer == NULL || !is_right) {
+    if (peer != NULL) peer->has_other_key = !has_expected_key;
+    if (peer == NULL || !has_expected_key) {
         kz_links_close(&core->links, link);
         return;
     }
@@ -64,18 +65,18 @@ void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link)
 bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
                      const char *format, ...)
 {
-    char sentence[KZ_PEER_SMALL_SIZE_MAX / 2];
+    char message[KZ_PEER_SMALL_SIZE_MAX / 2];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(sentence, sizeof(sentence), format, arguments);
+    vsnprintf(message, sizeof(message), format, arguments);
     va_end(arguments);
 
     if (why != KZ_REFUSED_STARTING) {
         kz_core_notice(core, KZ_LEVEL_WARNING, "peer_refused peer=%llu why=\"%s\"",
-                       (unsigned long long)link->peer, sentence);
+                       (unsigned long long)link->peer, message);
     }
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);
-    kz_peer_refused_encode(&writer, why, sentence);
+    kz_peer_refused_encode(&writer, why, message);
     kz_links_written(&core->links, link, &writer);
     kz_peers_on_closed(core, link);
     kz_links_close(&core->links, link);
@@ -88,7 +89,7 @@ bool kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link)
     return kz_peers_refuse(
         core, link, KZ_REFUSED_REMOVED,
         "node %llu was removed from the cluster: its directory can be kept for an "
-        "audit; on this machine a node joins again with --id %llu --join and an empty "
+        "audit; to rejoin from this machine, start a node with --id %llu --join and an empty "
         "--data directory",
         other, (unsigned long long)kz_members_next_id(core));
 }

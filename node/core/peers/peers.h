@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The other nodes, and the links to them. Each node speaks on the link that it dialed, and hears on
- * the newest one that it accepted.
+/* The table of the other nodes and their links. Each node sends on the link that it dialed, and
+ * receives on the newest link that it accepted.
  *
- * Invariant: messages of a link are numbered from 1 in their tags. */
+ * Invariant: the tags of the messages on a link are sequence numbers that start at 1.
+ */
 #ifndef KZ_PEERS_PEERS_H
 #define KZ_PEERS_PEERS_H
 
@@ -18,46 +19,60 @@ struct kz_link_state;
 
 struct kz_peer {
     uint64_t id;
-    struct kz_link_state *dialed;   /* our link to it, or NULL */
-    struct kz_link_state *accepted; /* its newest link to us with a good hello, or NULL */
-    struct kz_peer_state state;     /* as its last hello said */
-    bool first_due;                 /* it is empty: our first entry has to be sent */
-    bool has_answered;              /* it took our hello since this process began */
-    bool has_other_key;             /* who answers at its address has not the member's key */
-    bool calls_us_older;            /* it says that our directory is an older copy of itself */
-    struct kz_text peer;            /* its addresses, as it says itself, … */
+    struct kz_link_state *dialed; /* This node's outgoing link to the peer, or NULL. */
+    /* The peer's newest incoming link with an accepted hello, or NULL. */
+    struct kz_link_state *accepted;
+    struct kz_peer_state state; /* The state that the peer reported in its last hello. */
+    /* True if the peer's ledger is empty and this node still has to send it the first entry. */
+    bool first_due;
+    bool has_answered; /* True if the peer has accepted a hello from this process. */
+    /* True if the node at the peer's address presented a key that is not the member's. */
+    bool has_other_key;
+    /* True if the peer reports that this node's data directory was rolled back. */
+    bool calls_us_older;
+    /* The peer address and the client address that the node reports in its hello. */
+    struct kz_text peer;
     struct kz_text client;
-    char addresses[2][KZ_ADDRESS_SIZE_MAX]; /* … which stand here */
-    uint64_t confirmed;                     /* the last round of reads that it confirmed */
-    uint64_t clock_asked_ms;                /* 0: not yet on this link */
-    struct kz_round_trip distance;          /* by the answers */
-    struct kz_digest_value reported;        /* its last digest report on this link; at 0: none */
-    uint8_t signature[KZ_SIGNATURE_SIZE];   /* in that report, all zero: none */
+    char addresses[2][KZ_ADDRESS_SIZE_MAX]; /* The storage that `peer` and `client` point into. */
+    /* The last round in which the peer confirmed this node's leadership. */
+    uint64_t confirmed;
+    /* The time of the last clock request, or 0 if none was sent on the current link. */
+    uint64_t clock_asked_ms;
+    /* The round-trip times, measured with the clock requests. */
+    struct kz_round_trip distance;
+    /* The peer's last digest report on the current link. Its member `at` is 0 if there is none. */
+    struct kz_digest_value reported;
+    /* The signature in the last digest report, or all zero if it had none. */
+    uint8_t signature[KZ_SIGNATURE_SIZE];
 };
 
-/* Returns: the peer with that id, or NULL. */
+/* Returns the peer with the given ID, or NULL if there is none. */
 struct kz_peer *kz_peers_find(struct kz_core *core, uint64_t id);
-/* Returns: the same, added when it is new; NULL when there is no room. */
+/* Returns the peer with the given ID, and adds it if it is new. Returns NULL if the table is
+ * full. */
 struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id);
 
-/* LINK to the node ID, which this node dialed, stands. */
+/* Handles the newly established outgoing LINK to node ID. It closes LINK if the remote key is not
+ * that node's. */
 void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64_t id);
 void kz_peers_on_closed(struct kz_core *core, struct kz_link_state *link);
 
-/* Says why on the accepted LINK, and closes it. Returns: false, so that a check can end with it. */
+/* Sends a refusal with WHY and a formatted message on the incoming LINK, and closes LINK. Always
+ * returns false, so that a check can return its value. */
 bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_refusal why,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* The same, since the peer was removed from the cluster. */
+/* Works like kz_peers_refuse(), for a peer that was removed from the cluster. */
 bool kz_peers_refuse_removed(struct kz_core *core, struct kz_link_state *link);
 
-/* Sends FRAME as the next message to node ID. Returns: false when there is no link to it. */
+/* Sends FRAME as the next message to node ID. Returns false if there is no link to that node. */
 bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size_t size);
 bool kz_peers_send_pair(struct kz_core *core, uint64_t id, enum kz_peer_frame type,
                         struct kz_peer_pair pair);
 
-/* Returns: the client address of node ID, empty when it is not known; valid in this step. */
+/* Returns the client address of node ID, or an empty string if it is unknown. The string is valid
+ * during this step. */
 struct kz_text kz_peers_client(struct kz_core *core, uint64_t id);
-/* Returns: whether there are links to and from node ID. */
+/* Returns true if the links to and from node ID are both open, or if ID is this node. */
 bool kz_peers_is_connected(struct kz_core *core, uint64_t id);
 
 #endif

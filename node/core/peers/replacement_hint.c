@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Formats the instructions for replacing a lost node. */
 #include "node/core/peers/replacement_hint.h"
 
 #include "statemachine/base/hex.h"
@@ -13,7 +14,7 @@ void kz_replacement_hint(const uint8_t cluster[static KZ_ID_SIZE], uint64_t id, 
     char hex[2 * KZ_ID_SIZE + 1];
     snprintf(out, KZ_REPLACEMENT_HINT_SIZE,
              "replace the node: start kezekd with --id %" PRIu64
-             " --join --cluster-id %s and an empty --data directory, then type: kezek member add "
+             " --join --cluster-id %s and an empty --data directory, then run: kezek member add "
              "%" PRIu64 "=%.*s --client %.*s --replaces %" PRIu64,
              new_id, kz_hex_write(cluster, KZ_ID_SIZE, hex), new_id, (int)peer.size, peer.bytes,
              (int)client.size, client.bytes, id);

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Estimates round-trip times from recent samples, and logs warnings about congested links and
+ * distant voters. */
 #include "node/core/peers/round_trip.h"
 
 #include "node/core/log_events.h"
@@ -9,8 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FULL_MS    2000 /* no way is so long: messages wait on the link … */
-#define FULL_LOOKS 2    /* … if it is so again a second later: the peer may have stood still */
+/* Distance alone cannot cause a round trip this long, so it indicates a congested link. */
+#define CONGESTED_MS 2000
+/* The number of consecutive checks that must find congestion. One is not enough, because the peer
+ * may have paused. */
+#define CONGESTED_CHECKS 2
 
 static void stop_waiting(struct kz_round_trip *distance)
 {
@@ -76,7 +81,7 @@ uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id)
     return 0;
 }
 
-/* Returns: a time in which PEER answers; 0: it is not known, or PEER is NULL. */
+/* Returns the time within which PEER normally responds, or 0 if it is unknown or PEER is NULL. */
 static uint32_t longest_to(const struct kz_peer *peer)
 {
     if (peer == NULL) return 0;
@@ -84,8 +89,9 @@ static uint32_t longest_to(const struct kz_peer *peer)
     return distance->waited_ms > distance->longest_ms ? distance->waited_ms : distance->longest_ms;
 }
 
-/* Returns: the last of a majority of the voters to answer, and one more, since the next who is lost
- * may be among them. Those who can not be reached do not count. NULL: this node. */
+/* Returns the slowest of the fastest voters that form a quorum with one voter to spare. The spare
+ * is needed because the next node to fail may be one of them. Unreachable voters do not count.
+ * Returns NULL if the result is this node. */
 static const struct kz_peer *last_of_majority(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_driver_membership(core->driver);
@@ -114,9 +120,9 @@ void kz_round_trip_update_raft(struct kz_core *core)
     kz_driver_set_trips(core->driver, longest_to(leader), majority_ms);
 }
 
-/* ---- The journal ---- */
+/* ---- Warnings ---- */
 
-static void judge_link(struct kz_core *core, struct kz_peer *peer)
+static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
 {
     struct kz_round_trip *distance = &peer->distance;
     uint32_t now_ms = distance->waited_ms;
@@ -124,18 +130,17 @@ static void judge_link(struct kz_core *core, struct kz_peer *peer)
         uint32_t last_ms = distance->trips_ms[(distance->count - 1) % KZ_ROUND_TRIP_SAMPLES];
         if (last_ms > now_ms) now_ms = last_ms;
     }
-    if (now_ms < FULL_MS / 2) distance->full_looks = 0;
-    if (now_ms < FULL_MS || ++distance->full_looks != FULL_LOOKS) return;
-    kz_core_notice(
-        core, KZ_LEVEL_WARNING,
-        "link_full peer=%llu round_trip_ms=%u hint=\"messages wait on the link: more is "
-        "sent between this node and node %llu than it carries, and the one behind it gets "
-        "the ledger late. Give it more bandwidth\"",
-        (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
+    if (now_ms < CONGESTED_MS / 2) distance->full_looks = 0;
+    if (now_ms < CONGESTED_MS || ++distance->full_looks != CONGESTED_CHECKS) return;
+    kz_core_notice(core, KZ_LEVEL_WARNING,
+                   "link_full peer=%llu round_trip_ms=%u hint=\"the link between this node and "
+                   "node %llu is congested, so the follower receives entries late. Add bandwidth\"",
+                   (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
 }
 
-/* Only the leader speaks, so that one journal has it. */
-static void judge_voters(struct kz_core *core)
+/* Warns if an election would need the vote of a distant node. Only the leader logs this, so that
+ * the warning appears in only one service log. */
+static void warn_if_voter_far(struct kz_core *core)
 {
     const struct kz_peer *last = last_of_majority(core);
     uint32_t least_ms = core->options.election_timeout_ms;
@@ -145,8 +150,8 @@ static void judge_voters(struct kz_core *core)
     core->is_far_told = true;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
-                   "need the vote of node %llu, and nothing is written for some %u.%u s. With more "
-                   "voters near each other it takes less than one\"",
+                   "need the vote of node %llu, and writes stop for about %u.%u s. With more "
+                   "voters near each other, this takes less than 1 s\"",
                    (unsigned long long)last->id, last->distance.usual_ms,
                    (unsigned long long)last->id, (2 * least_ms + needed_ms) / 1000,
                    (2 * least_ms + needed_ms) / 100 % 10);
@@ -154,6 +159,6 @@ static void judge_voters(struct kz_core *core)
 
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)
 {
-    judge_link(core, peer);
-    if (core->phase == KZ_RUNNING) judge_voters(core);
+    warn_if_congested(core, peer);
+    if (core->phase == KZ_RUNNING) warn_if_voter_far(core);
 }

@@ -1,57 +1,66 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How far the other nodes are. Each second a node asks every peer for its clock. The time until the
- * answer comes is a round trip, as raft's messages have it: behind whatever waits on the link. One
- * question at a time counts.
+/* Measures the round-trip times to the other nodes. A node sends each peer a clock request once per
+ * second, and times the response. Like Raft's messages, the request waits behind any data that is
+ * queued on the link. Only one request per peer is timed at a time.
  *
  * Invariants:
- * 1. One late answer among others changes nothing: one of the two nodes may have stood still.
- * 2. The usual round trip follows a change after five answers at most, the longest one follows a
- *    longer distance after two.
- * 3. A node that is silent seems no further away than before: it may be lost. */
+ * 1. A single late response changes nothing, because one of the two nodes may have paused.
+ * 2. `usual_ms` reflects a change after at most five responses. `longest_ms` reflects an increase
+ *    after two.
+ * 3. The round-trip time of a silent node does not grow, because that node may have failed.
+ */
 #ifndef KZ_PEERS_ROUND_TRIP_H
 #define KZ_PEERS_ROUND_TRIP_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define KZ_ROUND_TRIP_SAMPLES 8 /* the last round trips, which count */
+#define KZ_ROUND_TRIP_SAMPLES 8 /* The number of recent round trips that the estimates use. */
 
 struct kz_core;
 struct kz_peer;
 
 struct kz_round_trip {
-    uint32_t trips_ms[KZ_ROUND_TRIP_SAMPLES]; /* each at least 1; a ring */
-    uint64_t count;                           /* of all round trips that were measured */
-    uint64_t answered_ms; /* when the last question that was answered was sent */
-    uint32_t usual_ms;    /* the median; 0: nothing was measured yet */
-    uint32_t longest_ms;  /* all but an odd answer came within it */
-    bool is_asked;        /* a question that counts waits for its answer */
-    uint64_t asked_ms;    /* it was sent then */
-    uint32_t waited_ms;   /* what it had waited when the peer was heard last; 0: there is none */
-    uint32_t full_looks;  /* so often in turn messages waited on the link */
+    /* A ring buffer of the recent round-trip times. Each is at least 1. */
+    uint32_t trips_ms[KZ_ROUND_TRIP_SAMPLES];
+    uint64_t count;       /* The total number of round trips measured. */
+    uint64_t answered_ms; /* The time at which the last answered request was sent. */
+    uint32_t usual_ms;    /* The median of the samples, or 0 if there are none. */
+    uint32_t longest_ms;  /* The longest sample, ignoring one outlier. */
+    bool is_asked;        /* True while a timed request waits for its response. */
+    uint64_t asked_ms;    /* The time at which the timed request was sent. */
+    /* How long the timed request had waited when the last message from the peer arrived, or 0 if no
+     * request is waiting. */
+    uint32_t waited_ms;
+    uint32_t full_looks; /* The number of consecutive checks that found the link congested. */
 };
 
-/* A question was sent. IS_FIRST: on a new link, since answers may be lost with the last one. */
+/* Records that a clock request was sent. IS_FIRST is true for the first request on a new link,
+ * because a pending response may have been lost with the previous link. */
 void kz_round_trip_asked(struct kz_round_trip *distance, uint64_t now_ms, bool is_first);
-/* The question that was sent at SENT_MS is answered. */
+/* Records the response to the clock request that was sent at SENT_MS. */
 void kz_round_trip_answered(struct kz_round_trip *distance, uint64_t sent_ms, uint64_t now_ms);
-/* The peer said something. On a link that keeps its order, what it says later takes longer. */
+/* Records that a message from the peer arrived. The link preserves order, so a pending response
+ * will take at least as long as it has waited until now. */
 void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms);
 
-/* Returns: how old the newest is that this node heard of the other one, at most: an answer comes
- * behind all that was sent before it. 0: nothing was measured yet. */
+/* Returns an upper bound on how old this node's newest information from the peer is, in
+ * milliseconds. The bound holds because a response arrives after everything that the peer sent
+ * before it. Returns 0 if nothing was measured yet. */
 uint64_t kz_round_trip_lateness(const struct kz_round_trip *distance, uint64_t now_ms);
 
-/* Returns: the usual round trip to node ID, in milliseconds, at least 1. 0: it is this node, or was
- * not measured yet. An answer that takes longer counts before it comes. Of a node that can not be
- * reached it is the last round trip that was known. */
+/* Returns the typical round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
+ * ID is this node or was not measured yet. A slower response raises the value even before it
+ * arrives. For an unreachable node, the last known value is returned. */
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
 
-/* Names in the journal a link on which messages wait, and once in each leadership a far node
- * without which the others could elect nobody. Called once a second for each PEER. */
+/* Logs a warning if the link to PEER is congested. Once per leadership, it also logs a warning if
+ * an election would need the vote of a distant node. This function is called once per second for
+ * each peer. */
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer);
 
-/* Gives raft the round trips that its elections need time for. */
+/* Passes the current round-trip times to the Raft driver, which computes the election timeout from
+ * them. */
 void kz_round_trip_update_raft(struct kz_core *core);
 
 #endif

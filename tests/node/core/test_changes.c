@@ -82,8 +82,8 @@ static void a_huge_number_is_refused_since_none_could_follow_it(void **state)
         assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &add), 5000, &changed));
         assert_int_equal(changed.code, KZ_ANSWER_REFUSED);
         assert_int_equal(changed.reason, KZ_REASON_MEMBERS);
-        assert_memory_equal(changed.sentence.bytes, "a new node's number is one of the next 16",
-                            41);
+        assert_memory_equal(changed.sentence.bytes, "a new node's id must be one of the next 16",
+                            42);
         kz_sim_disconnect(&client);
     }
     change(KZ_CHANGE_ADD, 4);
@@ -205,7 +205,8 @@ static void a_typo_in_an_address_stops_no_cluster(void **state)
     for (uint64_t id = 1; id <= 3; id++) {
         if (id == down) continue;
         assert_int_equal(move(id, "typo:1", "typo:2").code, KZ_ANSWER_REFUSED);
-        assert_non_null(strstr(sentence, "nothing could be written, and it says that it is at "));
+        assert_non_null(
+            strstr(sentence, "nothing could be written, and it reports that it is at "));
     }
     fill(1);
 }
@@ -216,7 +217,7 @@ static void who_is_to_be_added_can_be_looked_for_first(void **state)
     uint64_t leader = kz_sim_leader(&sim);
     uint64_t last = kz_sim_figures(&sim, leader).last_index;
     assert_int_equal(ask(leader, KZ_CHANGE_FIND, 4).code, KZ_ANSWER_UNAVAILABLE);
-    assert_non_null(strstr(sentence, "nobody answers at p4:1 yet"));
+    assert_non_null(strstr(sentence, "no node answers at p4:1 yet"));
     kz_sim_start(&sim, 4);
     change(KZ_CHANGE_FIND, 4);
     assert_int_equal(kz_sim_figures(&sim, leader).last_index, last);
@@ -234,17 +235,18 @@ static void a_voter_stays_while_the_others_could_not_write(void **state)
     kz_sim_crash(&sim, lost);
     kz_sim_run(&sim, 100);
     assert_int_equal(ask(leader, KZ_CHANGE_REMOVE, other).code, KZ_ANSWER_UNAVAILABLE);
-    assert_non_null(strstr(sentence, "is not connected: start that one first"));
+    assert_non_null(strstr(sentence, "is not connected: start that node first"));
 
     sim.nodes[other].disk.low = true;
     fill(1);
     kz_sim_run(&sim, 1000);
     assert_int_equal(ask(leader, KZ_CHANGE_REMOVE, lost).code, KZ_ANSWER_REFUSED);
-    char said[64];
-    snprintf(said, sizeof(said), "as node %d's disk is full: make room there first", (int)other);
+    char said[96];
+    snprintf(said, sizeof(said), "because node %d's disk is full: free disk space there first",
+             (int)other);
     assert_non_null(strstr(sentence, said));
     assert_int_equal(ask(leader, KZ_CHANGE_LEADER, other).code, KZ_ANSWER_REFUSED);
-    assert_non_null(strstr(sentence, "would give the lead back at once: its disk is full"));
+    assert_non_null(strstr(sentence, "would give up the leadership at once: its disk is full"));
     fill(1);
     sim.nodes[other].disk.low = false;
     kz_sim_run(&sim, 2000);

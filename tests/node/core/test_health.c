@@ -68,8 +68,9 @@ static void who_is_alone_names_the_others(void **state)
     kz_sim_crash(&sim, 1);
     kz_sim_crash(&sim, 3);
     kz_sim_run(&sim, 3000);
-    is_not_ready(2, "no leader since 2026-12-01 05:00 UTC: nodes 1 and 3 do not answer. If they "
-                    "run, node 2 is cut off, and they go on without it; if not, start them");
+    is_not_ready(2,
+                 "no leader since 2026-12-01 05:00 UTC: nodes 1 and 3 do not answer. If they "
+                 "are running, node 2 is cut off and they continue without it; if not, start them");
     kz_sim_start(&sim, 1);
     kz_sim_run(&sim, 3000);
     is_ready(1);
@@ -83,7 +84,7 @@ static void a_new_node_waits_for_the_others(void **state)
     kz_sim_start(&sim, 1);
     kz_sim_start(&sim, 4);
     kz_sim_run(&sim, 1000);
-    is_not_ready(1, "new: waits until every node of --cluster runs");
+    is_not_ready(1, "new: waiting until all nodes in --cluster are running");
     is_not_ready(4, "joining: node 4 waits to be added");
     kz_sim_finish(&sim);
 }
@@ -101,7 +102,7 @@ static void a_full_disk_counts_when_it_can_not_follow(void **state)
     sim.nodes[full].disk.full = true;
     apply(11);
     kz_sim_run(&sim, 1000);
-    is_not_ready(full, "has no room even for what the leader sends");
+    is_not_ready(full, "cannot store the leader's entries");
     is_ready(leader);
     is_ready(follower(false));
 
@@ -168,7 +169,7 @@ static void who_hears_its_leader_late_is_not_ready(void **state)
     kz_sim_run(&sim, 10000);
     for (uint32_t i = 0; i < sim.nodes[late].core->peer_count; i++)
         sim.nodes[late].core->peers[i].distance.answered_ms -= 9000;
-    is_not_ready(late, "which leads, 9 s late: the link between them is full, or was cut");
+    is_not_ready(late, ", 9 s late: the link between them is congested or was interrupted");
     kz_sim_run(&sim, 2000);
     is_ready(late);
 }
@@ -180,7 +181,7 @@ static void one_of_two_nodes_waits_for_the_other(void **state)
     serve(&(struct kz_sim_options){.seed = 5, .nodes = 2});
     kz_sim_isolate(&sim, 1);
     kz_sim_run(&sim, 3000);
-    is_not_ready(1, "node 2 does not answer; more than half of the voting nodes have to run");
+    is_not_ready(1, "node 2 does not answer; more than half of the voting nodes must be running");
     end(state);
 }
 

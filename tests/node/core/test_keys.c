@@ -188,7 +188,7 @@ static void who_has_another_key_than_its_id_is_not_heard(void **state)
     (void)state;
     const char *said = come_as_node_3(0x99);
     assert_non_null(strstr(said, "node 1 knows node 3 by the key a3a3a3a3a3a3a3a3"));
-    assert_non_null(strstr(said, "who is there as node 3 has the key 9999999999999999"));
+    assert_non_null(strstr(said, "the node that claims to be node 3 has the key 9999999999999999"));
     said = come_as_node_3(0xa2);
     assert_non_null(strstr(said, "which is node 2's"));
     assert_false(kz_sim_figures(&sim, 3).serves);

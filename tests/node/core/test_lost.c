@@ -38,7 +38,7 @@ static void assert_to_be_replaced(uint64_t id, uint64_t index)
     assert_true(sim.nodes[id].halted);
     assert_non_null(strstr(sim.nodes[id].halt.text, name));
     assert_non_null(strstr(sim.nodes[id].halt.text, "the other nodes do not have it"));
-    assert_non_null(strstr(sim.nodes[id].halt.text, "then type: kezek member "));
+    assert_non_null(strstr(sim.nodes[id].halt.text, "then run: kezek member "));
 }
 
 static void who_alone_had_a_damaged_entry_is_replaced(void **state)

@@ -33,7 +33,7 @@ class Nodes(unittest.TestCase):
     def test_a_new_node_says_that_it_waits_for_the_others(self):
         with cluster.Cluster(2) as nodes, cluster.Notified(nodes[1]) as heard:
             nodes[1].start()
-            heard.until("STATUS=new: waits until every node")
+            heard.until("STATUS=new: waiting until all nodes")
 
     def test_a_restarted_node_tells_systemd_ready_when_it_serves(self):
         """So `systemctl restart` on one machine after the other never takes the majority away."""
