@@ -66,7 +66,7 @@ MUTANTS = [
     ("code-unread: a portal acts for a family without its code",
      "return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? allowed : deny(KZ_REASON_CODE);", "return allowed;"),
     ("signs-at-once: a node signs its checkpoint before a majority has the same",
-     "if (agreement->agreed && kz_checkpoints_sign(core, own))", "if (kz_checkpoints_sign(core, own))"),
+     "if (comparison->agreed && kz_checkpoints_sign(core, own))", "if (kz_checkpoints_sign(core, own))"),
     ("signature-unseen: a leader takes whatever its peers send for a signature",
      "if (!core->options.is_signed(member->key, text, size, signature)) continue;", ""),
 ]

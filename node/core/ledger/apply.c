@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Invariant: entries are applied in order, none above what is committed and stored here. */
+/* Applies entries to the state machine, and halts the node at an entry that cannot be applied.
+ *
+ * Invariant: entries are applied in order, and only if they are committed and stored on this
+ * node.
+ */
 #include "node/core/ledger/apply.h"
 
 #include "node/core/ledger/state_comparison.h"
@@ -10,15 +14,15 @@
 static void halt_at(struct kz_core *core, uint64_t index, enum kz_status status)
 {
     if (status == KZ_NEWER) {
-        kz_core_halt(core, status,
-                     "entry %llu of the ledger is of a later version than this program, which "
-                     "knows rules %u: install a kezekd that the other nodes run, and start it on "
-                     "this directory",
-                     (unsigned long long)index, kz_rules_known());
+        kz_core_halt(
+            core, status,
+            "entry %llu of the ledger needs a newer version than this program, which supports "
+            "rules %u: install the kezekd that the other nodes run, and start it on this directory",
+            (unsigned long long)index, kz_rules_known());
         return;
     }
     kz_core_halt(core, status,
-                 "entry %llu of the ledger can not be applied (%s): stop, and run kezek-audit "
+                 "entry %llu of the ledger cannot be applied (%s): run kezek-audit "
                  "verify on this node's directory",
                  (unsigned long long)index, kz_status_text(status));
 }

@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* At its first start a node founds a cluster with the others, or joins one:
+/* The first start of a node, in which it bootstraps a cluster with the other nodes or joins one.
  *
- *   1. When an empty node met every node of --cluster, and all are empty and have the same list, it
- *      tells the hash of the first entry (all members with both addresses) in its hello.
- *   2. When every other node tells the same hash, it makes {term 1, no vote} durable, stores the
- *      entry, and starts raft.
- *   3. If it meets a node with a ledger instead, that node must have pinned this very directory. It
- *      sends the first entry to a founder while that membership holds, since a majority may need
- *      the founder's vote. Any other gets nothing: raft brings it everything.
- *   4. A node that joins waits until it was added and the members dial it. Raft brings the
- *      membership first, so the node does not vote before its own ledger says that it is a voter.
+ * 1. An empty node waits until it has met every node in --cluster. If all are empty and have the
+ *    same list, it puts the hash of the first entry, which lists all members with both addresses,
+ *    into its HELLO.
+ * 2. When every other node has sent the same hash, the node makes term 1 with no vote durable,
+ *    stores the entry, and starts Raft.
+ * 3. If it meets a node that has a ledger instead, that node must have pinned this very directory.
+ *    While the initial membership is in force, that node sends the first entry to an initial
+ *    member, because a majority may need that member's vote. Any other node receives the whole
+ *    ledger through Raft.
+ * 4. A joining node waits until it has been added and the members connect to it. Raft delivers the
+ *    membership first, so the node does not vote before its own ledger says that it is a voter.
  *
- * A start without a ledger, or without term and vote, is refused when this directory had them
- * (identity_pins.h). A ledger without its term is always a loss: a failed write can leave entries
- * and no mark. */
+ * A node refuses to start without a ledger, or without its term and vote, if its directory once had
+ * them (identity_pins.h). A ledger without its term always counts as data loss, even if the node
+ * has not pinned itself yet, because a failed write can leave entries without that pin.
+ */
 #include "node/core/ledger/bootstrap.h"
 
 #include "node/core/ledger/storage_requests.h"
@@ -31,29 +34,30 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CACHE_BYTES (UINT64_C(64) << 20) /* of the last entries, for followers and watchers */
+/* The size of the cache of recent entries, from which followers and watchers are served. */
+#define CACHE_BYTES (UINT64_C(64) << 20)
 
 bool kz_bootstrap_is_empty(const struct kz_core *core)
 {
     return core->phase != KZ_REPLAYING && !kz_pins_is_marked(core);
 }
 
-/* This node's own key is the one that the ledger or --cluster names. */
+/* Checks that this node's key is the one that the ledger or --cluster names for its id. */
 static enum kz_status check_key(const struct kz_core *core, struct kz_error *error)
 {
-    char right[2 * KZ_PUBLIC_KEY_SIZE + 1];
+    char expected[2 * KZ_PUBLIC_KEY_SIZE + 1];
     char own[2 * KZ_PUBLIC_KEY_SIZE + 1];
     unsigned long long id = core->options.id;
     const uint8_t *key = kz_pins_key(core, core->options.id);
     if (key == NULL || memcmp(key, core->options.self.key, KZ_PUBLIC_KEY_SIZE) == 0) return KZ_OK;
 
-    kz_hex_write(key, KZ_PUBLIC_KEY_SIZE, right);
+    kz_hex_write(key, KZ_PUBLIC_KEY_SIZE, expected);
     kz_hex_write(core->options.self.key, KZ_PUBLIC_KEY_SIZE, own);
     return kz_error_set(error, KZ_MISMATCH,
                         "the cluster knows node %llu by the key %s, and the file `key` in its "
-                        "directory has the key %s: put the right file back, or replace the node by "
-                        "one with a new id",
-                        id, right, own);
+                        "directory has the key %s: restore the correct file, or replace the node "
+                        "with one that has a new id",
+                        id, expected, own);
 }
 
 enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error)
@@ -70,17 +74,18 @@ enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error)
     uint64_t last_term = ledger->run_count > 0 ? ledger->runs[ledger->run_count - 1].term : 0;
     if (mark != NULL && !kz_has_request(mark->incarnation)) {
         return kz_error_set(error, KZ_MISMATCH,
-                            "the directory of node %llu is an older copy of itself, as its peers "
-                            "found: it must not vote again under this id; %s",
+                            "the directory of node %llu was rolled back to an older copy, as its "
+                            "peers detected: it must not vote again under this id; %s",
                             id, hint.text);
     }
     if (mark != NULL && memcmp(mark->incarnation, core->identity.incarnation, KZ_ID_SIZE) != 0) {
         return kz_error_set(error, KZ_MISMATCH,
-                            "the identity file of node %llu was put together from two nodes", id);
+                            "the identity file of node %llu mixes the data of two different nodes",
+                            id);
     }
     if (ledger->last_index == 0) {
         return kz_error_set(error, KZ_MISMATCH,
-                            "node %llu had a ledger and it is gone: it must not vote again under "
+                            "node %llu has lost its ledger: it must not vote again under "
                             "this id; %s",
                             id, hint.text);
     }
@@ -94,14 +99,15 @@ enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error)
     return KZ_OK;
 }
 
-/* ---- Raft's start, and what it orders (raft/driver.h) ---- */
+/* ---- Starting Raft, and the callbacks of its driver (raft/driver.h) ---- */
 
 static void sink_vote(void *context, const struct kz_vote *vote)
 {
     struct kz_core *core = context;
     core->vote = *vote;
     core->vote_changed = true;
-    core->greeted_ms = 0; /* the peers remember it (identity_pins.h) */
+    /* Send a new HELLO at once, so that the peers remember the vote (identity_pins.h). */
+    core->greeted_ms = 0;
 }
 
 static void sink_write(void *context, uint64_t drop_from, struct kz_batch *batch)
@@ -120,7 +126,7 @@ static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t 
         .purpose = KZ_LOAD_DRIVER,
         .order = {.first = first, .count_max = count_max, .size_max = size_max}};
     uint64_t ticket = kz_storage_load(context, &load);
-    KZ_ASSERT(ticket != 0); /* one for each peer at most */
+    KZ_ASSERT(ticket != 0); /* There is at most one such load per peer. */
 }
 
 void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start)
@@ -141,7 +147,7 @@ void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start 
     kz_core_check(core, status, &error);
 }
 
-/* ---- The first entry ---- */
+/* ---- Creating the first entry ---- */
 
 static int compare_ids(const void *one, const void *other)
 {
@@ -174,8 +180,8 @@ void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID
     hash_members(&list, out);
 }
 
-/* Fills in the members that every node of the list would write first.
- * Returns: whether all of them were met, and are empty. */
+/* Fills in the initial membership, which every node in --cluster computes identically. Returns true
+ * if this node has met all of them and all are empty. */
 static bool first_members(struct kz_core *core, struct kz_membership_fields *out)
 {
     *out = core->options.first;
@@ -196,7 +202,7 @@ static bool first_members(struct kz_core *core, struct kz_membership_fields *out
     return true;
 }
 
-static void found(struct kz_core *core, const struct kz_membership_fields *members)
+static void store_first_entry(struct kz_core *core, const struct kz_membership_fields *members)
 {
     struct kz_members first;
     kz_members_copy(&first, members);
@@ -211,13 +217,13 @@ static void found(struct kz_core *core, const struct kz_membership_fields *membe
     kz_core_notice(core, KZ_LEVEL_INFO, "founding members=%u", members->count);
 }
 
-static void tell_waiting(struct kz_core *core)
+static void log_waiting(struct kz_core *core)
 {
     const struct kz_member *self = &core->options.self;
     if (core->join_noticed) return;
     core->join_noticed = true;
     kz_core_notice(core, KZ_LEVEL_INFO,
-                   "waiting_to_be_added hint=\"type: kezek member add %llu=%.*s --client %.*s\"",
+                   "waiting_to_be_added hint=\"run: kezek member add %llu=%.*s --client %.*s\"",
                    (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
                    (int)self->client.size, self->client.bytes);
 }
@@ -226,22 +232,22 @@ void kz_bootstrap_run(struct kz_core *core)
 {
     if (core->phase != KZ_BOOTSTRAPPING) return;
     if (core->options.join) {
-        tell_waiting(core);
+        log_waiting(core);
         return;
     }
     struct kz_membership_fields members;
     memset(core->own.first, 0, KZ_ID_SIZE);
     if (!first_members(core, &members)) return;
     hash_members(&members, core->own.first);
-    for (unsigned i = 0; i < members.count; i++) { /* all have to tell the same */
+    for (unsigned i = 0; i < members.count; i++) { /* All nodes must report the same hash. */
         if (members.members[i].id == core->options.id) continue;
         const struct kz_peer *peer = kz_peers_find(core, members.members[i].id);
         if (memcmp(peer->state.first, core->own.first, KZ_ID_SIZE) != 0) return;
     }
-    found(core, &members);
+    store_first_entry(core, &members);
 }
 
-/* ---- Meeting a cluster that was founded ---- */
+/* ---- Meeting a cluster that is already bootstrapped ---- */
 
 void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer)
 {
@@ -250,9 +256,10 @@ void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer)
     uint8_t frame[KZ_FRAME_HEADER_SIZE + KZ_RECORD_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
     const struct kz_members *members = &core->members;
-    bool is_founder =
+    bool is_initial_member =
         core->members_index == 1 && kz_member_find(&members->fields, peer->id) != NULL;
-    kz_peer_first_entry_encode(&writer, members->record, is_founder ? members->record_size : 0);
+    kz_peer_first_entry_encode(&writer, members->record,
+                               is_initial_member ? members->record_size : 0);
     if (kz_peers_send(core, peer->id, frame, kz_writer_size(&writer))) peer->first_due = false;
 }
 
@@ -262,11 +269,11 @@ void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *fr
     if (core->phase != KZ_BOOTSTRAPPING) return;
     if (kz_peer_first_entry_decode(frame, &members) != KZ_OK) return;
 
-    if (members.count == 0 || core->options.join) { /* raft brings everything */
+    if (members.count == 0 || core->options.join) { /* Raft delivers the whole ledger. */
         kz_core_notice(core, KZ_LEVEL_INFO, "joining");
         kz_bootstrap_start_raft(core, &(struct kz_driver_start){.vote = core->vote});
     } else if (kz_member_find(&members, core->options.id) != NULL) {
-        found(core, &members);
+        store_first_entry(core, &members);
     }
 }
 

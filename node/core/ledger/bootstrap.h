@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* How raft comes to run, and the first start: founding a cluster, or joining one. */
+/* Starts Raft, and handles a node's first start, in which it bootstraps a new cluster or joins an
+ * existing one. */
 #ifndef KZ_LEDGER_BOOTSTRAP_H
 #define KZ_LEDGER_BOOTSTRAP_H
 
@@ -8,23 +9,26 @@
 struct kz_driver_start;
 struct kz_peer;
 
-/* Checks that identity, vote and ledger belong together, before anything else. */
+/* Checks that the node's key, identity, vote and ledger belong together. Call this first. */
 enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error);
-/* Returns: whether no entry is stored here. */
+/* Returns true if this node has not stored any entry. */
 bool kz_bootstrap_is_empty(const struct kz_core *core);
-/* Hashes --cluster, whatever its order; all zero without one. */
+/* Hashes the members in --cluster, regardless of their order. OUT is all zero without that
+ * option. */
 void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID_SIZE]);
 
-/* Starts raft on what the ledger holds. The phase becomes RUNNING. */
+/* Starts Raft on the ledger that START describes. The phase becomes KZ_RUNNING. */
 void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start);
-/* Founds the cluster once all nodes of --cluster agree on its first entry. */
+/* Bootstraps the cluster once all nodes in --cluster agree on its first entry. */
 void kz_bootstrap_run(struct kz_core *core);
-/* A peer that has a ledger and knows this node sent its first entry. */
+/* Handles the cluster's first entry, which was sent by a peer that has a ledger and knows this
+ * node. */
 void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *frame);
-/* BATCH, the first entry, is durable: raft starts. */
+/* Starts Raft after BATCH, which holds the first entry, has become durable. */
 void kz_bootstrap_on_stored(struct kz_core *core, struct kz_batch *batch);
 
-/* Sends the first entry to PEER, which is empty. */
+/* Sends the cluster's first entry to PEER, which has no ledger yet. If PEER is not a member of the
+ * initial membership, or that membership has changed, the message is empty. */
 void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer);
 
 #endif

@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Extends the ledger's Merkle tree up to a checkpoint's barrier, and computes its root and the root
+ * of the positions. */
 #include "node/core/ledger/checkpoint_hashing.h"
 
 #include "log/log.h"
 #include "node/core/limits.h"
 
-enum kz_status kz_hashing_work(struct kz_hash_order *order, struct kz_log *log,
+enum kz_status kz_hashing_work(struct kz_hash_order *request, struct kz_log *log,
                                struct kz_tree *tree, const atomic_bool *is_stopping,
                                struct kz_hashes *out_hashes, struct kz_error *error)
 {
     uint8_t leaves[KZ_HASHED_AT_ONCE][KZ_HASH_SIZE];
-    struct kz_hashes hashes = {.at = order->at, .queues = order->waiting.count};
+    struct kz_hashes hashes = {.at = request->at, .queues = request->waiting.count};
     enum kz_status status = KZ_OK;
 
-    while (tree->size < order->at && status == KZ_OK && !*is_stopping) {
-        uint64_t left = order->at - tree->size;
+    while (tree->size < request->at && status == KZ_OK && !*is_stopping) {
+        uint64_t left = request->at - tree->size;
         uint32_t count = left < KZ_HASHED_AT_ONCE ? (uint32_t)left : KZ_HASHED_AT_ONCE;
         status = kz_log_read_leaves(log, tree->size + 1, count, leaves, error);
         if (status == KZ_OK) kz_tree_add_all(tree, leaves, count);
@@ -21,11 +23,11 @@ enum kz_status kz_hashing_work(struct kz_hash_order *order, struct kz_log *log,
     if (status == KZ_OK && !*is_stopping) {
         kz_tree_root(tree, hashes.root);
         if (hashes.queues > 0)
-            kz_positions_root(order->waiting.queues, hashes.queues, hashes.positions);
+            kz_positions_root(request->waiting.queues, hashes.queues, hashes.positions);
     } else {
         hashes.unread = tree->size + 1;
     }
     *out_hashes = hashes;
-    kz_waiting_release(&order->waiting, &kz_allocator_system);
+    kz_waiting_release(&request->waiting, &kz_allocator_system);
     return status;
 }

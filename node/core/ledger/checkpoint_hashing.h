@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the runner does for a kz_hash_order, on a thread of its own. It is no part of the core. */
+/* Computes the hashes that a checkpoint needs. The host runs this on a separate thread for each
+ * hash request of the core. It reads the disk, so it is not part of the core itself. */
 #ifndef KZ_LEDGER_CHECKPOINT_HASHING_H
 #define KZ_LEDGER_CHECKPOINT_HASHING_H
 
@@ -8,10 +9,12 @@
 
 #include <stdatomic.h>
 
-/* Works out the hashes of ORDER, and releases what it points to. TREE has the leaves of the entries
- * that were hashed before, in this LOG. The first time this can take a minute, so it is given up
- * when the process IS_STOPPING. Errors: as kz_log_read_leaves(); OUT_HASHES then says where. */
-enum kz_status kz_hashing_work(struct kz_hash_order *order, struct kz_log *log,
+/* Computes the hashes that REQUEST asks for, and releases the memory that REQUEST points to. TREE
+ * holds the entries of LOG that earlier calls have hashed. The first call can take a minute, so the
+ * work is abandoned once IS_STOPPING is set.
+ * Errors: the same as for kz_log_read_leaves(). OUT_HASHES then has the first index that was not
+ * hashed. */
+enum kz_status kz_hashing_work(struct kz_hash_order *request, struct kz_log *log,
                                struct kz_tree *tree, const atomic_bool *is_stopping,
                                struct kz_hashes *out_hashes, struct kz_error *error);
 

@@ -1,22 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The life of a checkpoint:
- *   1. The leader appends a barrier, the point: when a `publish` or `morning` and all that it made
- *      due are applied; when many entries came; some seconds after the first other entry of a
- *      client; at once behind new members, whom the next change of the voters waits for.
- *   2. Each voter that applies the barrier has its runner hash the ledger up to it, and the order
- *      of the waiting as it is then. With that its value is complete, and it reports it.
- *   3. Each voter that sees its own value reported by a majority signs it, and reports that too.
- *   4. The leader appends the value with the signatures of a majority, and of all who sign within a
- *      second: with more of them it can be checked by older lists of the nodes' keys.
+/* Creates signed checkpoints. A checkpoint goes through these steps:
+ * 1. The leader appends a barrier, called the point. It does so once a `publish` or `morning` and
+ *    all entries that it made due are applied, after many entries, and a few seconds after any
+ *    other entry of a client. It also does so at once after a membership change, because the next
+ *    change of the voters waits for that checkpoint.
+ * 2. Each voter that applies the barrier asks its host to hash the ledger up to it, and the
+ *    positions of the waiting applications at that point. The point's value is then complete, and
+ *    the voter reports it.
+ * 3. Each voter that sees its own value reported by a majority signs it, and reports the signature.
+ * 4. The leader appends the value with the signatures of a majority, and of all other voters that
+ *    sign within a second. More signatures allow verification with older lists of the nodes' keys.
  *
- * A newer point takes the place of one that gets no checkpoint: its values are lost if nodes
- * restart meanwhile, and a node has none if its ledger is damaged. It repairs that meanwhile. A new
- * leader begins with one.
+ * A point that gets no checkpoint is replaced by a newer one. This happens if nodes restart and
+ * lose the point's value, or if they cannot compute it until a corrupted entry is repaired. A new
+ * leader also begins with a new point.
  *
- * No node signs two values of one entry. Within a process the signed entries only rise. A node
- * signs a point only if it applied it live, and once its result is stored. After a restart all that
- * it may have signed is replayed, and not live any more. Only if stored results rotted it applies
- * and signs some again; a majority still has to have the same value. */
+ * No node signs two different values for one entry. Within one process, the signed indexes only
+ * increase. A node signs a point only if it applied the barrier while Raft was running, and only
+ * once the barrier's result is stored. After a restart, the startup replay applies every barrier
+ * that the node may have signed, so none is signed again. The exception is a node whose stored
+ * results were corrupted: it may apply and sign some barriers again, but a majority must still have
+ * the same value.
+ */
 #include "node/core/ledger/checkpoints.h"
 
 #include "log/checkpoint.h"
@@ -43,8 +48,8 @@ static bool is_open(const struct kz_core *core)
     return core->checkpoints.point > kz_digests_last(core->agreement.digests);
 }
 
-/* Returns: whether the last point got no checkpoint, though there was time. */
-static bool is_lost(const struct kz_core *core)
+/* Returns true if the last point has got no checkpoint within KZ_LOST_POINT_MS. */
+static bool is_overdue(const struct kz_core *core)
 {
     return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_LOST_POINT_MS;
 }
@@ -52,15 +57,16 @@ static bool is_lost(const struct kz_core *core)
 static void begin_point(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
-    if (is_lost(core))
+    if (is_overdue(core))
         kz_core_notice(core, KZ_LEVEL_WARNING,
-                       "checkpoint_missing at=%llu hint=\"another one is begun; if this comes "
-                       "again, look for hash_failed in the journals of the nodes\"",
+                       "checkpoint_missing at=%llu hint=\"a new checkpoint has been started; if "
+                       "this repeats, look for hash_failed in the nodes' logs\"",
                        (unsigned long long)checkpoints->point);
     checkpoints->point = core->applied;
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
-    kz_checkpoints_drop_order(core); /* of another point in the same step */
+    /* An earlier barrier in the same step may have made a hash request already. */
+    kz_checkpoints_drop_order(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
     checkpoints->order.at = core->applied;
@@ -74,8 +80,9 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
     if (core->phase != KZ_RUNNING || kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
         return;
     if (entry->type == KZ_MEMBERSHIP) {
-        checkpoints->signed_fields.count = 0; /* other voters, or other keys */
-        checkpoints->point = 0;               /* a new voter has no hashes of an open one */
+        /* The voters or their keys may have changed, so the collected signatures are void. */
+        checkpoints->signed_fields.count = 0;
+        checkpoints->point = 0; /* A new voter has no hashes for the open point. */
     } else if (entry->type == KZ_BARRIER) {
         begin_point(core);
     } else if (!kz_type_is_cluster(entry->type) && checkpoints->unproven_ms == 0) {
@@ -83,9 +90,9 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
     }
 }
 
-/* Returns: whether the ledger has the cluster's id, and this node's key: what it signs is worth
- * nothing before. */
-static bool is_named(const struct kz_core *core)
+/* Returns true if the ledger contains the cluster's id and this node's key. Until then, this node's
+ * signature could not be verified. */
+static bool is_key_in_ledger(const struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     const struct kz_member *self = kz_member_find(members, core->options.id);
@@ -97,9 +104,9 @@ bool kz_checkpoints_want_point(const struct kz_core *core)
 {
     const struct kz_digests *digests = core->agreement.digests;
     uint64_t unproven_ms = core->checkpoints.unproven_ms;
-    if (!is_named(core)) return false;
+    if (!is_key_in_ledger(core)) return false;
     if (core->checkpoints.point == 0) return true;
-    if (is_open(core)) return is_lost(core);
+    if (is_open(core)) return is_overdue(core);
     if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_UNPROVEN_MS) return true;
     if (kz_digests_has_moved(digests)) return kz_scheduled_entries_rests(core);
     return kz_digests_is_due(digests);
@@ -145,7 +152,7 @@ bool kz_checkpoints_sign(struct kz_core *core, const struct kz_digest_value *val
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     char text[KZ_CHECKPOINT_TEXT_SIZE];
     if (value->at <= checkpoints->signed_at || value->at > core->results.stored) return false;
-    if (!is_named(core)) return false;
+    if (!is_key_in_ledger(core)) return false;
 
     const struct kz_checkpoint_fields fields = fields_of(value);
     size_t size = kz_checkpoint_text(kz_core_members(core)->cluster, &fields, text, sizeof(text));
@@ -169,10 +176,10 @@ void kz_checkpoints_gather(struct kz_core *core, const struct kz_digest_value *v
             signature = peer->signature;
         }
         if (!core->options.is_signed(member->key, text, size, signature)) continue;
-        struct kz_node_signature *place = &fields.signatures[fields.count++];
-        place->node = member->id;
-        memcpy(place->key, member->key, KZ_PUBLIC_KEY_SIZE);
-        memcpy(place->signature, signature, KZ_SIGNATURE_SIZE);
+        struct kz_node_signature *slot = &fields.signatures[fields.count++];
+        slot->node = member->id;
+        memcpy(slot->key, member->key, KZ_PUBLIC_KEY_SIZE);
+        memcpy(slot->signature, signature, KZ_SIGNATURE_SIZE);
     }
     if (2 * fields.count <= kz_member_voters(members)) fields.count = 0;
     core->checkpoints.signed_fields = fields;

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Answers queries about the ledger's extent from the Raft driver or, before Raft runs, from the
+ * description of the ledger at startup. */
 #include "node/core/ledger/extent.h"
 
 #include "node/core/raft/driver.h"

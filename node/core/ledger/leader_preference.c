@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A leader hands over to a node that comes before it by `lead`. Elections know nothing of that: who
- * was elected by chance hands over a moment later.
+/* Transfers the leadership to a node with a higher `lead` setting (Raft thesis, section 3.10).
+ * Elections ignore the setting, so a less preferred node that wins one transfers the leadership a
+ * moment later.
  *
- *   - Each node judges itself: while it is not ready to lead, it tells its peers KZ_LEAD_NOT_NOW
- *     (step/peer_admission.c).
- *   - After each time a leader waits before it does so again: PAUSE_MS, then twice as long, up to
- *     CALM_MS, until it was calm for so long. So a node that takes over and fails again and again
- *     soon stops the cluster for no more than a moment in ten minutes.
- *   - An operator's `leader move` holds for MOVED_MS, or until that node or the one that led before
- *     is restarted. Who led before reminds the others of it. */
+ * - Each node assesses itself. While it is not ready to lead, it reports KZ_LEAD_NOT_NOW to its
+ *   peers (step/peer_admission.c).
+ * - A leader backs off between transfers. The pause starts at PAUSE_MS and doubles up to CALM_MS,
+ *   and it is reset after CALM_MS without a transfer. A preferred node that repeatedly takes over
+ *   and fails therefore soon interrupts the cluster only once in ten minutes.
+ * - An operator's `leader move` overrides the setting for MOVED_MS, or until the new or the
+ *   previous leader is restarted. The previous leader keeps the other nodes informed of the
+ *   move.
+ */
 #include "node/core/ledger/leader_preference.h"
 
 #include "node/core/log_events.h"
@@ -17,10 +20,10 @@
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 
-#define PAUSE_MS    1000
-#define CALM_MS     600000
-#define MOVED_MS    3600000
-#define GIVE_WAY_MS 5000
+#define PAUSE_MS       1000
+#define CALM_MS        600000
+#define MOVED_MS       3600000
+#define YIELD_RETRY_MS 5000
 
 static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
 {
@@ -28,7 +31,7 @@ static bool can_lead(struct kz_core *core, const struct kz_peer *peer)
            !peer->state.memory_full && kz_driver_has_caught_up(core->driver, peer->id);
 }
 
-static bool is_before(struct kz_core *core, const struct kz_peer *a, const struct kz_peer *b)
+static bool is_preferred_to(struct kz_core *core, const struct kz_peer *a, const struct kz_peer *b)
 {
     if (a->state.lead != b->state.lead) return a->state.lead > b->state.lead;
     return kz_driver_match(core->driver, a->id) > kz_driver_match(core->driver, b->id);
@@ -41,7 +44,7 @@ uint64_t kz_leader_preference_find(struct kz_core *core)
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
         if (members->members[i].role != KZ_VOTER || peer == NULL || !can_lead(core, peer)) continue;
-        if (best == NULL || is_before(core, peer, best)) best = peer;
+        if (best == NULL || is_preferred_to(core, peer, best)) best = peer;
     }
     return best == NULL ? 0 : best->id;
 }
@@ -50,7 +53,7 @@ bool kz_leader_preference_yield(struct kz_core *core)
 {
     uint64_t successor = kz_leader_preference_find(core);
     if (successor == 0 || core->now_ms < core->succession.give_way_ms) return false;
-    core->succession.give_way_ms = core->now_ms + GIVE_WAY_MS;
+    core->succession.give_way_ms = core->now_ms + YIELD_RETRY_MS;
     return kz_driver_transfer(core->driver, core->now_ms, successor);
 }
 
@@ -58,7 +61,8 @@ void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node)
 {
     core->succession.moved_to = node;
     core->succession.moved_until = core->now_ms + MOVED_MS;
-    core->greeted_ms = 0; /* NODE hears of it before it leads */
+    /* Send a new HELLO at once, so that NODE learns of the move before it leads. */
+    core->greeted_ms = 0;
 }
 
 bool kz_leader_preference_keeps_leader(const struct kz_core *core)
@@ -66,7 +70,7 @@ bool kz_leader_preference_keeps_leader(const struct kz_core *core)
     return core->succession.moved_to != 0 && core->now_ms < core->succession.moved_until;
 }
 
-static bool is_kept(const struct kz_core *core)
+static bool is_pinned_by_operator(const struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->peer_count; i++) {
         if (core->peers[i].accepted != NULL && core->peers[i].state.keeps_leader) return true;
@@ -76,23 +80,23 @@ static bool is_kept(const struct kz_core *core)
 
 void kz_leader_preference_run(struct kz_core *core)
 {
-    struct kz_leader_preference *succession = &core->succession;
+    struct kz_leader_preference *preference = &core->succession;
     if (core->role != KZ_LEADER || core->options.lead == KZ_LEAD_PREFER) return;
     if (core->stopping || !kz_driver_established(core->driver)) return;
-    if (core->now_ms < succession->again_ms || is_kept(core)) return;
+    if (core->now_ms < preference->again_ms || is_pinned_by_operator(core)) return;
 
     uint64_t successor = kz_leader_preference_find(core);
     if (successor == 0) return;
     enum kz_lead lead = kz_peers_find(core, successor)->state.lead;
     if (lead <= core->options.lead) return;
 
-    succession->pause_ms *= 2;
-    if (core->now_ms >= succession->again_ms + CALM_MS || succession->pause_ms < PAUSE_MS)
-        succession->pause_ms = PAUSE_MS;
-    if (succession->pause_ms > CALM_MS) succession->pause_ms = CALM_MS;
-    succession->again_ms = core->now_ms + succession->pause_ms;
-    kz_core_notice(core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"",
-                   (unsigned long long)successor,
-                   lead == KZ_LEAD_PREFER ? "it has lead = prefer" : "this node has lead = never");
+    preference->pause_ms *= 2;
+    if (core->now_ms >= preference->again_ms + CALM_MS || preference->pause_ms < PAUSE_MS)
+        preference->pause_ms = PAUSE_MS;
+    if (preference->pause_ms > CALM_MS) preference->pause_ms = CALM_MS;
+    preference->again_ms = core->now_ms + preference->pause_ms;
+    kz_core_notice(
+        core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"", (unsigned long long)successor,
+        lead == KZ_LEAD_PREFER ? "that node has lead = prefer" : "this node has lead = never");
     kz_driver_transfer(core->driver, core->now_ms, successor);
 }

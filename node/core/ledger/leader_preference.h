@@ -1,32 +1,35 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which node leads next: an operator says by the option `lead` which node is to lead and which is
- * not. */
+/* Chooses the next leader, and transfers the leadership to it (Raft thesis, section 3.10). With the
+ * option `lead`, an operator specifies which nodes should lead and which should not. */
 #ifndef KZ_LEDGER_LEADER_PREFERENCE_H
 #define KZ_LEDGER_LEADER_PREFERENCE_H
 
 #include "node/core/core.h"
 
 struct kz_leader_preference {
-    uint64_t pause_ms; /* after this leader handed over for a better one, until it may again … */
-    uint64_t again_ms; /* … at this time */
-    uint64_t moved_to; /* the node to which an operator moved the leader from here, 0: none … */
-    uint64_t moved_until; /* … where it stays so long */
-    uint64_t give_way_ms; /* it gives way from then on */
+    uint64_t pause_ms; /* The current back-off between two transfers to a preferred node. */
+    uint64_t again_ms; /* The earliest time for the next transfer to a preferred node. */
+    /* The node to which an operator moved the leadership from this node, or 0 if there is none. */
+    uint64_t moved_to;
+    uint64_t moved_until; /* The time until which the leadership stays on that node. */
+    uint64_t give_way_ms; /* The earliest time at which kz_leader_preference_yield() tries again. */
 };
 
-/* Returns: the voter that should lead in place of this leader: it is connected, has room and most
- * of the ledger, so that it can lead at once. 0: there is none. */
+/* Returns the best voter to succeed this leader, or 0 if there is none. A candidate must be able to
+ * lead at once: it is connected, has free disk space and memory, and has nearly caught up. */
 uint64_t kz_leader_preference_find(struct kz_core *core);
 
-/* This leader can not do its work: its disk or memory is full, or its clock wrong. Returns: whether
- * it hands over now. It tries again after some seconds, since it may come to lead again. */
+/* Tries to transfer the leadership because this leader cannot work: its disk or memory is full, or
+ * its clock is wrong. Returns true if a transfer has begun. Attempts are a few seconds apart, and
+ * are repeated because this node may be elected again. */
 bool kz_leader_preference_yield(struct kz_core *core);
-/* This leader hands over if another node comes before it. */
+/* Transfers the leadership if this node leads and another node has a higher `lead` setting. */
 void kz_leader_preference_run(struct kz_core *core);
 
-/* An operator moves the leader from here to NODE. */
+/* Records that an operator is moving the leadership from this node to NODE. */
 void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node);
-/* Returns: whether it is to stay there. The peers are told so. */
+/* Returns true while the leadership should stay where an operator moved it. This node reports that
+ * to its peers. */
 bool kz_leader_preference_keeps_leader(const struct kz_core *core);
 
 #endif

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the machine what the clock makes due, when three things hold: an entry of this leader's own
- * term is applied; no earlier clock-driven entry is in flight; something may have changed. */
+/* Asks the state machine which clock entries are due. It does so only if an entry of this leader's
+ * own term has been applied, no earlier clock entry is in flight, and something may have
+ * changed. */
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "node/core/state.h"
 #include "statemachine/base/memory.h"
 
-#define DUE_MAX         4096 /* entries at once */
-#define REFUSED_WAIT_MS 1000 /* after a batch of which nothing was accepted */
+#define DUE_MAX         4096 /* The most entries in one batch. */
+#define REFUSED_WAIT_MS 1000 /* The wait after a batch in which no entry was accepted. */
 
 static bool in_flight(const struct kz_core *core)
 {
@@ -16,16 +17,16 @@ static bool in_flight(const struct kz_core *core)
 
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
 {
-    struct kz_scheduled_entries *clockwork = &core->clockwork;
-    if (in_flight(core) || core->now_ms < clockwork->not_before_ms) return 0;
-    if (!clockwork->look && time < clockwork->next_due) return 0;
+    struct kz_scheduled_entries *schedule = &core->clockwork;
+    if (in_flight(core) || core->now_ms < schedule->not_before_ms) return 0;
+    if (!schedule->look && time < schedule->next_due) return 0;
 
-    if (clockwork->entries == NULL)
-        clockwork->entries = kz_memory_resize(NULL, DUE_MAX * sizeof(clockwork->entries[0]));
-    uint32_t due = kz_machine_due(core->machine, time, clockwork->entries, DUE_MAX);
-    clockwork->look = due > 0;
-    clockwork->accepted = false;
-    clockwork->next_due = kz_machine_next_due(core->machine, time);
+    if (schedule->entries == NULL)
+        schedule->entries = kz_memory_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
+    uint32_t due = kz_machine_due(core->machine, time, schedule->entries, DUE_MAX);
+    schedule->look = due > 0;
+    schedule->accepted = false;
+    schedule->next_due = kz_machine_next_due(core->machine, time);
     return due;
 }
 
@@ -37,12 +38,13 @@ bool kz_scheduled_entries_rests(const struct kz_core *core)
 void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,
                                   enum kz_result result)
 {
-    struct kz_scheduled_entries *clockwork = &core->clockwork;
-    clockwork->look |= type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
-                       kz_machine_is_calling(core->machine); /* by wishes, at any hour */
+    struct kz_scheduled_entries *schedule = &core->clockwork;
+    schedule->look |=
+        type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
+        kz_machine_is_calling(core->machine); /* Calls by wishes can be due at any hour. */
     if (!kz_type_is_clock(type)) return;
 
-    clockwork->accepted |= result == KZ_RESULT_OK;
-    if (index == clockwork->last_index && !clockwork->accepted)
-        clockwork->not_before_ms = core->now_ms + REFUSED_WAIT_MS;
+    schedule->accepted |= result == KZ_RESULT_OK;
+    if (index == schedule->last_index && !schedule->accepted)
+        schedule->not_before_ms = core->now_ms + REFUSED_WAIT_MS;
 }

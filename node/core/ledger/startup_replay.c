@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The start of a node with a ledger. Entries up to `applied` (after an image only those behind it)
- * are loaded with their results and applied, and each result is compared with the stored one. Those
- * behind are kept as batches for raft, which decides about them.
+/* Replays the ledger when a node starts. The entries up to the ledger's applied index, except those
+ * that a state image covers, are loaded and applied, and each result is compared with the stored
+ * one. The later entries are kept for Raft, which either commits or discards them.
  *
- * Raft starts once every other member took this node's hello, or two election timeouts passed. If
- * the directory is an older copy, a node that heard more refuses it in that time, before it votes.
+ * Raft starts once every other member has accepted this node's HELLO, or after two election
+ * timeouts. If the directory was rolled back, a peer that remembers a later state refuses this node
+ * within that time, before it can vote.
  */
 #include "node/core/ledger/startup_replay.h"
 
@@ -18,13 +19,14 @@
 #include "statemachine/base/assert.h"
 #include "statemachine/base/memory.h"
 
-#define PROGRESS_MS 2000 /* between two lines on a long replay */
-#define STRIDE      4096
-#define STRIDE_SIZE ((size_t)STRIDE * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX))
+/* The interval between two log messages about the progress of a long replay. */
+#define PROGRESS_MS 2000
+#define CHUNK_COUNT 4096
+#define CHUNK_SIZE  ((size_t)CHUNK_COUNT * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX))
 
-/* ---- Loads ---- */
+/* ---- Loading and applying entries ---- */
 
-/* Orders the next entries. They are read while those before them are applied. */
+/* Requests the next entries. The host reads them while the previous ones are being applied. */
 static void load_next(struct kz_core *core)
 {
     const struct kz_core_ledger *ledger = &core->options.ledger;
@@ -34,8 +36,8 @@ static void load_next(struct kz_core *core)
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_REPLAY,
         .order = {.first = next,
-                  .count_max = left < STRIDE ? (uint32_t)left : STRIDE,
-                  .size_max = STRIDE_SIZE,
+                  .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
+                  .size_max = CHUNK_SIZE,
                   .with_results = with_results}};
     if (left == 0) return;
     uint64_t ticket = kz_storage_load(core, &load);
@@ -49,7 +51,7 @@ static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
     replay->tail[replay->tail_count++] = kz_batch_retain(batch);
 }
 
-/* Applies BATCH. The machine has to give the RESULTS that the ledger has. */
+/* Applies BATCH, and halts the node unless the state machine returns the stored RESULTS. */
 static void replay_batch(struct kz_core *core, const struct kz_batch *batch, const uint8_t *results)
 {
     struct kz_entry entries[KZ_AHEAD];
@@ -61,7 +63,8 @@ static void replay_batch(struct kz_core *core, const struct kz_batch *batch, con
         if (!kz_apply_entry(core, index, kz_batch_term(batch, i), &entries[at], &outcome)) return;
         if (outcome.result == results[i]) continue;
         kz_core_halt(core, KZ_CORRUPT,
-                     "entry %llu gives %s, and the ledger says %s: run kezek-audit verify on this "
+                     "entry %llu has the result %s on replay, but the ledger stores %s: run "
+                     "kezek-audit verify on this "
                      "node's directory",
                      (unsigned long long)index, kz_enum_name(&kz_result_words, outcome.result),
                      kz_enum_name(&kz_result_words, results[i]));
@@ -92,8 +95,8 @@ static void finish_replay(struct kz_core *core)
     kz_startup_replay_finish(core);
 }
 
-/* Tells the journal how far a long replay is, every few seconds. */
-static void tell_progress(struct kz_core *core)
+/* Logs the progress of a long replay, once every PROGRESS_MS. */
+static void log_progress(struct kz_core *core)
 {
     uint64_t last = core->options.ledger.last_index;
     if (core->now_ms < core->replay.told_ms + PROGRESS_MS) return;
@@ -110,7 +113,7 @@ void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
     struct kz_startup_replay *replay = &core->replay;
     uint64_t first = replay->next;
     if (batch == NULL || batch->first_index != first) {
-        kz_core_halt(core, KZ_IO, "the ledger can not be read from entry %llu on: look at the disk",
+        kz_core_halt(core, KZ_IO, "the ledger cannot be read from entry %llu on: check the disk",
                      (unsigned long long)first);
         return;
     }
@@ -120,13 +123,14 @@ void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
         replay_batch(core, batch, results);
     else
         keep_tail(replay, batch);
-    tell_progress(core);
+    log_progress(core);
 }
 
-/* ---- Beginning and end ---- */
+/* ---- Starting and finishing the replay ---- */
 
-/* Returns: whether the others had their say about this node. */
-static bool is_judged(struct kz_core *core)
+/* Returns true if every other member has accepted or refused this node, or if two election timeouts
+ * have passed. */
+static bool have_peers_responded(struct kz_core *core)
 {
     const struct kz_membership_fields *members = &core->dialed.fields;
     uint64_t waited_ms = core->now_ms - core->replay.begun_ms;
@@ -149,7 +153,8 @@ void kz_startup_replay_run(struct kz_core *core)
         replay->told_ms = core->now_ms;
         load_next(core);
     }
-    if (!is_judged(core) || !kz_core_check(core, core->older.status, &core->older)) return;
+    if (!have_peers_responded(core) || !kz_core_check(core, core->older.status, &core->older))
+        return;
     if (replay->next > core->options.ledger.last_index) finish_replay(core);
 }
 

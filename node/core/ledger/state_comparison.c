@@ -1,22 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the nodes agree on: their states (`checkpoint` entries) and their rules (`version` entries).
+/* The protocols by which the nodes agree on their state (`checkpoint` entries) and on the version
+ * of the rules (`version` entries).
  *
  * Checkpoints:
- *   1. Each voter reports the value of the newest point to all others, on each new link and after
- *      each checkpoint. So a new leader need not ask.
- *   2. A voter halts when a majority of the voters reported another value. If all reported and no
- *      value has a majority, all halt. Silent voters hold nothing up.
- *   3. The voters sign the value of a majority (checkpoints.c).
- *   4. The leader appends it. Every node that applies this entry compares it with its own value,
- *      and halts if they differ. The `digest` entries of older ledgers are compared too.
+ * 1. Each voter reports the value of the newest point to all others, on each new link and after
+ *    each checkpoint. A new leader therefore does not need to ask for it.
+ * 2. A voter halts if a majority of the voters has reported a different value. If all have reported
+ *    and no value has a majority, all halt. A voter that does not report blocks nothing.
+ * 3. The voters sign the majority's value (checkpoints.c).
+ * 4. The leader appends the checkpoint. Every node that applies this entry compares it with its own
+ *    value, and halts if they differ. The `digest` entries of older ledgers are compared too.
  *
- * Rules: when all members are linked to the leader and know a newer version than the one that
- * holds, the leader appends that version. A node that does not know it halts (apply.c).
+ * Rules: when all members are connected to the leader and support a newer version than the one in
+ * force, the leader appends a `version` entry. A node that does not support that version halts
+ * (apply.c).
  *
  * Invariants:
- * 1. Two values are compared only if they are of one index, and count results from the same index.
- * 2. Reports are judged before a step answers anything. A node that halts by them stays silent
- *    until its own report is delivered, since the others may need it to halt too. */
+ * 1. Two values are compared only if they refer to the same index and cover the same results.
+ * 2. A step compares the reports before it sends any response. A node that halts because of them
+ *    serves nothing more, but waits until its own report is delivered, because the others may need
+ *    that report to halt too.
+ */
 #include "node/core/ledger/state_comparison.h"
 
 #include "node/core/core.h"
@@ -33,12 +37,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#define VERIFY_HINT                                                                           \
-    "run kezek-audit verify on this node's directory: if it finds an entry bad, replace the " \
-    "node; "                                                                                  \
-    "if not, its memory or program failed: check the machine, then start it again"
+#define VERIFY_HINT                                                                                \
+    "run kezek-audit verify on this node's directory: if it finds a bad entry, replace the node; " \
+    "otherwise the node's memory or program failed: check the machine, then restart the node"
 
-#define LAST_WORDS_MS 200 /* until what a halting node sent in earlier steps has arrived */
+/* The delay before a halting node exits, so that the messages that it has sent can arrive. */
+#define HALT_DELAY_MS 200
 
 struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options)
 {
@@ -48,23 +52,23 @@ struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *opt
 
 /* ---- Halting ---- */
 
-/* A value in words: its state, and the beginnings of the other hashes. */
-struct words {
+/* The text form of a value, for messages: the state hash and the prefixes of the other hashes. */
+struct description {
     char text[160];
 };
 
-static struct words words_of(const struct kz_digest_value *value)
+static struct description describe(const struct kz_digest_value *value)
 {
-    struct words words;
+    struct description description;
     char state[2 * KZ_ID_SIZE + 1];
     char hashes[3][2 * 8 + 1];
     kz_hex_write(value->state, KZ_ID_SIZE, state);
     kz_hex_write(value->results, 8, hashes[0]);
     kz_hex_write(value->root, 8, hashes[1]);
     kz_hex_write(value->positions, 8, hashes[2]);
-    snprintf(words.text, sizeof(words.text), "state %s results %s root %s positions %s", state,
-             hashes[0], hashes[1], hashes[2]);
-    return words;
+    snprintf(description.text, sizeof(description.text), "state %s results %s root %s positions %s",
+             state, hashes[0], hashes[1], hashes[2]);
+    return description;
 }
 
 static void halt_against(struct kz_core *core, const struct kz_digest_value *own,
@@ -72,13 +76,14 @@ static void halt_against(struct kz_core *core, const struct kz_digest_value *own
 {
     kz_core_halt(
         core, KZ_CORRUPT,
-        "at entry %llu this node has %s, and a majority of the voters has %s: " VERIFY_HINT,
-        (unsigned long long)own->at, words_of(own).text, words_of(majority).text);
+        "at entry %llu this node has %s, but a majority of the voters has %s: " VERIFY_HINT,
+        (unsigned long long)own->at, describe(own).text, describe(majority).text);
 }
 
-/* ---- What is applied ---- */
+/* ---- Verifying applied entries ---- */
 
-/* Returns: what ENTRY, a digest or a checkpoint that counts results as OWN does, says. */
+/* Returns the value that ENTRY, a digest or a checkpoint, claims. SINCE is the previous digest's
+ * point. */
 static struct kz_digest_value value_of(const struct kz_entry *entry,
                                        const struct kz_digest_fields *claim, uint64_t since)
 {
@@ -92,9 +97,9 @@ static struct kz_digest_value value_of(const struct kz_entry *entry,
     return value;
 }
 
-/* Compares the hashes of the last checkpoint entry with this node's, once both are there. Returns:
- * false when it halted. */
-static bool judge_hashes(struct kz_core *core)
+/* Compares the Merkle roots in the last checkpoint entry with this node's, if this node has
+ * computed them. Returns false if the node has halted. */
+static bool verify_hashes(struct kz_core *core)
 {
     struct kz_digest_value own = core->agreement.judged;
     if (!kz_checkpoints_complete(core, &own)) return true;
@@ -103,27 +108,27 @@ static bool judge_hashes(struct kz_core *core)
     return false;
 }
 
-/* Compares ENTRY, a digest or a checkpoint, with what this node has. Returns: false when it halted.
- */
-static bool judge_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
-                        const struct kz_digest_fields *claim)
+/* Compares ENTRY, a digest or a checkpoint, with this node's value. Returns false if the node has
+ * halted. */
+static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
+                         const struct kz_digest_fields *claim)
 {
-    struct kz_state_comparison *agreement = &core->agreement;
+    struct kz_state_comparison *comparison = &core->agreement;
     struct kz_digest_value own;
-    agreement->stale = true;
-    enum kz_digest_verdict verdict = kz_digests_judge(agreement->digests, claim, &own);
-    if (verdict == KZ_DIGEST_UNKNOWN) {
+    comparison->stale = true;
+    enum kz_digest_verdict outcome = kz_digests_judge(comparison->digests, claim, &own);
+    if (outcome == KZ_DIGEST_UNKNOWN) {
         kz_core_notice(core, KZ_LEVEL_WARNING, "digest_not_compared entry=%llu at=%llu",
                        (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
     const struct kz_digest_value claimed = value_of(entry, claim, own.since);
-    if (verdict == KZ_DIGEST_WRONG) {
+    if (outcome == KZ_DIGEST_WRONG) {
         halt_against(core, &own, &claimed);
         return false;
     }
-    agreement->judged = claimed;
-    return judge_hashes(core);
+    comparison->judged = claimed;
+    return verify_hashes(core);
 }
 
 bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
@@ -131,8 +136,8 @@ bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const str
 {
     struct kz_digests *digests = core->agreement.digests;
     const struct kz_digest_fields claim = kz_digests_claim(entry);
-    if (claim.at > 0 && !judge_entry(core, index, entry, &claim)) return false;
-    core->agreement.look |= entry->type == KZ_MEMBERSHIP; /* other voters */
+    if (claim.at > 0 && !verify_entry(core, index, entry, &claim)) return false;
+    core->agreement.look |= entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
     kz_digests_note(digests, index, entry->type, result);
     kz_checkpoints_applied(core, entry);
     if (!kz_digests_is_point(digests, kz_machine_rules(core->machine))) return true;
@@ -144,22 +149,22 @@ bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const str
     return true;
 }
 
-/* ---- What is reported ---- */
+/* ---- Exchanging reports ---- */
 
 static bool is_voter(const struct kz_core *core, uint64_t id)
 {
     return kz_member_votes(kz_core_members(core), id);
 }
 
-/* Returns: what this node has where PEER reported something else; NULL when it did not, or this
- * node has nothing to compare it with. */
+/* Returns this node's value for the point that PEER has reported, if the two differ. Returns NULL
+ * if they are equal, or if this node has no comparable value. */
 static const struct kz_digest_value *difference(const struct kz_core *core,
                                                 const struct kz_peer *peer)
 {
-    const struct kz_digest_value *kept[] = {&core->agreement.own, &core->agreement.judged};
+    const struct kz_digest_value *candidates[] = {&core->agreement.own, &core->agreement.judged};
     for (int i = 0; i < 2 && peer->reported.at != 0; i++) {
-        if (kz_digest_values_match(&peer->reported, kept[i]))
-            return kz_digest_values_equal(&peer->reported, kept[i]) ? NULL : kept[i];
+        if (kz_digest_values_match(&peer->reported, candidates[i]))
+            return kz_digest_values_equal(&peer->reported, candidates[i]) ? NULL : candidates[i];
     }
     return NULL;
 }
@@ -172,7 +177,8 @@ void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes 
     }
     core->checkpoints.hashes = *hashes;
     core->agreement.stale = true;
-    judge_hashes(core); /* late: the others agreed without this node */
+    /* The other voters may have completed the checkpoint before these hashes were ready. */
+    verify_hashes(core);
 }
 
 void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
@@ -190,20 +196,21 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
     kz_core_notice(core, KZ_LEVEL_ERROR,
                    "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
                    (unsigned long long)reported.at, (unsigned long long)peer->id,
-                   words_of(own).text, words_of(&reported).text);
+                   describe(own).text, describe(&reported).text);
 }
 
-/* Sends our value, and its signature, to a voter that was not told them on this link. */
+/* Sends this node's value and signature to PEER, if it is a voter and has not yet received them on
+ * this link. */
 static void report_to(struct kz_core *core, const struct kz_peer *peer)
 {
     static const uint8_t none[KZ_SIGNATURE_SIZE];
-    const struct kz_state_comparison *agreement = &core->agreement;
+    const struct kz_state_comparison *comparison = &core->agreement;
     if (peer->dialed == NULL || !is_voter(core, peer->id)) return;
 
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
-    kz_peer_digest_report_encode(&writer, &agreement->own,
-                                 agreement->is_signed ? core->checkpoints.signature : none);
+    kz_peer_digest_report_encode(&writer, &comparison->own,
+                                 comparison->is_signed ? core->checkpoints.signature : none);
     uint64_t hash = kz_checksum(frame, kz_writer_size(&writer));
     if (peer->dialed->report_hash == hash) return;
     if (kz_peers_send(core, peer->id, frame, kz_writer_size(&writer)))
@@ -212,26 +219,26 @@ static void report_to(struct kz_core *core, const struct kz_peer *peer)
 
 void kz_state_comparison_run(struct kz_core *core)
 {
-    struct kz_state_comparison *agreement = &core->agreement;
-    struct kz_digest_value *own = &agreement->own;
-    if (agreement->stale) {
-        agreement->stale = false;
-        agreement->agreed = false;
-        agreement->is_signed = false;
-        agreement->look =
-            kz_digests_next(agreement->digests, own) && kz_checkpoints_complete(core, own);
-        if (!agreement->look) own->at = 0;
+    struct kz_state_comparison *comparison = &core->agreement;
+    struct kz_digest_value *own = &comparison->own;
+    if (comparison->stale) {
+        comparison->stale = false;
+        comparison->agreed = false;
+        comparison->is_signed = false;
+        comparison->look =
+            kz_digests_next(comparison->digests, own) && kz_checkpoints_complete(core, own);
+        if (!comparison->look) own->at = 0;
     }
     if (own->at == 0 || !is_voter(core, core->options.id)) return;
-    if (agreement->agreed && kz_checkpoints_sign(core, own))
-        agreement->is_signed = agreement->look = true;
+    if (comparison->agreed && kz_checkpoints_sign(core, own))
+        comparison->is_signed = comparison->look = true;
     for (uint32_t i = 0; i < core->peer_count; i++)
         report_to(core, &core->peers[i]);
 }
 
-/* ---- What the reports say ---- */
+/* ---- Evaluating reports ---- */
 
-/* The voters' values that can be compared with this node's. */
+/* The voters' values that can be compared with this node's, including its own. */
 struct tally {
     const struct kz_digest_value *values[KZ_MEMBERS_MAX];
     unsigned voters;
@@ -256,7 +263,7 @@ static struct tally count_reports(struct kz_core *core)
     return tally;
 }
 
-/* Returns: the value that more than half of all voters reported, NULL for none. */
+/* Returns the value that more than half of all voters have reported, or NULL if there is none. */
 static const struct kz_digest_value *majority_of(const struct tally *tally)
 {
     for (unsigned i = 0; i < tally->reported; i++) {
@@ -270,32 +277,34 @@ static const struct kz_digest_value *majority_of(const struct tally *tally)
 
 void kz_state_comparison_evaluate(struct kz_core *core)
 {
-    struct kz_state_comparison *agreement = &core->agreement;
-    if (!agreement->look) return;
-    agreement->look = false;
-    if (agreement->own.at == 0 || !is_voter(core, core->options.id)) return;
+    struct kz_state_comparison *comparison = &core->agreement;
+    if (!comparison->look) return;
+    comparison->look = false;
+    if (comparison->own.at == 0 || !is_voter(core, core->options.id)) return;
 
     struct tally tally = count_reports(core);
     const struct kz_digest_value *majority = majority_of(&tally);
-    agreement->agreed = majority != NULL && kz_digest_values_equal(majority, &agreement->own);
-    if (agreement->agreed && core->role == KZ_LEADER) kz_checkpoints_gather(core, &agreement->own);
-    if (agreement->agreed) return;
+    comparison->agreed = majority != NULL && kz_digest_values_equal(majority, &comparison->own);
+    if (comparison->agreed && core->role == KZ_LEADER)
+        kz_checkpoints_gather(core, &comparison->own);
+    if (comparison->agreed) return;
     if (majority == NULL && tally.reported < tally.voters) return;
-    core->halt_due_ms = core->now_ms + LAST_WORDS_MS;
+    core->halt_due_ms = core->now_ms + HALT_DELAY_MS;
     if (majority != NULL) {
-        halt_against(core, &agreement->own, majority);
+        halt_against(core, &comparison->own, majority);
     } else {
         kz_core_halt(core, KZ_CORRUPT,
-                     "at entry %llu the %u voters have different states and none that a majority "
-                     "has, this node %s: all stop; " VERIFY_HINT,
-                     (unsigned long long)agreement->own.at, tally.voters,
-                     words_of(&agreement->own).text);
+                     "at entry %llu the %u voters have different states and no majority; this node "
+                     "has %s. All nodes halt; " VERIFY_HINT,
+                     (unsigned long long)comparison->own.at, tally.voters,
+                     describe(&comparison->own).text);
     }
 }
 
-/* ---- What is appended ---- */
+/* ---- Choosing the entry to append ---- */
 
-/* Returns: the newest version of the rules that every member is known to know. */
+/* Returns the newest version of the rules that all members support, or 0 if a member is not
+ * connected. */
 static uint32_t common_rules(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
@@ -311,15 +320,15 @@ static uint32_t common_rules(struct kz_core *core)
 
 bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
 {
-    const struct kz_state_comparison *agreement = &core->agreement;
-    if (agreement->appended_index > core->applied ||
+    const struct kz_state_comparison *comparison = &core->agreement;
+    if (comparison->appended_index > core->applied ||
         kz_driver_membership_index(core->driver) > core->applied)
         return false;
 
-    const struct kz_digest_value *own = &agreement->own;
+    const struct kz_digest_value *own = &comparison->own;
     uint32_t rules = common_rules(core);
     struct kz_entry entry = {.type = KZ_CHECKPOINT};
-    if (agreement->agreed && !agreement->stale && kz_checkpoints_is_signed(core, own)) {
+    if (comparison->agreed && !comparison->stale && kz_checkpoints_is_signed(core, own)) {
         entry.checkpoint = core->checkpoints.signed_fields;
     } else if (rules > kz_machine_rules(core->machine)) {
         entry.type = KZ_VERSION_ENTRY;
@@ -333,12 +342,12 @@ bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
     return true;
 }
 
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_figures)
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_metrics)
 {
-    out_figures->digest_at = kz_digests_last(core->agreement.digests);
-    out_figures->digests_due = kz_digests_points(core->agreement.digests);
+    out_metrics->digest_at = kz_digests_last(core->agreement.digests);
+    out_metrics->digests_due = kz_digests_points(core->agreement.digests);
     for (uint32_t i = 0; i < core->peer_count; i++)
-        out_figures->digest_differs += difference(core, &core->peers[i]) != NULL;
-    out_figures->rules = kz_machine_rules(core->machine);
-    out_figures->rules_known = kz_rules_known();
+        out_metrics->digest_differs += difference(core, &core->peers[i]) != NULL;
+    out_metrics->rules = kz_machine_rules(core->machine);
+    out_metrics->rules_known = kz_rules_known();
 }

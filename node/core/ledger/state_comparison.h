@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the nodes have to agree on: their states and their rules (state_comparison.c says how). */
+/* Compares the nodes' states to detect divergence, and negotiates the version of the rules.
+ * state_comparison.c describes both protocols. */
 #ifndef KZ_LEDGER_STATE_COMPARISON_H
 #define KZ_LEDGER_STATE_COMPARISON_H
 
@@ -12,31 +13,40 @@ struct kz_peer;
 
 struct kz_state_comparison {
     struct kz_digests *digests;
-    struct kz_digest_value own;    /* of the next checkpoint, as this node has it; at 0: none */
-    struct kz_digest_value judged; /* of the last one; at 0: none */
-    uint64_t appended_index;       /* of the last entry that this leader appended for it */
-    bool stale;                    /* `own` may be another */
-    bool look;                     /* reports or `own` changed: to be judged in the next step */
-    bool agreed;                   /* a majority of the voters has `own` */
-    bool is_signed;                /* by this node */
+    /* This node's value for the next checkpoint. Its `at` is 0 if there is none. */
+    struct kz_digest_value own;
+    /* The value in the last `checkpoint` or `digest` entry that was checked. Its `at` is 0 if there
+     * is none. */
+    struct kz_digest_value judged;
+    /* The index of the last `checkpoint`, `barrier` or `version` entry that this leader
+     * appended. */
+    uint64_t appended_index;
+    bool stale; /* True if `own` must be recomputed. */
+    /* True if a report or `own` has changed, so that the next step must compare them. */
+    bool look;
+    /* True if a majority of the voters has reported the value `own`. */
+    bool agreed;
+    bool is_signed; /* True if this node has signed `own`. */
 };
 
-/* Returns: the notes of a node that applied nothing. */
+/* Returns a new digest tracker for a node that has not applied any entry. */
 struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
-/* Entry INDEX was applied with RESULT. Returns: false when the node halted. */
+/* Records that entry INDEX was applied with RESULT, and verifies it if it is a `digest` or
+ * `checkpoint`. Returns false if the node has halted. */
 bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                                  enum kz_result result);
-/* The runner worked out what it was ordered to (checkpoints.h). */
+/* Handles the HASHES that the host has computed for a hash request (checkpoints.h). */
 void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
 void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
                                    struct kz_peer *peer, const struct kz_frame *frame);
-/* Compares what the voters reported; halts a node that differs. Before anything is answered. */
+/* Compares the values that the voters have reported, and halts this node if it differs from the
+ * majority. A step calls this before it sends any response. */
 void kz_state_comparison_evaluate(struct kz_core *core);
-/* Fills in the `checkpoint`, `barrier` or `version` entry that this leader is to append now.
- * Returns: false for none. */
+/* Fills in the `checkpoint`, `barrier` or `version` entry that this leader should append now.
+ * Returns false if none is due. */
 bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry);
-/* Reports to the voters what is new. */
+/* Updates and signs this node's value, and reports any change to the other voters. */
 void kz_state_comparison_run(struct kz_core *core);
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_figures);
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_metrics);
 
 #endif

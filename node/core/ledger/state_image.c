@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Saves a node's state as an image, and validates an image against the ledger before it is used. */
 #include "node/core/ledger/state_image.h"
 
 #include "node/core/core.h"
@@ -12,27 +13,29 @@
 
 #include <string.h>
 
-#define TAG_PLACE   0x43414c50U /* "PLAC" */
-#define TAG_MEMBERS 0x424d454dU /* "MEMB" */
-#define TAG_DIGESTS 0x32474944U /* "DIG2" */
+#define TAG_HEADER  0x43414c50U /* The block tag "PLAC", of the image header. */
+#define TAG_MEMBERS 0x424d454dU /* The block tag "MEMB", of the last membership. */
+#define TAG_DIGESTS 0x32474944U /* The block tag "DIG2", of the digest tracker. */
 
-/* Where in which ledger the state belongs. The first block holds these bytes as they are. */
-struct place {
+/* The image header, which identifies the ledger and the entry to which the state belongs. The first
+ * block holds this struct byte for byte. */
+struct image_header {
     uint8_t cluster[KZ_ID_SIZE];
-    uint64_t index; /* of the last applied entry */
+    uint64_t index; /* The index of the last applied entry. */
     uint64_t term;
-    struct kz_hash128 entry; /* the hash of its record */
+    struct kz_hash128 entry; /* The hash of that entry's record. */
     uint8_t digest[KZ_ID_SIZE];
     uint64_t id_max;
     uint64_t members_index;
-    uint64_t members_size; /* of the record in the second block */
+    uint64_t members_size; /* The size of the `membership` record in the second block. */
 };
 
 struct kz_core_image {
     struct kz_machine *machine;
     struct kz_digests *digests;
-    struct place place;
-    struct kz_membership_fields members; /* its texts lie in the image's area */
+    struct image_header header;
+    /* The last membership. Its texts point into the image's memory. */
+    struct kz_membership_fields members;
     uint64_t seed;
     size_t size;
 };
@@ -40,11 +43,11 @@ struct kz_core_image {
 static enum kz_status damaged(struct kz_error *error, enum kz_status status)
 {
     if (status == KZ_NEWER)
-        return kz_error_set(error, status, "it is of another version of the program");
+        return kz_error_set(error, status, "it was saved by another version of the program");
     return kz_error_set(error, KZ_CORRUPT, "it is damaged");
 }
 
-/* Returns: the hash of the only record in ENTRY. */
+/* Returns the hash of the only record in ENTRY. */
 static struct kz_hash128 hash_of(const struct kz_batch *entry)
 {
     uint32_t size;
@@ -52,52 +55,54 @@ static struct kz_hash128 hash_of(const struct kz_batch *entry)
     return kz_hash128(record, size);
 }
 
-/* Compares the place with the ledger. */
-static enum kz_status check_place(const struct place *place, const struct kz_core_options *options,
-                                  const struct kz_batch *entry, struct kz_error *error)
+/* Checks that HEADER matches this node's cluster and ledger. */
+static enum kz_status check_header(const struct image_header *header,
+                                   const struct kz_core_options *options,
+                                   const struct kz_batch *entry, struct kz_error *error)
 {
     const struct kz_core_ledger *ledger = &options->ledger;
 
-    if (memcmp(place->cluster, options->identity.cluster, KZ_ID_SIZE) != 0)
-        return kz_error_set(error, KZ_MISMATCH, "it is of another cluster");
-    if (place->index > ledger->applied)
+    if (memcmp(header->cluster, options->identity.cluster, KZ_ID_SIZE) != 0)
+        return kz_error_set(error, KZ_MISMATCH, "it belongs to another cluster");
+    if (header->index > ledger->applied)
         return kz_error_set(error, KZ_MISMATCH, "it is ahead of the results in the ledger");
-    if (entry->count != 1 || entry->first_index != place->index)
-        return kz_error_set(error, KZ_MISMATCH, "it is of another entry than its name says");
+    if (entry->count != 1 || entry->first_index != header->index)
+        return kz_error_set(error, KZ_MISMATCH,
+                            "its content does not match the index in its file name");
 
     struct kz_hash128 hash = hash_of(entry);
-    uint64_t term = kz_terms_find(ledger->runs, ledger->run_count, place->index);
-    if (place->term != term || hash.low != place->entry.low || hash.high != place->entry.high) {
-        return kz_error_set(error, KZ_MISMATCH, "it is of another ledger");
+    uint64_t term = kz_terms_find(ledger->runs, ledger->run_count, header->index);
+    if (header->term != term || hash.low != header->entry.low || hash.high != header->entry.high) {
+        return kz_error_set(error, KZ_MISMATCH, "it belongs to another ledger");
     }
     return KZ_OK;
 }
 
-static bool read_place(struct kz_image_reader *reader, struct kz_core_image *image)
+static bool read_header(struct kz_image_reader *reader, struct kz_core_image *image)
 {
     struct kz_entry entry;
-    const void *place = kz_image_read(reader, TAG_PLACE, sizeof(image->place));
-    if (place == NULL) return false;
+    const void *header = kz_image_read(reader, TAG_HEADER, sizeof(image->header));
+    if (header == NULL) return false;
 
-    memcpy(&image->place, place, sizeof(image->place));
-    size_t size = image->place.members_size;
+    memcpy(&image->header, header, sizeof(image->header));
+    size_t size = image->header.members_size;
     const uint8_t *record = kz_image_read(reader, TAG_MEMBERS, size);
     if (record == NULL || kz_record_decode(record, size, &entry) != KZ_OK) return false;
     image->members = entry.membership;
     return entry.type == KZ_MEMBERSHIP;
 }
 
-/* Returns: whether MACHINE is what stands at PLACE. */
-static bool is_at(const struct kz_machine *machine, const struct place *place)
+/* Returns true if MACHINE has the applied index and the digest that HEADER records. */
+static bool matches_header(const struct kz_machine *machine, const struct image_header *header)
 {
     uint8_t digest[KZ_ID_SIZE];
 
     kz_machine_digest(machine, digest);
-    return kz_machine_applied(machine) == place->index &&
-           memcmp(digest, place->digest, KZ_ID_SIZE) == 0;
+    return kz_machine_applied(machine) == header->index &&
+           memcmp(digest, header->digest, KZ_ID_SIZE) == 0;
 }
 
-/* Fills IMAGE, which is to be closed after an error too. */
+/* Reads and validates the blocks into IMAGE. The caller must close IMAGE even after an error. */
 static enum kz_status read_image(struct kz_core_image *image, void *area,
                                  const struct kz_core_options *options,
                                  const struct kz_batch *entry, struct kz_error *error)
@@ -105,17 +110,17 @@ static enum kz_status read_image(struct kz_core_image *image, void *area,
     struct kz_image_reader reader;
     enum kz_status status = kz_image_reader_init(&reader, area, image->size, &image->seed);
     if (status != KZ_OK) return damaged(error, status);
-    if (!read_place(&reader, image)) return damaged(error, KZ_CORRUPT);
+    if (!read_header(&reader, image)) return damaged(error, KZ_CORRUPT);
 
-    status = check_place(&image->place, options, entry, error);
+    status = check_header(&image->header, options, entry, error);
     if (status != KZ_OK) return status;
     if (!kz_digests_open(image->digests, TAG_DIGESTS, &reader) ||
-        kz_digests_noted(image->digests) != image->place.index)
+        kz_digests_noted(image->digests) != image->header.index)
         return damaged(error, KZ_CORRUPT);
 
     status = kz_machine_open(options->allocator, image->seed, &reader, &image->machine);
     if (status != KZ_OK) return damaged(error, status);
-    if (kz_image_reader_finish(&reader) != KZ_OK || !is_at(image->machine, &image->place))
+    if (kz_image_reader_finish(&reader) != KZ_OK || !matches_header(image->machine, &image->header))
         return damaged(error, KZ_CORRUPT);
     return KZ_OK;
 }
@@ -144,21 +149,21 @@ void kz_core_image_close(struct kz_core_image *image)
 
 uint64_t kz_core_image_index(const struct kz_core_image *image)
 {
-    return image->place.index;
+    return image->header.index;
 }
 
 void kz_core_image_take(struct kz_core *core, struct kz_core_image *image)
 {
-    const struct place *place = &image->place;
+    const struct image_header *header = &image->header;
 
     core->machine = image->machine;
     core->agreement.digests = image->digests;
     core->machine_seed = image->seed;
     core->image_size = image->size;
-    core->applied = place->index;
-    core->applied_term = place->term;
-    core->members_index = place->members_index;
-    core->id_max = place->id_max;
+    core->applied = header->index;
+    core->applied_term = header->term;
+    core->members_index = header->members_index;
+    core->id_max = header->id_max;
     kz_members_copy(&core->members, &image->members);
     free(image);
 }
@@ -169,7 +174,7 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
     struct kz_image_writer writer;
 
     KZ_ASSERT(entry->first_index == core->applied && entry->count == 1);
-    struct place place = {
+    struct image_header header = {
         .index = core->applied,
         .term = core->applied_term,
         .entry = hash_of(entry),
@@ -178,10 +183,10 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
         .members_size = core->members.record_size,
     };
 
-    memcpy(place.cluster, core->identity.cluster, KZ_ID_SIZE);
-    kz_machine_digest(core->machine, place.digest);
+    memcpy(header.cluster, core->identity.cluster, KZ_ID_SIZE);
+    kz_machine_digest(core->machine, header.digest);
     kz_image_writer_init(&writer, context, write, core->machine_seed);
-    kz_image_write(&writer, TAG_PLACE, &place, sizeof place);
+    kz_image_write(&writer, TAG_HEADER, &header, sizeof header);
     kz_image_write(&writer, TAG_MEMBERS, core->members.record, core->members.record_size);
     kz_digests_save(core->agreement.digests, TAG_DIGESTS, &writer);
     kz_machine_save(core->machine, &writer);

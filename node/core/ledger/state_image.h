@@ -1,41 +1,46 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An image of a node's state: what it restarts from, so that it applies the ledger's tail alone.
+/* A node's state image: a saved copy of its state, so that a restart applies only the later
+ * entries. It corresponds to a snapshot in Raft (Raft thesis, section 5.1), but the ledger is never
+ * truncated.
  *
- *   place and members | notes of digests (log/digests.h) |
- *   the machine's blocks (statemachine/rules/machine_memory.c) | closing block
+ * An image consists of these blocks, in order:
+ * 1. The header, which identifies the ledger and the entry, and the last membership.
+ * 2. The digest tracker (log/digests.h).
+ * 3. The state machine (statemachine/rules/machine_memory.c).
+ * 4. The closing block.
  *
  * Invariants:
- * 1. An image is never trusted over the ledger: it is opened only if this node saved it and its
- *    last entry stands in this ledger, with that term and record, among those whose results are
- *    stored. (Equal index and term: raft makes all entries before equal too.)
- * 2. Every byte of it is under a checksum that is compared before it is used.
- * 3. An image that is refused changes nothing: the node replays. */
+ * 1. An image never overrides the ledger. It is used only if its last entry is in this node's
+ *    ledger with the same term and record, and has a stored result. By Raft's Log Matching
+ *    Property, all earlier entries are then equal too (Raft thesis, section 3.5).
+ * 2. Every byte of an image is covered by a checksum that is verified before the byte is used.
+ * 3. A refused image changes nothing, and the node replays the ledger instead.
+ */
 #ifndef KZ_LEDGER_STATE_IMAGE_H
 #define KZ_LEDGER_STATE_IMAGE_H
 
 #include "node/core/core.h"
 
-/* An image that was opened: a machine and its place. */
+/* An opened image: the restored state machine, and the point in the ledger to which it belongs. */
 struct kz_core_image;
 
-/* Opens the image in the SIZE bytes at AREA, which are the image's to change and stay as long as
- * the core that is made of it. OPTIONS: those that the core will be created with. ENTRY: the one
- * that the image says it was saved after, as read from the ledger. O(size).
- * Errors, each with a reason: KZ_NEWER (of a later version of the program, or of an earlier one
- * with other records), KZ_CORRUPT, KZ_MISMATCH (of another ledger, or ahead of the
- * results).
- */
+/* Opens the image in the SIZE bytes at AREA. The state machine uses and modifies AREA, so it must
+ * outlive the core that is created from the image. OPTIONS are the options of that core. ENTRY is
+ * the entry after which the image was saved, as read from the ledger. O(size).
+ * Errors, each with a reason in ERROR: KZ_NEWER (the image is from a newer version of the program,
+ * or from an older one with a different layout), KZ_CORRUPT, KZ_MISMATCH (it belongs to another
+ * ledger, or is ahead of the stored results). */
 enum kz_status kz_core_image_open(void *area, size_t size, const struct kz_core_options *options,
                                   const struct kz_batch *entry, struct kz_core_image **out_image,
                                   struct kz_error *error);
 
-/* Closes an image that no core was made of; NULL is fine. */
+/* Frees an image that was not used to create a core. IMAGE may be NULL. */
 void kz_core_image_close(struct kz_core_image *image);
 
-/* Returns: the index of the last entry that the image's state reflects. */
+/* Returns the index of the last entry that the image's state reflects. */
 uint64_t kz_core_image_index(const struct kz_core_image *image);
 
-/* Gives CORE the state that IMAGE was saved of, and frees IMAGE. */
+/* Moves the state from IMAGE into CORE, and frees IMAGE. */
 void kz_core_image_take(struct kz_core *core, struct kz_core_image *image);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Tracks the writes and loads that the host performs for the core, buffers results, and reacts to a
+ * full disk or full memory. */
 #include "node/core/ledger/storage_requests.h"
 
 #include "node/core/ledger/leader_preference.h"
@@ -14,8 +16,10 @@
 
 #define RESULTS_RING    (UINT32_C(1) << 20)
 #define RESULTS_WAIT_MS 200
-#define LOOK_MS         1000 /* between two looks for room on a full disk */
-#define LOADS_RESERVED  20   /* places that watchers and peers leave to raft and the scrub */
+#define PROBE_MS        1000 /* The interval between two probes for free space on a full disk. */
+/* The load slots that watchers and peers may not use, so that Raft and the scrub always find
+ * one. */
+#define LOADS_RESERVED 20
 
 void kz_storage_init(struct kz_core *core, uint64_t applied)
 {
@@ -57,17 +61,18 @@ void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch 
         (struct kz_write_underway){.ticket = ticket, .batch = batch};
 }
 
-static void set_disk_full(struct kz_core *core, bool full, bool stands)
+static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
 {
-    core->own.disk_stands = stands;
+    core->own.disk_stands = is_stalled;
     if (full == core->own.disk_full) return;
 
     core->own.disk_full = full;
     core->storing.looked_ms = core->now_ms;
     if (full) {
-        kz_core_notice(core, KZ_LEVEL_ERROR,
-                       "disk_full hint=\"make room on this node's disk; new commands are refused "
-                       "while the disks of most nodes are full\"");
+        kz_core_notice(
+            core, KZ_LEVEL_ERROR,
+            "disk_full hint=\"free some space on this node's disk; new commands are refused "
+            "while the disks of most nodes are full\"");
     } else {
         kz_core_notice(core, KZ_LEVEL_INFO, "disk_has_room");
     }
@@ -97,8 +102,8 @@ void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event)
 {
     if (event->status != KZ_NO_SPACE) {
         kz_core_halt(core, event->status,
-                     "the ledger can not be written (%s): look at the disk; a restart checks the "
-                     "ledger and goes on",
+                     "the ledger cannot be written (%s): check the disk; after a restart, the node "
+                     "verifies the ledger and continues",
                      kz_status_text(event->status));
         return;
     }
@@ -110,7 +115,7 @@ static uint64_t state_bytes(const struct kz_core *core)
     return kz_machine_bytes(core->machine) + core->image_size;
 }
 
-/* Notices when the state has reached its share of the memory. */
+/* Detects and logs that the state has reached its memory limit, or is below it again. */
 static void check_memory(struct kz_core *core)
 {
     uint64_t used = state_bytes(core);
@@ -122,7 +127,7 @@ static void check_memory(struct kz_core *core)
     if (full) {
         kz_core_notice(core, KZ_LEVEL_ERROR,
                        "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
-                       "everything else goes on: give this machine more memory, or raise "
+                       "but other commands still work: give this machine more memory, or raise "
                        "--state-memory\"",
                        (unsigned long long)used, (unsigned long long)max);
     } else {
@@ -130,7 +135,7 @@ static void check_memory(struct kz_core *core)
     }
 }
 
-/* Returns: how node ID is, by its own word; NULL when it is not connected. */
+/* Returns the state that node ID has reported about itself, or NULL if it is not connected. */
 static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
 {
     const struct kz_peer *peer = kz_peers_find(core, id);
@@ -138,30 +143,30 @@ static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
     return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
 }
 
-/* A leader without room hands over (leader_preference.h). What is kept of the disks is for entries
- * in flight and elections: so new ones wait while a majority uses it, or can not store them at all.
- */
+/* A leader with a full disk transfers its leadership (leader_preference.h). The disks' reserves are
+ * meant for entries in flight and for elections. New entries are therefore refused unless a
+ * majority of the voters has its whole reserve, and a majority is connected and can still write. */
 uint64_t kz_storage_full_node(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     const struct kz_peer_state *leader = state_of(core, core->leader);
     unsigned majority = kz_member_voters(members) / 2 + 1;
-    unsigned with_room = 0;
+    unsigned with_space = 0;
     unsigned storing = 0;
     uint64_t full = 0;
-    uint64_t standing = 0;
+    uint64_t stalled = 0;
     if (leader != NULL && leader->disk_full) return core->leader;
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         if (member->role != KZ_VOTER) continue;
         const struct kz_peer_state *state = state_of(core, member->id);
-        with_room += state == NULL || !state->disk_full;
+        with_space += state == NULL || !state->disk_full;
         storing += state != NULL && !state->disk_stands;
         if (full == 0 && state != NULL && state->disk_full) full = member->id;
-        if (standing == 0 && state != NULL && state->disk_stands) standing = member->id;
+        if (stalled == 0 && state != NULL && state->disk_stands) stalled = member->id;
     }
-    if (with_room < majority) return full;
-    return storing < majority ? standing : 0;
+    if (with_space < majority) return full;
+    return storing < majority ? stalled : 0;
 }
 
 bool kz_storage_lacks_memory(struct kz_core *core)
@@ -191,7 +196,7 @@ void kz_storage_check(struct kz_core *core)
     if (full && kz_driver_established(core->driver)) kz_leader_preference_yield(core);
     if (!core->own.disk_full) return;
 
-    if (storing->write_count > 0 || core->now_ms - storing->looked_ms < LOOK_MS) return;
+    if (storing->write_count > 0 || core->now_ms - storing->looked_ms < PROBE_MS) return;
     storing->looked_ms = core->now_ms;
     kz_storage_write(core, 0, NULL);
 }
@@ -239,17 +244,17 @@ void kz_storage_flush(struct kz_core *core, bool now)
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load)
 {
     struct kz_storage *storing = &core->storing;
-    struct kz_load_underway *place = storing->loads;
-    const struct kz_load_underway *end = place + KZ_LOADS_MAX;
+    struct kz_load_underway *slot = storing->loads;
+    const struct kz_load_underway *end = slot + KZ_LOADS_MAX;
     if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
-    while (place < end && place->order.ticket != 0)
-        place++;
-    if (place == end || storing->load_order_count == KZ_LOADS_MAX) return 0;
+    while (slot < end && slot->order.ticket != 0)
+        slot++;
+    if (slot == end || storing->load_order_count == KZ_LOADS_MAX) return 0;
 
-    *place = *load;
-    place->order.ticket = ++storing->last_load;
-    storing->load_orders[storing->load_order_count++] = place->order;
-    return place->order.ticket;
+    *slot = *load;
+    slot->order.ticket = ++storing->last_load;
+    storing->load_orders[storing->load_order_count++] = slot->order;
+    return slot->order.ticket;
 }
 
 struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket)
@@ -265,7 +270,7 @@ struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t tic
 void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load)
 {
     struct kz_storage *storing = &core->storing;
-    KZ_ASSERT(storing->load_order_count < KZ_LOADS_MAX); /* one for each place */
+    KZ_ASSERT(storing->load_order_count < KZ_LOADS_MAX); /* Each slot has at most one request. */
     load->waits = false;
     storing->load_orders[storing->load_order_count++] = load->order;
 }

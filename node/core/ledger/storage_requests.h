@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes to the ledger and loads from it, as orders to the shell, and the results of applied
- * entries.
+/* The core's requests to write to the ledger and to load from it, and a buffer of the results of
+ * applied entries. The host performs the requests. Each has a number, called its *ticket*.
  *
- * Invariant: results are ordered to be written in order of index, and only for applied entries,
- * which are stored or stand in the same write or an earlier one. */
+ * Invariant: results are written in the order of their indexes, and only for applied entries. Such
+ * an entry is already stored, or is part of the same write or an earlier one.
+ */
 #ifndef KZ_LEDGER_STORAGE_REQUESTS_H
 #define KZ_LEDGER_STORAGE_REQUESTS_H
 
@@ -14,91 +15,103 @@
 
 struct kz_write_underway {
     uint64_t ticket;
-    struct kz_batch *batch; /* NULL: results alone */
-    uint64_t results_end;   /* results below it are durable with this write; 0: none */
+    struct kz_batch *batch; /* The entries being written, or NULL if the write has none. */
+    /* This write makes the results before this index durable. It is 0 if the write has no
+     * results. */
+    uint64_t results_end;
 };
 
 enum kz_load_purpose {
-    KZ_LOAD_DRIVER, /* for raft, which sends them to a follower */
+    KZ_LOAD_DRIVER, /* Raft needs the entries to send them to a follower. */
     KZ_LOAD_WATCH,
     KZ_LOAD_REPLAY,
-    KZ_LOAD_PEER,  /* for a peer whose copy is damaged */
-    KZ_LOAD_SCRUB, /* to see that it can be read */
-    KZ_LOAD_HASH,  /* to repair what a checkpoint needs */
+    KZ_LOAD_PEER,  /* A peer needs the entries to repair its corrupted copy. */
+    KZ_LOAD_SCRUB, /* The scrub checks that the entries can be read. */
+    /* A checkpoint could not hash the entries, and the load triggers their repair. */
+    KZ_LOAD_HASH,
 };
 
 struct kz_load_underway {
-    struct kz_load_order order; /* ticket 0: an unused place */
+    /* The request to the host. Its ticket is 0 if this slot is unused. */
+    struct kz_load_order order;
     enum kz_load_purpose purpose;
-    kz_link link;               /* WATCH */
-    uint64_t peer;              /* PEER: its id */
-    struct kz_peer_fetch fetch; /* PEER: what it asked for */
-    uint64_t fault;             /* the entry that was found damaged last, 0: none … */
-    uint32_t times;             /* … so often in a row */
-    bool waits;                 /* for its repair */
+    kz_link link;               /* For KZ_LOAD_WATCH, the watcher's connection. */
+    uint64_t peer;              /* For KZ_LOAD_PEER, the peer's id. */
+    struct kz_peer_fetch fetch; /* For KZ_LOAD_PEER, the peer's request. */
+    /* The index at which this load last found corruption, or 0 if it has found none. */
+    uint64_t fault;
+    /* The number of consecutive attempts that found corruption at that index. */
+    uint32_t times;
+    bool waits; /* True while the load waits for a repair. */
 };
 
 struct kz_storage {
-    uint64_t last_ticket; /* of the writes */
+    uint64_t last_ticket; /* The ticket of the most recent write. */
     uint64_t last_load;
-    struct kz_write_underway *writes; /* in order of ticket */
+    struct kz_write_underway *writes; /* The writes in progress, in the order of their tickets. */
     uint32_t write_count;
     uint32_t write_capacity;
     struct kz_load_underway loads[KZ_LOADS_MAX];
-    struct kz_write_order *orders; /* of this step */
+    struct kz_write_order *orders; /* The write requests of the current step. */
     uint32_t order_count;
     uint32_t order_capacity;
-    struct kz_load_order load_orders[KZ_LOADS_MAX]; /* of this step */
+    struct kz_load_order load_orders[KZ_LOADS_MAX]; /* The load requests of the current step. */
     uint32_t load_order_count;
-    uint64_t looked_ms; /* when a write last looked for room */
+    /* The time at which an empty write last probed the full disk for free space. */
+    uint64_t looked_ms;
 };
 
-/* The results of the last applied entries: for the next write, and for watchers. */
+/* The results of the most recently applied entries, kept for the next write and for watchers. */
 struct kz_results {
-    uint8_t *ring;    /* by index modulo its size */
-    uint64_t ordered; /* results up to it are durable or ordered to be */
-    uint64_t stored;  /* results up to it are durable */
+    /* A ring buffer of results, indexed by the entry's index modulo the buffer's size. */
+    uint8_t *ring;
+    /* The last index whose result is durable or has been passed to the host for writing. */
+    uint64_t ordered;
+    uint64_t stored; /* The last index whose result is durable. */
     uint64_t waiting_since_ms;
 };
 
-/* APPLIED: results up to it are in the ledger. */
+/* Initializes the buffer of results. APPLIED is the last index whose result is in the ledger. */
 void kz_storage_init(struct kz_core *core, uint64_t applied);
 void kz_storage_finish(struct kz_core *core);
 void kz_storage_begin_step(struct kz_core *core);
 
-/* Orders to drop the entries from DROP_FROM on (0: none), then to append BATCH (NULL: none). */
+/* Requests a write that drops the entries from DROP_FROM on, unless it is 0, and then appends
+ * BATCH, unless it is NULL. */
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch);
-/* The writes up to EVENT's ticket are durable. Returns: the last batch among them, which the caller
- * releases; NULL when they were results alone. */
+/* Completes the writes up to EVENT's ticket, which are now durable. Returns the last batch among
+ * them, which the caller must release, or NULL if none of them had entries. */
 struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_event *event);
 void kz_storage_on_failed(struct kz_core *core, const struct kz_event *event);
 
-/* Returns: a node whose full disk keeps the cluster from taking new entries, as far as this node
- * knows; 0: there is room. */
+/* Returns the id of a node whose full disk prevents the cluster from accepting new entries, as far
+ * as this node knows, or 0 if there is enough space. */
 uint64_t kz_storage_full_node(struct kz_core *core);
-/* Returns: whether the memory for the state is full here, or on so many other voters that no
- * majority can take new applications. */
+/* Returns true if the state has reached its memory limit on this node, or on so many other voters
+ * that no majority can accept new applications. */
 bool kz_storage_lacks_memory(struct kz_core *core);
-/* Returns: whether this node's state has also used up what is kept for all other commands: half as
- * much again. Each of them takes memory too, since its request id is remembered. */
+/* Returns true if this node's state has also used up the reserve for all other commands, which is a
+ * further half of the memory limit. Every command takes memory, because its request id is
+ * remembered. */
 bool kz_storage_lacks_reserve(const struct kz_core *core);
-/* When the disk or the memory is full: hands leadership over once, to a node that may have room. On
- * a full disk: looks for room. */
+/* Checks the memory limit. If the disk or the memory is full and this node leads, it tries to
+ * transfer the leadership. While the disk is full, it periodically probes for free space. */
 void kz_storage_check(struct kz_core *core);
 
-/* Keeps entry INDEX's RESULT. */
+/* Buffers the RESULT of entry INDEX. */
 void kz_storage_result(struct kz_core *core, uint64_t index, enum kz_result result);
-/* Returns: whether the result of entry INDEX is in memory; if so it is in OUT_RESULT. */
+/* Returns true if the result of entry INDEX is in the buffer, and copies it to OUT_RESULT. */
 bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *out_result);
-/* Orders to write the results that wait: with a write of this step, or when they waited long
- * enough. NOW: at once. */
+/* Requests a write of the buffered results. They join a write of the current step if there is one.
+ * Otherwise they get their own write once they have waited long enough, or at once if NOW is
+ * true. */
 void kz_storage_flush(struct kz_core *core, bool now);
 
-/* Orders LOAD. Returns: its ticket; 0 when too many loads are under way. */
+/* Requests LOAD. Returns its ticket, or 0 if too many loads are in progress. */
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load);
-/* Orders LOAD again, which waited for a repair. */
+/* Requests LOAD again, after it has waited for a repair. */
 void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load);
-/* Returns: the load with that TICKET, which is under way. */
+/* Returns the load with TICKET, which must be in progress. */
 struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket);
 
 #endif

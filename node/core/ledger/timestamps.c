@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The time that entries carry. It never falls. A leader stamps an entry while
- *   1. a majority of the voters' clocks agrees with its own (clock_skew.h), and
- *   2. its clock shows at most 24 hours past the last entry, or a majority's clocks are
- *      synchronized by the word of their kernels.
+/* The timestamps of entries, which never decrease. A leader stamps entries only while both of these
+ * conditions hold:
+ * 1. A majority of the voters' clocks agrees with its own (clock_skew.h).
+ * 2. Its clock is at most 24 hours after the last entry, or the kernels of a majority report that
+ *    their clocks are synchronized.
  *
- * Where only 2 fails, a person looks at the clocks and accepts the time (KZ_CHANGE_CLOCK). That
- * appends an entry with the new time. Every node judges the leader's clock, so that each can say
- * why nothing is written.
+ * If only the second condition fails, an operator checks the clocks and accepts the time
+ * (KZ_CHANGE_CLOCK), which appends an entry with the new time. Every node evaluates the leader's
+ * clock, so that each can explain why nothing is being written.
  *
- * Clocks that were ahead leave a ledger that is ahead of them: its entries repeat the last time,
- * and nothing becomes due, until the clocks have reached it. So each node compares the last entry,
- * and its own clock, with the clocks of a majority. */
+ * Clocks that were ahead and have been corrected leave a ledger that is ahead of them. Until the
+ * clocks catch up, new entries repeat the last timestamp and nothing becomes due. Each node
+ * therefore compares both the last entry and its own clock with the clocks of a majority.
+ */
 #include "node/core/ledger/timestamps.h"
 
 #include "node/core/ledger/leader_preference.h"
@@ -20,8 +22,9 @@
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 
-#define PATIENCE_MS 1000 /* of a leader whose clock is not trusted, before it hands over */
-#define LASTING_MS  5000 /* until the journal tells what may pass by itself */
+/* The time for which a leader's clock may be untrusted before it transfers its leadership. */
+#define UNTRUSTED_MS 1000
+#define PERSIST_MS   5000 /* The time for which a clock problem must persist before it is logged. */
 
 int64_t kz_timestamps_last(const struct kz_core *core)
 {
@@ -35,7 +38,7 @@ int64_t kz_timestamps_time(const struct kz_core *core)
     return core->wall_ms > last ? core->wall_ms : last;
 }
 
-static enum kz_reason judge(const struct kz_core *core)
+static enum kz_reason check_leader_clock(const struct kz_core *core)
 {
     const struct kz_clock *clock = &core->clock;
     const struct kz_membership_fields *members = kz_core_members(core);
@@ -68,10 +71,11 @@ void kz_timestamps_follow(struct kz_core *core)
         core->peers[i].clock_asked_ms = 0;
 }
 
-/* ---- The ledger, and this node, beside a majority's clocks ---- */
+/* ---- Comparing the ledger and this node's clock with a majority's clocks ---- */
 
-/* Returns: how far TIME is from the clocks of a majority; 0: it agrees, or too few are known. */
-static int64_t distance(const struct kz_core *core, int64_t time)
+/* Returns how far TIME is ahead of a majority's clocks, in milliseconds, or 0 if it is within the
+ * tolerance or too few clocks are known. */
+static int64_t offset_from_majority(const struct kz_core *core, int64_t time)
 {
     int64_t clocks =
         kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
@@ -82,51 +86,51 @@ static int64_t distance(const struct kz_core *core, int64_t time)
 
 int64_t kz_timestamps_ahead(const struct kz_core *core)
 {
-    int64_t ahead = distance(core, kz_timestamps_last(core));
+    int64_t ahead = offset_from_majority(core, kz_timestamps_last(core));
     return ahead > 0 ? ahead : 0;
 }
 
 int64_t kz_timestamps_off(const struct kz_core *core)
 {
-    return distance(core, core->wall_ms);
+    return offset_from_majority(core, core->wall_ms);
 }
 
-/* Returns: true once, when something HOLDS since LASTING_MS. */
-static bool begins_to_last(const struct kz_core *core, struct kz_lasting *lasting, bool holds)
+/* Returns true once per episode, when the condition HOLDS and has held for PERSIST_MS. */
+static bool has_persisted(const struct kz_core *core, struct kz_lasting *condition, bool holds)
 {
-    if (!holds) *lasting = (struct kz_lasting){0};
-    if (!holds || lasting->is_told) return false;
-    if (lasting->since_ms == 0) lasting->since_ms = core->now_ms;
-    lasting->is_told = core->now_ms - lasting->since_ms >= LASTING_MS;
-    return lasting->is_told;
+    if (!holds) *condition = (struct kz_lasting){0};
+    if (!holds || condition->is_told) return false;
+    if (condition->since_ms == 0) condition->since_ms = core->now_ms;
+    condition->is_told = core->now_ms - condition->since_ms >= PERSIST_MS;
+    return condition->is_told;
 }
 
-static void tell_distances(struct kz_core *core)
+static void log_clock_offsets(struct kz_core *core)
 {
     int64_t ahead = kz_timestamps_ahead(core);
     int64_t off = kz_timestamps_off(core);
-    if (begins_to_last(core, &core->ledger_ahead, ahead != 0)) {
+    if (has_persisted(core, &core->ledger_ahead, ahead != 0)) {
         kz_core_notice(core, KZ_LEVEL_ERROR,
-                       "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now: "
-                       "until they reach the last entry, each new one gets its time, and no "
-                       "evening or morning comes: type `kezek clock show`\"",
+                       "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now. "
+                       "Until they reach the last entry's time, new entries repeat that time and "
+                       "no publication or morning becomes due: run `kezek clock show`\"",
                        (long long)ahead / 1000);
     }
-    if (begins_to_last(core, &core->clock_off, off != 0)) {
+    if (has_persisted(core, &core->clock_off, off != 0)) {
         kz_core_notice(core, KZ_LEVEL_WARNING,
-                       "clock_off ahead_s=%lld hint=\"this node's clock differs from most others: "
-                       "type `kezek clock show`, and set the wrong ones right\"",
+                       "clock_off ahead_s=%lld hint=\"this node's clock differs from the majority: "
+                       "run `kezek clock show`, and correct the clocks that are wrong\"",
                        (long long)off / 1000);
     }
 }
 
-/* ---- Each step ---- */
+/* ---- The check in each step ---- */
 
 void kz_timestamps_check(struct kz_core *core)
 {
     enum kz_reason before = core->clock_trouble;
-    core->clock_trouble = judge(core);
-    tell_distances(core);
+    core->clock_trouble = check_leader_clock(core);
+    log_clock_offsets(core);
     if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
         kz_core_notice(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
                        (long long)kz_timestamps_last(core), (long long)core->wall_ms,
@@ -137,7 +141,7 @@ void kz_timestamps_check(struct kz_core *core)
         return;
     }
     if (core->untrusted_since_ms == 0) core->untrusted_since_ms = core->now_ms;
-    if (core->now_ms - core->untrusted_since_ms < PATIENCE_MS) return;
+    if (core->now_ms - core->untrusted_since_ms < UNTRUSTED_MS) return;
     if (kz_leader_preference_yield(core))
         kz_core_notice(core, KZ_LEVEL_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
                        kz_reason_text(KZ_REASON_CLOCK));

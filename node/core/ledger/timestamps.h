@@ -1,34 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The time that a new entry carries. */
+/* Chooses the timestamp of a new entry, and checks the clocks on which it depends. */
 #ifndef KZ_LEDGER_TIMESTAMPS_H
 #define KZ_LEDGER_TIMESTAMPS_H
 
 #include "node/core/core.h"
 
-/* Something that is told when it lasts. */
+/* Tracks a condition that is logged only if it persists. */
 struct kz_lasting {
-    uint64_t since_ms; /* 0: it does not hold */
+    uint64_t since_ms; /* The time since which the condition holds, or 0 if it does not hold. */
     bool is_told;
 };
 
-/* Returns: the time of the last entry. */
+/* Returns the timestamp of the last entry. */
 int64_t kz_timestamps_last(const struct kz_core *core);
-/* Returns: the time that a client's entry appended now carries. */
+/* Returns the timestamp for a client's entry that is appended now. */
 int64_t kz_timestamps_time(const struct kz_core *core);
-/* Returns: the time that no leader's entry may be past: a day after what a majority's clocks show.
- */
+/* Returns the latest timestamp that is acceptable in an entry from a leader, which is one day after
+ * the time of a majority's clocks. */
 int64_t kz_timestamps_limit(const struct kz_core *core);
-/* Returns: how far the last entry is ahead of the clocks of a majority, in ms; 0: it is not, or by
- * no more than clocks may differ, or too few are known. */
+/* Returns how far the last entry is ahead of a majority's clocks, in milliseconds. Returns 0 if it
+ * is not ahead by more than the clocks' tolerance, or if too few clocks are known. */
 int64_t kz_timestamps_ahead(const struct kz_core *core);
-/* Returns: how far this node's clock is ahead of those of a majority, negative: behind; 0 likewise.
- */
+/* Returns how far this node's clock is ahead of a majority's clocks, in milliseconds; the value is
+ * negative if it is behind. Returns 0 if it is within the tolerance, or if too few clocks are
+ * known. */
 int64_t kz_timestamps_off(const struct kz_core *core);
-/* Looks whether the wall clock jumped: what was measured before a jump is worth nothing after it.
- */
+/* Checks whether the wall clock has jumped. A jump invalidates the earlier readings of the peers'
+ * clocks, so new ones are requested. */
 void kz_timestamps_follow(struct kz_core *core);
-/* Judges whether the leader's clock may stamp. A leader whose clock stays untrusted hands over.
- * Tells the journal of a ledger that stays ahead of the clocks, and of a clock that stays wrong. */
+/* Decides whether the leader's clock may be used for timestamps. A leader whose clock remains
+ * untrusted transfers its leadership. Also logs a message if the ledger stays ahead of the clocks,
+ * or if this node's clock stays wrong. */
 void kz_timestamps_check(struct kz_core *core);
 
 #endif

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Fetches copies of a corrupted entry or block of results from the peers, chooses one, and answers
+ * the peers' own fetch requests. */
 #include "node/core/repair/repair.h"
 
 #include "node/core/ledger/extent.h"
@@ -11,16 +13,20 @@
 
 #include <string.h>
 
-#define GRACE_MS  1000  /* for answers of the others, and for their questions before a halt */
-#define ASK_MS    200   /* between two times that the others are asked */
-#define TELL_MS   10000 /* between two lines about an entry that is waited for */
-#define TIMES_MAX 3     /* that a load finds the same entry damaged */
+/* The time to wait for the peers' responses and, before a halt, for their own requests. */
+#define GRACE_MS 1000
+#define FETCH_MS 200 /* The interval between two requests to the peers. */
+/* The interval between two log messages about a repair that is still waiting. */
+#define LOG_MS 10000
+/* The most times in a row that a load may find the same entry corrupted before the node halts. */
+#define TIMES_MAX 3
 
-/* ---- Help for a peer ---- */
+/* ---- Serving a peer's fetch ---- */
 
-/* Sends what is known of FETCH, with the SIZE bytes CONTENT when it is here. */
-static void answer(struct kz_core *core, uint64_t peer, const struct kz_peer_fetch *fetch,
-                   enum kz_fetched_state state, const uint8_t *content, size_t size)
+/* Sends the response to FETCH. If STATE is KZ_FETCHED_HERE, it carries the SIZE bytes of
+ * CONTENT. */
+static void respond(struct kz_core *core, uint64_t peer, const struct kz_peer_fetch *fetch,
+                    enum kz_fetched_state state, const uint8_t *content, size_t size)
 {
     uint8_t frame[KZ_PEER_FETCHED_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
@@ -29,33 +35,33 @@ static void answer(struct kz_core *core, uint64_t peer, const struct kz_peer_fet
     kz_peers_send(core, peer, frame, kz_writer_size(&writer));
 }
 
-/* Answers FETCH with the entry, which BATCH holds. */
-static void answer_entry(struct kz_core *core, uint64_t peer, const struct kz_peer_fetch *fetch,
-                         const struct kz_batch *batch)
+/* Responds to FETCH with the requested entry, which BATCH holds. */
+static void respond_with_entry(struct kz_core *core, uint64_t peer,
+                               const struct kz_peer_fetch *fetch, const struct kz_batch *batch)
 {
     uint32_t i = (uint32_t)(fetch->index - batch->first_index);
-    answer(core, peer, fetch, KZ_FETCHED_HERE, batch->bytes + batch->offsets[i],
-           kz_batch_offset(batch, i + 1) - batch->offsets[i]);
+    respond(core, peer, fetch, KZ_FETCHED_HERE, batch->bytes + batch->offsets[i],
+            kz_batch_offset(batch, i + 1) - batch->offsets[i]);
 }
 
 void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame)
 {
     struct kz_peer_fetch fetch;
     if (kz_peer_fetch_decode(frame, &fetch) != KZ_OK) {
-        kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED, "a fetch is malformed");
+        kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED, "a FETCH message is malformed");
         return;
     }
     bool is_here = fetch.results ? fetch.index + fetch.count - 1 <= core->results.stored
                                  : kz_extent_term_at(core, fetch.index) == fetch.term;
     if (!is_here) {
-        answer(core, peer->id, &fetch, KZ_FETCHED_ABSENT, NULL, 0);
+        respond(core, peer->id, &fetch, KZ_FETCHED_ABSENT, NULL, 0);
         return;
     }
     const struct kz_batch *cached = NULL;
     if (core->phase == KZ_RUNNING && !fetch.results)
         cached = kz_driver_cached(core->driver, fetch.index);
     if (cached != NULL) {
-        answer_entry(core, peer->id, &fetch, cached);
+        respond_with_entry(core, peer->id, &fetch, cached);
         return;
     }
     const struct kz_load_underway load = {
@@ -67,7 +73,8 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
         .purpose = KZ_LOAD_PEER,
         .peer = peer->id,
         .fetch = fetch};
-    kz_storage_load(core, &load); /* too many under way: the peer asks again */
+    /* If too many loads are in progress, this one is dropped, and the peer asks again. */
+    kz_storage_load(core, &load);
 }
 
 void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
@@ -75,27 +82,28 @@ void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *lo
 {
     const struct kz_peer_fetch *fetch = &load->fetch;
     if (batch != NULL && !fetch->results && kz_batch_term(batch, 0) == fetch->term)
-        answer_entry(core, load->peer, fetch, batch);
+        respond_with_entry(core, load->peer, fetch, batch);
     else if (batch != NULL && results != NULL && batch->count == fetch->count)
-        answer(core, load->peer, fetch, KZ_FETCHED_HERE, results, batch->count);
+        respond(core, load->peer, fetch, KZ_FETCHED_HERE, results, batch->count);
     else
-        answer(core, load->peer, fetch, KZ_FETCHED_ABSENT, NULL, 0);
+        respond(core, load->peer, fetch, KZ_FETCHED_ABSENT, NULL, 0);
 }
 
-/* LOAD found FAULT instead. It does not wait for the repair: the peer asks again. */
-static void answer_damaged(struct kz_core *core, struct kz_load_underway *load,
-                           const struct kz_fault *fault)
+/* Handles a LOAD for a peer that has found FAULT. The load does not wait for the repair, because
+ * the peer will ask again. */
+static void respond_damaged(struct kz_core *core, struct kz_load_underway *load,
+                            const struct kz_fault *fault)
 {
     const struct kz_peer_fetch *fetch = &load->fetch;
     bool of_results = fault->damage == KZ_DAMAGE_RESULTS;
     if (of_results == fetch->results && (!of_results || fault->index == fetch->index))
-        answer(core, load->peer, fetch, KZ_FETCHED_DAMAGED, NULL, 0);
+        respond(core, load->peer, fetch, KZ_FETCHED_DAMAGED, NULL, 0);
     load->order.ticket = 0;
 }
 
-/* ---- The one repair ---- */
+/* ---- The state of the current repair ---- */
 
-static bool is_of_results(const struct kz_current_repair *repair)
+static bool is_results_repair(const struct kz_current_repair *repair)
 {
     return repair->fault.damage == KZ_DAMAGE_RESULTS;
 }
@@ -110,7 +118,8 @@ void kz_repair_finish(struct kz_core *core)
     *repair = (struct kz_current_repair){0};
 }
 
-/* Returns: what PEER said of REPAIR, added when it is new; NULL when there is no room. */
+/* Returns the slot for PEER's response in REPAIR, and allocates one if necessary. Returns NULL if
+ * all slots are taken. */
 static struct kz_help *help_of(struct kz_current_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
@@ -121,8 +130,9 @@ static struct kz_help *help_of(struct kz_current_repair *repair, uint64_t peer)
     return NULL;
 }
 
-/* Forgets the repair, and repeats the loads that wait. Those that wait for another come back. */
-static void end(struct kz_core *core)
+/* Ends the current repair, and repeats all waiting loads. A load that was waiting for a different
+ * entry will find that corruption again. */
+static void end_repair(struct kz_core *core)
 {
     uint64_t index = core->repairing.repair.fault.index;
     kz_repair_finish(core);
@@ -134,14 +144,15 @@ static void end(struct kz_core *core)
     }
 }
 
-/* ---- Finding damage ---- */
+/* ---- Handling detected corruption ---- */
 
-static const char *place_text(const struct kz_current_repair *repair)
+static const char *damage_name(const struct kz_current_repair *repair)
 {
-    return is_of_results(repair) ? "results" : "entry";
+    return is_results_repair(repair) ? "results" : "entry";
 }
 
-/* WHY this node's copy is beyond repair, as the end of a sentence. */
+/* Halts the node, which must be replaced. WHY completes the message with the reason that entry
+ * INDEX cannot be repaired. */
 static void halt_to_be_replaced(struct kz_core *core, uint64_t index, const char *why)
 {
     kz_core_halt(core, KZ_MISMATCH, "entry %llu is damaged on this node's disk, and %s; %s",
@@ -153,17 +164,17 @@ static void halt_beyond_repair(struct kz_core *core, uint64_t index)
     halt_to_be_replaced(core, index, "so are the pages that lead to it");
 }
 
-static void begin(struct kz_core *core, const struct kz_fault *fault)
+static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
     *repair = (struct kz_current_repair){
         .fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
     core->figures.damaged++;
     kz_core_notice(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
-                   (unsigned long long)fault->index, place_text(repair));
+                   (unsigned long long)fault->index, damage_name(repair));
 
-    /* This node helps itself, if the entry is still in memory. */
-    if (core->phase != KZ_RUNNING || is_of_results(repair)) return;
+    /* If the entry is still in this node's cache, the cached copy serves as a response. */
+    if (core->phase != KZ_RUNNING || is_results_repair(repair)) return;
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
     repair->helps[0] =
@@ -180,36 +191,37 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
     load->waits = true;
     if (fault->damage == KZ_DAMAGE_PAGES) {
         halt_beyond_repair(core, load->order.first);
-    } else if (load->times > TIMES_MAX) { /* something else is wrong */
+    } else if (load->times > TIMES_MAX) { /* Repairs do not help, so the cause lies elsewhere. */
         halt_beyond_repair(core, fault->index);
     } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
-        kz_storage_repeat_load(core, load); /* it was repaired, or dropped, meanwhile */
+        /* The entry has been repaired or dropped in the meantime. */
+        kz_storage_repeat_load(core, load);
     } else {
-        if (core->repairing.repair.fault.index == 0) begin(core, fault);
-        if (load->purpose == KZ_LOAD_PEER) answer_damaged(core, load, fault);
+        if (core->repairing.repair.fault.index == 0) begin_repair(core, fault);
+        if (load->purpose == KZ_LOAD_PEER) respond_damaged(core, load, fault);
     }
 }
 
-/* ---- Asking ---- */
+/* ---- Fetching from the peers ---- */
 
-/* Returns: the members to ask. While the ledger is being read these are the last ones in it, since
- * the members of the entry that was reached may be gone. */
+/* Returns the members to ask. During the startup replay, these are the members in the ledger's last
+ * membership, because those as of the entry being replayed may no longer exist. */
 static const struct kz_membership_fields *members_of(const struct kz_core *core)
 {
     return core->phase == KZ_RUNNING ? kz_core_members(core) : &core->dialed.fields;
 }
 
-/* Returns: what the others are asked for. */
+/* Returns the fetch request for REPAIR. */
 static struct kz_peer_fetch fetch_of(const struct kz_core *core,
                                      const struct kz_current_repair *repair)
 {
     struct kz_peer_fetch fetch = {.index = repair->fault.index, .count = repair->fault.count};
-    fetch.results = is_of_results(repair);
+    fetch.results = is_results_repair(repair);
     if (!fetch.results) fetch.term = kz_extent_term_at(core, fetch.index);
     return fetch;
 }
 
-static void ask(struct kz_core *core, struct kz_current_repair *repair)
+static void send_fetch(struct kz_core *core, struct kz_current_repair *repair)
 {
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
@@ -226,7 +238,8 @@ static void ask(struct kz_core *core, struct kz_current_repair *repair)
     repair->asked_ms = core->now_ms;
 }
 
-/* Keeps the entry, or the results, that FETCHED brings. */
+/* Stores the entry or the results from FETCHED in HELP. An invalid entry counts as a corrupted
+ * copy. */
 static void take_content(struct kz_help *help, const struct kz_peer_fetched *fetched)
 {
     const struct kz_peer_fetch *fetch = &fetched->fetch;
@@ -248,7 +261,8 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
 {
     struct kz_peer_fetched fetched;
     if (kz_peer_fetched_decode(frame, &fetched) != KZ_OK) {
-        kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED, "a fetched is malformed");
+        kz_peers_refuse(core, peer->accepted, KZ_REFUSED_MALFORMED,
+                        "a FETCHED message is malformed");
         return;
     }
     struct kz_current_repair *repair = &core->repairing.repair;
@@ -263,31 +277,31 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
         help->state = fetched.state == KZ_FETCHED_DAMAGED ? KZ_HELP_DAMAGED : KZ_HELP_ABSENT;
 }
 
-/* ---- Deciding ---- */
+/* ---- Choosing a copy ---- */
 
-/* What the other voters said of a damaged entry. */
+/* The other voters' responses about a corrupted entry, counted by kind. */
 struct tally {
-    unsigned voters; /* with this node */
+    unsigned voters; /* The number of voters, including this node. */
     unsigned silent;
     unsigned given;
-    unsigned alike; /* of those given: the same as LIKE */
+    unsigned alike; /* The number of received copies that equal the one being considered. */
     unsigned absent;
     unsigned damaged;
 };
 
-/* Returns: whether B brought the same as A, which brought something. */
-static bool is_alike(const struct kz_current_repair *repair, const struct kz_help *a,
-                     const struct kz_help *b)
+/* Returns true if B holds the same copy as A. A must hold a copy. */
+static bool has_same_copy(const struct kz_current_repair *repair, const struct kz_help *a,
+                          const struct kz_help *b)
 {
     if (b->state != KZ_HELP_GIVEN) return false;
-    if (is_of_results(repair)) return memcmp(a->results, b->results, repair->fault.count) == 0;
+    if (is_results_repair(repair)) return memcmp(a->results, b->results, repair->fault.count) == 0;
     return a->entry->size == b->entry->size &&
            memcmp(a->entry->bytes, b->entry->bytes, a->entry->size) == 0;
 }
 
-/* LIKE may be NULL. */
-static struct tally count(const struct kz_core *core, struct kz_current_repair *repair,
-                          const struct kz_help *like)
+/* Counts the voters' responses, and the copies that equal LIKE. LIKE may be NULL. */
+static struct tally count_responses(const struct kz_core *core, struct kz_current_repair *repair,
+                                    const struct kz_help *like)
 {
     struct tally tally = {0};
     const struct kz_membership_fields *members = members_of(core);
@@ -302,26 +316,28 @@ static struct tally count(const struct kz_core *core, struct kz_current_repair *
         tally.given += state == KZ_HELP_GIVEN;
         tally.absent += state == KZ_HELP_ABSENT;
         tally.damaged += state == KZ_HELP_DAMAGED;
-        tally.alike += help != NULL && like != NULL && is_alike(repair, like, help);
+        tally.alike += help != NULL && like != NULL && has_same_copy(repair, like, help);
     }
     return tally;
 }
 
-/* Returns: an answer that may be taken; NULL when there is none (yet). */
+/* Returns a response whose copy can be accepted, or NULL if there is none yet. */
 static const struct kz_help *choose(const struct kz_core *core, struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         const struct kz_help *help = &repair->helps[i];
         if (help->state != KZ_HELP_GIVEN) continue;
-        const struct tally said = count(core, repair, help);
-        bool is_over = said.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
-        if (said.alike > said.voters / 2 || (said.alike == said.given && is_over)) return help;
+        const struct tally responses = count_responses(core, repair, help);
+        bool is_over = responses.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
+        if (responses.alike > responses.voters / 2 ||
+            (responses.alike == responses.given && is_over))
+            return help;
     }
     return NULL;
 }
 
-static void order(struct kz_core *core, struct kz_current_repair *repair,
-                  const struct kz_help *help)
+static void request_write(struct kz_core *core, struct kz_current_repair *repair,
+                          const struct kz_help *help)
 {
     repair->is_ordered = true;
     repair->giver = help->peer;
@@ -331,30 +347,32 @@ static void order(struct kz_core *core, struct kz_current_repair *repair,
     core->repairing.order_count = 1;
 }
 
-/* Returns: whether so many voters lack the entry that no majority can have had it. */
-static bool is_of_no_majority(const struct kz_core *core, const struct kz_current_repair *repair,
-                              const struct tally *said)
+/* Returns true if so many voters lack the entry that no majority can have stored it, which means
+ * that it was never committed. */
+static bool was_never_committed(const struct kz_core *core, const struct kz_current_repair *repair,
+                                const struct tally *responses)
 {
-    return !is_of_results(repair) && repair->fault.index > kz_extent_committed(core) &&
-           2 * said->absent >= said->voters;
+    return !is_results_repair(repair) && repair->fault.index > kz_extent_committed(core) &&
+           2 * responses->absent >= responses->voters;
 }
 
-/* Returns: whether waiting changes nothing. Results come to who lacks them once a majority of the
- * voters goes on. */
+/* Returns true if further waiting cannot help. Voters that lack the results will compute them, as
+ * long as a majority of the voters can continue. */
 static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
-                        const struct tally *said)
+                        const struct tally *responses)
 {
-    if (said->voters == 0) return false;
-    if (is_of_no_majority(core, repair, said)) return true;
-    return said->silent == 0 && (!is_of_results(repair) || said->absent <= said->voters / 2);
+    if (responses->voters == 0) return false;
+    if (was_never_committed(core, repair, responses)) return true;
+    return responses->silent == 0 &&
+           (!is_results_repair(repair) || responses->absent <= responses->voters / 2);
 }
 
-/* Returns: whether that has been so for a second. A node that connects late still needs this node's
- * answer, or it would wait for ever. */
+/* Returns true once the repair has been hopeless for GRACE_MS. The halt is delayed because a node
+ * that connects late needs this node's response, or it would wait for ever. */
 static bool is_given_up(const struct kz_core *core, struct kz_current_repair *repair,
-                        const struct tally *said)
+                        const struct tally *responses)
 {
-    if (!is_hopeless(core, repair, said)) {
+    if (!is_hopeless(core, repair, responses)) {
         repair->hopeless_ms = 0;
         return false;
     }
@@ -363,45 +381,45 @@ static bool is_given_up(const struct kz_core *core, struct kz_current_repair *re
 }
 
 static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair,
-                          const struct tally *said)
+                          const struct tally *responses)
 {
     unsigned long long index = repair->fault.index;
-    if (said->given > 0) {
+    if (responses->given > 0) {
         kz_core_halt(
             core, KZ_CORRUPT,
-            "the other nodes differ about entry %llu, which is damaged here (%s): "
-            "kezek-audit verify tells whose ledger is not the cluster's; replace that node",
-            index, place_text(repair));
-    } else if (is_of_no_majority(core, repair, said)) {
+            "the other nodes have different copies of entry %llu, which is damaged here (%s): run "
+            "kezek-audit verify to find the node whose ledger is wrong, and replace that node",
+            index, damage_name(repair));
+    } else if (was_never_committed(core, repair, responses)) {
         halt_to_be_replaced(core, index, "the other nodes do not have it");
-    } else if (is_of_results(repair)) {
+    } else if (is_results_repair(repair)) {
         kz_core_halt(core, KZ_CORRUPT,
                      "the results from entry %llu on are damaged here, and no other node has them: "
-                     "a new cluster that is made of the entries works them out again: kezek-audit "
-                     "export, import, found",
+                     "to recompute them, create a new cluster from the entries with kezek-audit "
+                     "export, import and found",
                      index);
     } else {
-        kz_core_halt(
-            core, KZ_CORRUPT,
-            "entry %llu is damaged (%s) on every node that has it: nothing goes on without "
-            "it; keep all directories as they are, and bring it back from a copy of a ledger "
-            "or an export: kezek-audit export, import, found",
-            index, place_text(repair));
+        kz_core_halt(core, KZ_CORRUPT,
+                     "entry %llu is damaged (%s) on every node that has it, and the cluster cannot "
+                     "continue without it: keep all directories as they are, and restore from a "
+                     "copy of the ledger or an export with kezek-audit export, import and found",
+                     index, damage_name(repair));
     }
 }
 
-/* Tells the journal now and then what is waited for. */
-static void tell(struct kz_core *core, struct kz_current_repair *repair, const struct tally *said)
+/* Logs what the repair is waiting for, once every LOG_MS. */
+static void log_waiting(struct kz_core *core, struct kz_current_repair *repair,
+                        const struct tally *responses)
 {
-    if (core->now_ms - repair->told_ms < TELL_MS) return;
+    if (core->now_ms - repair->told_ms < LOG_MS) return;
     repair->told_ms = core->now_ms;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
-                   (unsigned long long)repair->fault.index, place_text(repair), said->silent,
-                   said->absent, said->damaged,
-                   said->silent > 0 ? "it is taken from a node that has it: start those that are "
-                                      "down"
-                                    : "the others have no results there yet");
+                   (unsigned long long)repair->fault.index, damage_name(repair), responses->silent,
+                   responses->absent, responses->damaged,
+                   responses->silent > 0
+                       ? "the repair needs a copy from another node: start the nodes that are down"
+                       : "the other nodes have not stored these results yet");
 }
 
 void kz_repair_run(struct kz_core *core)
@@ -409,18 +427,18 @@ void kz_repair_run(struct kz_core *core)
     struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index == 0 || repair->is_ordered) return;
     const struct kz_help *help = choose(core, repair);
-    const struct tally said = count(core, repair, NULL);
+    const struct tally responses = count_responses(core, repair, NULL);
     if (help != NULL) {
-        order(core, repair, help);
-    } else if (is_given_up(core, repair, &said)) {
-        halt_hopeless(core, repair, &said);
-    } else if (repair->asked_ms == 0 || core->now_ms - repair->asked_ms >= ASK_MS) {
-        tell(core, repair, &said);
-        ask(core, repair);
+        request_write(core, repair, help);
+    } else if (is_given_up(core, repair, &responses)) {
+        halt_hopeless(core, repair, &responses);
+    } else if (repair->asked_ms == 0 || core->now_ms - repair->asked_ms >= FETCH_MS) {
+        log_waiting(core, repair, &responses);
+        send_fetch(core, repair);
     }
 }
 
-/* ---- Done ---- */
+/* ---- Completing the repair ---- */
 
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
 {
@@ -430,12 +448,13 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
     switch (event->status) {
     case KZ_OK:
         kz_core_notice(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
-                       (unsigned long long)repair->fault.index, place_text(repair),
+                       (unsigned long long)repair->fault.index, damage_name(repair),
                        (unsigned long long)repair->giver);
         core->figures.repaired++;
-        end(core);
+        end_repair(core);
         break;
-    case KZ_NOT_FOUND: end(core); break; /* what is damaged now is found by who waits */
+    /* The entry was dropped. The waiting loads will find any corruption that remains. */
+    case KZ_NOT_FOUND: end_repair(core); break;
     case KZ_NO_SPACE:
     case KZ_NO_MEMORY: repair->asked_ms = core->now_ms; break;
     case KZ_CORRUPT: halt_beyond_repair(core, repair->fault.index); break;

@@ -1,19 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Repairs damaged entries of this node's ledger, one at a time, with the help of the other nodes.
- * Gives them that help too.
+/* Repairs corrupted entries in this node's ledger, one at a time, with copies from the other nodes.
+ * It also serves their requests for such copies.
  *
- * Taken is what a majority of all voters, without this node, gives alike; or, once all answered or
- * had a second, what no answer contradicts.
+ * A copy is accepted when a majority of all voters, not counting this node's own answer, has
+ * returned the same bytes. It is also accepted if no response contradicts it, once all voters have
+ * responded or one second has passed.
  *
- * One node with a sound copy would be enough, since entries of equal index and term are equal
- * (Raft's Log Matching). We ask for more in case a node's memory is faulty.
+ * One intact copy would be enough, because entries with the same index and term are equal (the Log
+ * Matching Property; Raft thesis, section 3.5). More copies are compared in case a node's memory is
+ * faulty.
  *
  * Invariants:
- * 1. A load that meets a damaged entry waits until it is repaired. The entry is never skipped and
- *    never dropped.
- * 2. A node gives others only sound entries.
- * 3. The node halts and names the entry when nobody can bring it: all voters answered, and none has
- *    it; or so many lack it that it was never committed. Then this node has to be replaced. */
+ * 1. A load that meets a corrupted entry waits until the entry is repaired. The entry is never
+ *    skipped and never dropped.
+ * 2. A node sends only intact entries to others.
+ * 3. The node halts and names the entry if no node can supply it: either all voters have responded
+ *    without a usable copy, or so many lack the entry that it was never committed. This node must
+ *    then be replaced.
+ */
 #ifndef KZ_REPAIR_REPAIR_H
 #define KZ_REPAIR_REPAIR_H
 
@@ -21,54 +25,60 @@
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/peers/peers.h"
 
-/* What one other member said of a damaged entry. */
+/* The response of one other member to the request for a corrupted entry. */
 enum kz_help_state {
     KZ_HELP_NONE,
     KZ_HELP_GIVEN,
-    KZ_HELP_ABSENT,  /* it has no such entry (yet), or one of another term there */
-    KZ_HELP_DAMAGED, /* its copy is damaged too */
+    KZ_HELP_ABSENT,  /* The member has no entry at that index yet, or has one from another term. */
+    KZ_HELP_DAMAGED, /* The member's copy is corrupted too. */
 };
 
 struct kz_help {
-    uint64_t peer; /* 0: unused */
+    uint64_t peer; /* The member's id, or 0 if this slot is unused. */
     enum kz_help_state state;
     struct kz_batch *entry;
     uint8_t *results;
 };
 
 struct kz_current_repair {
-    struct kz_fault fault; /* index 0: nothing known is damaged */
-    bool is_ordered;       /* the runner is at it */
-    uint64_t giver;        /* whose answer it has */
+    /* The corruption being repaired. Its index is 0 if no repair is in progress. */
+    struct kz_fault fault;
+    bool is_ordered; /* True while the host is writing the repair. */
+    uint64_t giver;  /* The id of the node whose copy is being written. */
     uint64_t begun_ms;
-    uint64_t asked_ms;    /* 0: not yet */
-    uint64_t told_ms;     /* when the journal was last told of it */
-    uint64_t hopeless_ms; /* since when waiting changes nothing; 0: it may */
+    uint64_t asked_ms; /* The time of the last request to the peers, or 0 if none was sent. */
+    uint64_t told_ms;  /* The time of the last log message about this repair. */
+    /* The time since which further waiting cannot help, or 0 if it still can. */
+    uint64_t hopeless_ms;
     struct kz_help helps[KZ_MEMBERS_MAX];
 };
 
 struct kz_repair {
     struct kz_current_repair repair;
-    struct kz_repair_order order; /* the last one; of this step, if the count is 1 */
+    /* The most recent repair request. It belongs to the current step if the count below is 1. */
+    struct kz_repair_order order;
     uint32_t order_count;
 };
 
 void kz_repair_finish(struct kz_core *core);
 
-/* LOAD found FAULT. It waits for the repair, unless it is for a peer. */
+/* Handles the corruption FAULT that LOAD has found. The load waits for the repair, unless it was
+ * made for a peer. */
 void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
                         const struct kz_fault *fault);
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event);
 void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
                           const struct kz_frame *frame);
 
-/* PEER asks for an entry or for results. */
+/* Handles PEER's request for an entry or for a block of results. */
 void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame);
-/* LOAD read BATCH for a peer; NULL: there is no such entry. */
+/* Responds to a peer with the BATCH and RESULTS that LOAD has read for it. BATCH is NULL if there
+ * is no such entry. */
 void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
                          const struct kz_batch *batch, const uint8_t *results);
 
-/* Asks again, decides, orders. */
+/* Advances the current repair: requests the write of an acceptable copy, halts the node if none can
+ * be obtained, or asks the peers again. */
 void kz_repair_run(struct kz_core *core);
 
 #endif

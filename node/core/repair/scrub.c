@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Paces the scrub, which loads the applied part of the ledger one chunk at a time. */
 #include "node/core/repair/scrub.h"
 
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 
-#define PIECE_COUNT 1024
-#define PIECE_SIZE  (256u * 1024)
-#define AGAIN_MS    1000 /* until a piece that could not be read is tried again */
+#define CHUNK_COUNT 1024
+#define CHUNK_SIZE  (256u * 1024)
+#define RETRY_MS    1000 /* The delay before a chunk that could not be read is tried again. */
 
-/* Returns: milliseconds that COUNT entries of SIZE bytes may take. */
+/* Returns the time in milliseconds that the scrub may spend on COUNT entries with a total of SIZE
+ * bytes. */
 static uint64_t pace(const struct kz_core *core, uint64_t count, uint64_t size)
 {
     uint64_t wait = UINT64_MAX;
@@ -31,11 +33,11 @@ void kz_scrub_run(struct kz_core *core)
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_SCRUB,
         .order = {.first = scrub->next,
-                  .count_max = left < PIECE_COUNT ? (uint32_t)left : PIECE_COUNT,
-                  .size_max = PIECE_SIZE,
+                  .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
+                  .size_max = CHUNK_SIZE,
                   .with_results = true}};
     scrub->ticket = kz_storage_load(core, &load);
-    if (scrub->ticket == 0) scrub->due_ms = core->now_ms + AGAIN_MS;
+    if (scrub->ticket == 0) scrub->due_ms = core->now_ms + RETRY_MS;
 }
 
 void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
@@ -45,11 +47,11 @@ void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *loa
     KZ_ASSERT(scrub->ticket == load->order.ticket);
     scrub->ticket = 0;
     if (batch == NULL) {
-        scrub->due_ms = core->now_ms + AGAIN_MS;
+        scrub->due_ms = core->now_ms + RETRY_MS;
         return;
     }
     scrub->next = kz_batch_end(batch);
-    if (core->now_ms > scrub->due_ms + AGAIN_MS) scrub->due_ms = core->now_ms;
+    if (core->now_ms > scrub->due_ms + RETRY_MS) scrub->due_ms = core->now_ms;
     scrub->due_ms += pace(core, batch->count, batch->size);
     if (scrub->next <= core->results.stored) return;
     core->figures.scrub_passes++;

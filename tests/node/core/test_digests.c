@@ -281,7 +281,7 @@ static void without_a_majority_all_stop(void **state)
     submit_many();
     for (uint64_t id = 1; id <= 3; id++) {
         stops_behind(id, last);
-        assert_non_null(strstr(sim.nodes[id].halt.text, "all stop"));
+        assert_non_null(strstr(sim.nodes[id].halt.text, "All nodes halt"));
     }
     kz_sim_start_all(&sim);
     check_all();

@@ -261,7 +261,7 @@ static void an_image_of_another_ledger_is_refused(void **state)
     disk->image.index--; /* misnamed */
     kz_sim_start(&sim, 1);
     assert_string_equal(sim.nodes[1].image_refused.text,
-                        "it is of another entry than its name says");
+                        "its content does not match the index in its file name");
     disk->image.index++;
 
     kz_sim_crash(&sim, 1);
@@ -269,7 +269,7 @@ static void an_image_of_another_ledger_is_refused(void **state)
     entry->record[entry->size - 1] ^= 1;
     kz_sim_disk_rewrite(disk);
     kz_sim_start(&sim, 1);
-    assert_string_equal(sim.nodes[1].image_refused.text, "it is of another ledger");
+    assert_string_equal(sim.nodes[1].image_refused.text, "it belongs to another ledger");
 
     kz_sim_crash(&sim, 1);
     entry = &disk->entries[disk->image.index - 1];
@@ -280,7 +280,7 @@ static void an_image_of_another_ledger_is_refused(void **state)
     disk->vote.term = term + 1;
     kz_sim_disk_rewrite(disk);
     kz_sim_start(&sim, 1);
-    assert_string_equal(sim.nodes[1].image_refused.text, "it is of another ledger");
+    assert_string_equal(sim.nodes[1].image_refused.text, "it belongs to another ledger");
 }
 
 static void an_image_of_another_cluster_is_refused(void **state)
@@ -292,7 +292,7 @@ static void an_image_of_another_cluster_is_refused(void **state)
     sim.nodes[1].disk.identity.cluster[3] ^= 1;
     kz_sim_start(&sim, 1);
     assert_int_equal(sim.nodes[1].started_from, 0);
-    assert_string_equal(sim.nodes[1].image_refused.text, "it is of another cluster");
+    assert_string_equal(sim.nodes[1].image_refused.text, "it belongs to another cluster");
 }
 
 /* ---- Damage ---- */

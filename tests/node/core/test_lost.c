@@ -222,7 +222,7 @@ static void a_lone_node_without_results_tells_the_way_out(void **state)
     kz_sim_start(&sim, 1);
     kz_sim_run(&sim, 2000);
     assert_true(sim.nodes[1].halted);
-    assert_non_null(strstr(sim.nodes[1].halt.text, "works them out again"));
+    assert_non_null(strstr(sim.nodes[1].halt.text, "to recompute them"));
 }
 
 int main(void)

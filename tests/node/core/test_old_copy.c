@@ -117,7 +117,7 @@ static void a_copy_that_was_refused_is_not_started_from_again(void **state)
     kz_sim_crash(&sim, other);
     kz_sim_start_all(&sim); /* nobody remembers */
     assert_true(sim.nodes[old].halted);
-    assert_non_null(strstr(sim.nodes[old].halt.text, "is an older copy of itself"));
+    assert_non_null(strstr(sim.nodes[old].halt.text, "was rolled back to an older copy"));
     assert_non_null(strstr(sim.nodes[old].halt.text, "--replaces"));
     assert_int_not_equal(kz_sim_elect(&sim, 2000), 0);
 }

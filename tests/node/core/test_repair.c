@@ -269,7 +269,7 @@ static void two_answers_that_differ_are_no_proof(void **state)
     kz_sim_run(&sim, 5000);
     assert_true(kz_sim_is_rotten(&sim, 1));
     assert_true(sim.nodes[1].halted);
-    assert_non_null(strstr(sim.nodes[1].halt.text, "nodes differ about entry 30"));
+    assert_non_null(strstr(sim.nodes[1].halt.text, "different copies of entry 30"));
 }
 
 /* ---- At random ---- */

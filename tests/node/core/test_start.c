@@ -232,7 +232,7 @@ static void a_result_that_replay_does_not_give_halts(void **state)
     assert_true(sim.nodes[2].halted);
     assert_int_equal(sim.nodes[2].halt.status, KZ_CORRUPT);
     char expected[64];
-    snprintf(expected, sizeof(expected), "entry %llu gives ok", (unsigned long long)last);
+    snprintf(expected, sizeof(expected), "entry %llu has the result ok", (unsigned long long)last);
     assert_non_null(strstr(sim.nodes[2].halt.text, expected));
 }
 
@@ -297,7 +297,7 @@ static void a_ledger_that_is_gone_is_not_started_from(void **state)
     sim.nodes[2].disk.identity = identity;
     kz_sim_start(&sim, 2);
     assert_true(sim.nodes[2].halted);
-    assert_non_null(strstr(sim.nodes[2].halt.text, "it is gone"));
+    assert_non_null(strstr(sim.nodes[2].halt.text, "has lost its ledger"));
 }
 
 static void a_lost_vote_is_not_started_from(void **state)

@@ -178,7 +178,7 @@ static void await_refusal(uint64_t id)
         kz_sim_run(&sim, 1);
     assert_true(sim.nodes[id].halted);
     assert_int_equal(sim.nodes[id].halt.status, KZ_NEWER);
-    assert_non_null(strstr(sim.nodes[id].halt.text, "knows rules 3: install"));
+    assert_non_null(strstr(sim.nodes[id].halt.text, "supports rules 3: install"));
 }
 
 static void who_does_not_know_the_rules_does_not_start(void **state)

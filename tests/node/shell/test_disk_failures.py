@@ -54,7 +54,7 @@ class DiskFailures(unittest.TestCase):
 
     def test_a_failed_sync_of_the_ledger(self) -> None:
         self.start_failing("sync", "data.mdb", SYNCS_AT_START + 1)
-        self.assert_exits_and_reports("error halted .*the ledger can not be written")
+        self.assert_exits_and_reports("error halted .*the ledger cannot be written")
 
     def test_a_failed_write_while_the_node_stops(self) -> None:
         self.assertEqual(self.start_failing("write", "reached").wait_ready().stop(), 0)
