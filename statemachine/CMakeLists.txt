@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_base
-    base/allocator.c base/arena.c base/assert.c base/base64.c base/checksum.c base/hex.c base/ini_lines.c base/status.c
-    base/utf8.c
+    base/allocator.c base/arena.c base/assert.c base/base64.c base/checksum.c base/hex.c base/status.c base/utf8.c
     LINKS PkgConfig::libxxhash)
 # xxHash is many small functions. Unoptimized, it takes a fifth of the time of a debug build's tests.
 set_source_files_properties(base/checksum.c PROPERTIES COMPILE_OPTIONS -O2)

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the subcommands of `kezek-audit` share. All except `follow` work offline. */
+/* Declarations that the subcommands of `kezek-audit` share. All except `follow` work offline. */
 #ifndef KZ_AUDIT_AUDIT_H
 #define KZ_AUDIT_AUDIT_H
 
+#include "client/common/process/option_parser.h"
 #include "log/backup/progress_line.h"
 #include "log/backup/source_ledger.h"
 
@@ -10,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The exit codes of kezek that an offline program can have. */
+/* Exit codes. They have the same meanings as those of `kezek`. */
 enum kz_audit_exit {
     KZ_EXIT_OK = 0,
     KZ_EXIT_FAILED = 1,
@@ -19,10 +20,11 @@ enum kz_audit_exit {
     KZ_EXIT_NOT_VERIFIED = 7,
 };
 
-/* A subcommand, one file each. ARGUMENTS are the words behind its name. Returns: its exit code. */
+/* A subcommand. Each has a file in commands/. `run` receives the arguments that follow the
+ * subcommand's name, and returns the exit code. */
 struct kz_audit_command {
     const char *name;
-    const char *usage; /* its options, as the help shows them */
+    const char *usage; /* The options, as the usage line shows them. */
     const char *help;
     int (*run)(const struct kz_audit_command *self, int count, char **arguments);
 };
@@ -46,41 +48,29 @@ int kz_audit_found(const struct kz_audit_command *self, int count, char **argume
 
 /* ---- errors.c ---- */
 
-/* Prints "kezek-audit: …" to standard error. */
+/* Prints a line that begins with "kezek-audit: " to standard error. */
 void kz_report(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* Prints ERROR. Returns: the exit code for its status. */
+/* Prints the message of ERROR. Returns the exit code for its status. */
 int kz_report_error(const struct kz_error *error);
 
 /* ---- options.c ---- */
 
-enum kz_option_form { KZ_OPTION_TEXT, KZ_OPTION_NUMBER, KZ_OPTION_POINT };
+/* Parses an option whose value is an index or a time (WHEN in the help) into a struct kz_point. */
+kz_option_parse_fn kz_option_when;
 
-/* One "--name VALUE" or "--name=VALUE", or, if its name is FILE, a word without a name.
- * A number alone is the application's. OUT is
- * where the value goes: a const char *, a uint64_t or a struct kz_point, untouched when the option
- * is not given. */
-struct kz_option {
-    const char *name; /* with its dashes */
-    enum kz_option_form form;
-    bool required;
-    void *out;
-    uint64_t min; /* of a number */
-    uint64_t max;
-};
+/* Parses the ARGUMENTS of the subcommand SELF. Returns true if the subcommand should run. Otherwise
+ * it has printed the help or an error, and has set OUT_EXIT to the exit code. */
+bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_option *options,
+                           size_t option_count, int count, char **arguments, int *out_exit);
 
-/* Reads ARGUMENTS of the command SELF. Returns: false with the exit code in OUT_EXIT when there is
- * nothing to run: `--help` was asked for, or something is wrong and was reported. */
-bool kz_options_read(const struct kz_audit_command *self, const struct kz_option *options,
-                     size_t option_count, int count, char **arguments, int *out_exit);
-
-/* Opens the words of `--lang LANGUAGE`, which becomes the language's own code. Returns: NULL after
- * it has said that there are none. */
-struct kz_catalogue *kz_options_language(const char **language);
+/* Opens the translations for `--lang LANGUAGE`, and replaces an alias in LANGUAGE with the standard
+ * code. For an unknown language, it prints an error and returns NULL. */
+struct kz_catalogue *kz_audit_open_language(const char **language);
 
 /* ---- open_ledger.c ---- */
 
-/* Opens the ledger of the directory PATH. Returns: an exit code; what is wrong was reported. */
+/* Opens the ledger in the directory PATH. Returns an exit code, and prints any error. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source);
 
 #endif

@@ -8,7 +8,7 @@ kz_library(kz_cli
     commands/load.c commands/load_duplicates.c commands/load_report.c commands/member.c commands/member_common.c
     commands/member_replace.c commands/queue.c commands/request_status.c commands/restore.c commands/snapshot.c
     commands/territory.c commands/watch.c
-    LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup PkgConfig::inih)
+    LINKS kezek_client kz_protocol kz_trust kz_json kz_proof kz_backup kz_process)
 kz_program(kezek main.c LINKS kz_cli)
 install(TARGETS kezek)
 kz_manual(kezek 1)

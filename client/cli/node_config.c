@@ -1,58 +1,54 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Reads kezekd.conf for a restore, and replaces the cluster ID in it. */
 #include "client/cli/node_config.h"
 
+#include "client/common/process/config_file.h"
 #include "log/files/atomic_file.h"
 #include "statemachine/base/hex.h"
-#include "statemachine/base/ini_lines.h"
 
 #include <errno.h>
-#include <ini.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-struct reading {
-    struct kz_ini_lines lines;
-    struct kz_node_config *configuration;
-};
-
-/* Takes a key as kezekd does, behind [cluster] too. What else is wrong in the file is kezekd's to
- * say. */
-static int take_key(void *context, const char *section, const char *name, const char *value)
+/* Reads a setting where kezekd would, which includes the [cluster] section. */
+static enum kz_status on_setting(void *context, const struct kz_config_setting *setting,
+                                 struct kz_error *error)
 {
-    struct reading *reading = context;
-    struct kz_node_config *configuration = reading->configuration;
-    if (section[0] != '\0' && strcmp(section, "cluster") != 0) return 1;
+    struct kz_node_config *configuration = context;
+    const char *value = setting->value;
+    (void)error;
 
-    if (strcmp(name, "id") == 0) {
+    if (setting->section[0] != '\0' && strcmp(setting->section, "cluster") != 0) return KZ_OK;
+    if (strcmp(setting->key, "id") == 0) {
         configuration->id = strtoull(value, NULL, 10);
-    } else if (strcmp(name, "data") == 0) {
+    } else if (strcmp(setting->key, "data") == 0) {
         (void)snprintf(configuration->data, sizeof configuration->data, "%s", value);
-    } else if (strcmp(name, "peer") == 0) {
+    } else if (strcmp(setting->key, "peer") == 0) {
         (void)snprintf(configuration->peer, sizeof configuration->peer, "%s", value);
-    } else if (strcmp(name, "cluster-id") == 0) {
+    } else if (strcmp(setting->key, "cluster-id") == 0) {
         (void)snprintf(configuration->cluster_id, sizeof configuration->cluster_id, "%s", value);
-        configuration->cluster_id_line = reading->lines.line;
+        configuration->cluster_id_line = setting->line;
     }
-    return 1;
+    return KZ_OK;
 }
 
 enum kz_status kz_node_config_read(const char *path, struct kz_node_config *out,
                                    struct kz_error *error)
 {
     *out = (struct kz_node_config){.path = path};
-    struct reading reading = {.lines = {.file = fopen(path, "re")}, .configuration = out};
-    if (reading.lines.file == NULL) return kz_file_fail("open", path, error);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return kz_file_fail("open", path, error);
 
-    (void)ini_parse_stream(kz_ini_lines_next, &reading.lines, take_key, &reading);
-    enum kz_status status =
-        ferror(reading.lines.file) == 0 ? KZ_OK : kz_file_fail("read", path, error);
-    (void)fclose(reading.lines.file);
-    if (status != KZ_OK) return status;
+    /* A malformed line must not prevent a restore. kezekd reports it when it starts. */
+    enum kz_status status = kz_config_file_parse(file, path, on_setting, out, error);
+    bool has_failed = ferror(file) != 0;
+    (void)fclose(file);
+    if (has_failed) return status;
     if (out->id != 0 && out->data[0] != '\0') return KZ_OK;
-    return kz_error_set(error, KZ_USAGE, "%s does not say which node this is: it has no %s", path,
+    return kz_error_set(error, KZ_USAGE, "%s does not identify this node: it has no %s", path,
                         out->id == 0 ? "id" : "data");
 }
 
@@ -78,13 +74,13 @@ enum kz_status kz_node_config_check(const struct kz_node_config *configuration,
     }
     return kz_error_set(error, KZ_USAGE,
                         "%s says that this is node %" PRIu64 ", which the new cluster would not "
-                        "have. Mend `id` there, or name all nodes: --cluster %" PRIu64 "=%s,…",
+                        "have. Correct `id` there, or name all nodes: --cluster %" PRIu64 "=%s,…",
                         path, configuration->id, configuration->id, peer);
 }
 
-/* ---- The line of the number ---- */
+/* ---- Replacing the cluster ID ---- */
 
-/* Copies FROM to TO, with the new number in its line. Returns: false when that failed. */
+/* Copies FROM to TO, and replaces the line of the cluster ID. Returns false after an I/O error. */
 static bool copy_lines(const struct kz_node_config *configuration, FILE *from, FILE *to)
 {
     char *line = NULL;
@@ -101,7 +97,8 @@ static bool copy_lines(const struct kz_node_config *configuration, FILE *from, F
     return feof(from) != 0 && ferror(from) == 0 && ferror(to) == 0;
 }
 
-/* Replaces the file at PATH with a copy that has the new number, and the same mode and owner. */
+/* Replaces the file at PATH with a copy that has the new cluster ID, and the same mode and
+ * owner. */
 static enum kz_status replace(const struct kz_node_config *configuration, const char *path,
                               struct kz_error *error)
 {
@@ -137,7 +134,7 @@ enum kz_status kz_node_config_set_cluster(struct kz_node_config *configuration,
     if (configuration->cluster_id_line == 0) return KZ_OK;
     if (strcasecmp(configuration->cluster_id, number) == 0) return KZ_OK;
 
-    char *path = realpath(configuration->path, NULL); /* a link stays one */
+    char *path = realpath(configuration->path, NULL); /* A symbolic link must stay a link. */
     if (path == NULL) return kz_file_fail("find", configuration->path, error);
     memcpy(configuration->cluster_id, number, sizeof number);
     enum kz_status status = replace(configuration, path, error);

@@ -29,7 +29,7 @@ kz_library(kz_gateway
     whatif/child_timelines.c whatif/family_model.c whatif/launcher.c whatif/place_tally.c whatif/process.c
     whatif/renumbering.c whatif/rerun.c whatif/simulation.c
     LINKS kz_process kz_mirror kz_statemachine kz_explain kz_json kz_catalogue kz_report kz_crypto kezek_client_uv
-          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv PkgConfig::inih kz_llhttp m)
+          PkgConfig::jansson PkgConfig::libcurl PkgConfig::libuv kz_llhttp m)
 
 target_include_directories(kz_gateway PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/include)
 

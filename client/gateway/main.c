@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-gateway: the portal, and `keys` and `messages` beside it. The portal starts `trial DIR`
- * itself. */
+/* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (`keys`) or the
+ * notification service (`messages`). The HTTP server itself starts `trial DIR` for a what-if
+ * simulation. */
 #include "client/gateway/notify/process.h"
 #include "client/gateway/pseudonyms/server.h"
 #include "client/gateway/service.h"
@@ -15,7 +16,8 @@ static int run_keys(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     if (kz_key_file_open(options->pseudonym_keys, &keys, &error) == KZ_OK)
-        return kz_pseudonym_server_run(options->pseudonyms, &keys, options->rate);
+        return kz_pseudonym_server_run(options->pseudonyms, &keys,
+                                       (uint32_t)options->pseudonym_rate);
     (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
     return 1;
 }
@@ -38,7 +40,7 @@ static int run(int argc, char **argv)
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=
         KZ_OK) {
         (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
-        return error.status == KZ_IO ? 1 : 2; /* systemd does not restart after exit code 2 */
+        return error.status == KZ_IO ? 1 : 2; /* systemd does not restart after code 2. */
     }
     if (options.help) {
         kz_gateway_options_print_help(stdout);

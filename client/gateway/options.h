@@ -1,43 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an operator says to kezek-gateway, by flags and in a configuration file. One table has every
- * option: its name is that of the flag (--name VALUE) and of the file's key (name = VALUE). */
+/* The options of kezek-gateway and its subcommands, from the command line and the configuration
+ * file. */
 #ifndef KZ_GATEWAY_OPTIONS_H
 #define KZ_GATEWAY_OPTIONS_H
 
-#include "statemachine/base/status.h"
+#include "client/common/process/addresses.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <sys/socket.h>
 
-#define KZ_OPTION_SIZE 1024 /* of a value, its end included */
+#define KZ_OPTION_SIZE 1024 /* The size of a text option, including its terminating zero. */
 
-/* What the first word of the command line is. */
+/* The process that the first argument selects. */
 enum kz_gateway_command {
-    KZ_COMMAND_SERVE,    /* no such word: the portal */
-    KZ_COMMAND_KEYS,     /* `keys` */
-    KZ_COMMAND_MESSAGES, /* `messages` */
+    KZ_COMMAND_SERVE,    /* The HTTP server, which has no subcommand name. */
+    KZ_COMMAND_KEYS,     /* `keys`, the pseudonym server. */
+    KZ_COMMAND_MESSAGES, /* `messages`, the notification service. */
     KZ_COMMAND_END,
 };
 
-/* Texts are empty when they are not given. */
+/* A text option that was not given is empty. The table in options.c describes each option. */
 struct kz_gateway_options {
-    char listen[KZ_OPTION_SIZE];
+    struct kz_address listen;
     char cluster_file[KZ_OPTION_SIZE];
     char endpoints[KZ_OPTION_SIZE];
     char key[KZ_OPTION_SIZE];
     char data[KZ_OPTION_SIZE];
     char pages[KZ_OPTION_SIZE];
     char contacts[KZ_OPTION_SIZE];
-    char pseudonyms[KZ_OPTION_SIZE]; /* the socket of the keys process */
+    char pseudonyms[KZ_OPTION_SIZE]; /* The Unix socket of the pseudonym server. */
     char pseudonym_keys[KZ_OPTION_SIZE];
-    char pseudonym_rate[KZ_OPTION_SIZE];
-    char pseudonyms_a_day[KZ_OPTION_SIZE];
-    char applications_an_hour[KZ_OPTION_SIZE];
+    uint64_t pseudonym_rate;
+    uint64_t pseudonyms_a_day;
+    uint64_t applications_an_hour;
     char origins[KZ_OPTION_SIZE];
-    char messages[KZ_OPTION_SIZE];  /* the socket of the messages process */
-    char addresses[KZ_OPTION_SIZE]; /* from here to `push_test`: of that process */
+    char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notification service. */
+    char addresses[KZ_OPTION_SIZE];
     char portal[KZ_OPTION_SIZE];
     char program[KZ_OPTION_SIZE];
     char mail_server[KZ_OPTION_SIZE];
@@ -53,14 +52,10 @@ struct kz_gateway_options {
     bool check_config;
     bool help;
     bool version;
-    struct sockaddr_storage address; /* of `listen` */
-    uint32_t rate;                   /* of `pseudonym_rate` */
-    uint32_t day;                    /* of `pseudonyms_a_day` */
-    uint32_t hour;                   /* of `applications_an_hour` */
 };
 
-/* Reads COMMAND's flags and the file of --config; a flag wins over the file's key. Errors: KZ_USAGE
- * with what was wrong and what is allowed; KZ_IO if the file cannot be read. */
+/* Reads the ARGC arguments of COMMAND and the file that --config names, and checks that the options
+ * are consistent. Errors: KZ_USAGE if an option is wrong; KZ_IO if the file cannot be read. */
 enum kz_status kz_gateway_options_read(int argc, char *const *argv, enum kz_gateway_command command,
                                        struct kz_gateway_options *out_options,
                                        struct kz_error *error);

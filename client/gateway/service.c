@@ -209,15 +209,15 @@ static bool listen_for_browsers(struct service *service)
     };
 
     gateway->server = kz_http_server_create(&http);
-    int failed =
-        kz_http_server_listen(gateway->server, (const struct sockaddr *)&service->options->address);
+    int failed = kz_http_server_listen(gateway->server,
+                                       (const struct sockaddr *)&service->options->listen.socket);
     if (failed == 0) {
-        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u", service->options->listen,
-                        kz_http_server_port(gateway->server));
+        kz_logger_write(KZ_LEVEL_INFO, "listening address=%s port=%u",
+                        service->options->listen.text, kz_http_server_port(gateway->server));
         return true;
     }
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=cannot listen on %s: %s%s",
-                    service->options->listen, uv_strerror(failed),
+                    service->options->listen.text, uv_strerror(failed),
                     failed == UV_EADDRINUSE ? "; choose another port with --listen" : "");
     return false;
 }
@@ -260,8 +260,9 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->cache = kz_cache_create();
     gateway->pasts = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
-    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, options->day);
-    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS, options->hour);
+    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
+    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
+                        (uint32_t)options->applications_an_hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
     if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {

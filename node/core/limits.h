@@ -37,7 +37,6 @@
 /* The limits on node ids. Each new member needs a higher id than all earlier ones, so a huge id
  * would leave none for later members. A bootstrap accepts ids up to KZ_NODE_ID_MAX, and a
  * membership change accepts only one of the next KZ_IDS_AHEAD_MAX ids. */
-#define KZ_NODE_ID_MAX   1000000
 #define KZ_IDS_AHEAD_MAX 16
 
 /* The number of one actor's entries that the rules may refuse per minute. This is the default of

@@ -5,14 +5,14 @@ include(KezekLlhttp)
 kz_library(kz_shell
     loop.c signature_pool.c state_images.c
     admin/admin.c admin/admin_request.c admin/metrics.c admin/systemd.c
-    base/addresses.c base/event_inbox.c base/system_info.c base/worker.c
+    base/event_inbox.c base/system_info.c base/worker.c
     disk/data_directory.c disk/failure_marker.c disk/ledger_loader.c disk/ledger_probe.c disk/ledger_writer.c
     disk/metrics.c
     options/demo_clock.c options/options.c options/validation.c
     sockets/accept.c sockets/address_limits.c sockets/dial.c sockets/link.c sockets/receive.c sockets/send.c
     sockets/sockets.c sockets/tls_handshakes.c
-    LINKS kz_process kz_log kz_crypto kz_protocol kz_replacement_hint kz_hashing kz_record PkgConfig::libuv PkgConfig::inih
-          kz_llhttp Threads::Threads)
+    LINKS kz_process kz_log kz_crypto kz_protocol kz_replacement_hint kz_hashing kz_record PkgConfig::libuv kz_llhttp
+          Threads::Threads)
 
 if(TARGET kz_core)
     kz_program(kezekd main.c LINKS kz_shell kz_core)

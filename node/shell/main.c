@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezekd: one node of a Kezek cluster. */
+/* The entry point of kezekd, one node of a Kezek cluster. */
 #include "client/common/crypto/crypto_heap.h"
 #include "client/common/process/logger.h"
 #include "log/files/standard_streams.h"
@@ -12,13 +12,13 @@
 
 enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_REFUSED = 3 };
 
-/* systemd starts a node again that failed, but not when only an operator can help: with another
- * program, another directory, or a new node in place of this one. */
+/* Chooses the exit code. systemd restarts a node after EXIT_FAILED, but not after a failure that
+ * only an operator can fix, for example with another version, another directory or a new node. */
 static int exit_code_of(enum kz_status status, bool has_run)
 {
     switch (status) {
     case KZ_USAGE: return has_run ? EXIT_FAILED : EXIT_USAGE;
-    case KZ_CORRUPT: /* damage that shows while the node runs is repaired from the next start on */
+    case KZ_CORRUPT: /* The next start repairs corruption found while running. */
     case KZ_MALFORMED: return has_run ? EXIT_FAILED : EXIT_REFUSED;
     case KZ_MISMATCH:
     case KZ_NEWER: return EXIT_REFUSED;
@@ -26,7 +26,7 @@ static int exit_code_of(enum kz_status status, bool has_run)
     }
 }
 
-/* Says why the node does not start. Returns: CODE. */
+/* Reports why the node cannot start. Returns CODE. */
 static int refuse(const struct kz_error *error, int code)
 {
     fprintf(stderr, "kezekd: %s\n", error->text);
@@ -68,13 +68,12 @@ static int print_key(const struct kz_options *options)
     return EXIT_OK;
 }
 
-/* A connection that is gone, or a file that may not grow, is an error of the call. It must not end
- * the process as well. */
+/* A closed connection or a file size limit must make the system call fail, not kill the process. */
 static void ignore_signals(void)
 {
     (void)signal(SIGPIPE, SIG_IGN);
     (void)signal(SIGXFSZ, SIG_IGN);
-    (void)signal(SIGHUP, SIG_IGN); /* a terminal that is closed */
+    (void)signal(SIGHUP, SIG_IGN); /* The node outlives its terminal. */
 }
 
 int main(int argc, char **argv)

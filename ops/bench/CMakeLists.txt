@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_library(kz_bench_draw
     city.c draw.c execute.c histogram.c options.c
-    LINKS kz_statemachine)
+    LINKS kz_statemachine kz_process)
 
 kz_program(kezek-bench
     append.c cluster.c figures.c load.c machine.c main.c mix.c morning.c position.c probe.c replay.c report.c rush.c

@@ -11,8 +11,8 @@ import cluster
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLE = ROOT / "ops/systemd/kezekd.conf.example"
-NOTICE = re.compile(r'KZ_NOTICE_(?:WARNING|ERROR),\s*"([a-z_%]+)')
-GATEWAY_EVENT = re.compile(r'(?:WARNING|ERROR|"warning"|"error"),\s*"([a-z_]+)')
+NOTICE = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_%]+)')
+GATEWAY_EVENT = re.compile(r'KZ_LEVEL_(?:WARNING|ERROR),\s*"([a-z_]+)')
 FLAGS_ALONE = {"config", "check-config", "help", "version", "demo-clock", "cluster"}
 
 
@@ -27,7 +27,7 @@ class Guide(unittest.TestCase):
     def test_each_warning_of_the_gateway_is_explained(self):
         guide = (ROOT / "docs/operating/monitoring.md").read_text()
         sources = (ROOT / "client/gateway").rglob("*.c")
-        events = {event for file in sources for event in GATEWAY_EVENT.findall(file.read_text())} - {"error"}
+        events = {event for file in sources for event in GATEWAY_EVENT.findall(file.read_text())}
         self.assertGreater(len(events), 10)
         self.assertEqual({event for event in events if f"`{event}`" not in guide}, set())
 

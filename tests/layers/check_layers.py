@@ -55,11 +55,11 @@ ALLOWED = {
                        "client/common/process", "client/replay/explain", "client/replay/history", "client/replay/mirror", "client/replay/report",
                        "client/gateway"],
     "client/cli": ["statemachine/base", "statemachine/record", "log", "log/backup", "client/common/json",
-                   "client/common/protocol", "client/lib/trust", "client/replay/proof", "client/cli"],
+                   "client/common/process", "client/common/protocol", "client/lib/trust", "client/replay/proof", "client/cli"],
     "client/audit": ["statemachine", "log", "log/backup", "client/common/json", "client/common/crypto", "client/common/i18n",
-                     "client/lib", "client/lib/trust", "client/replay", "client/cli", "client/audit"],
+                     "client/common/process", "client/lib", "client/lib/trust", "client/replay", "client/cli", "client/audit"],
     "ops/demo": ["statemachine", "client/common/json", "ops/demo"],
-    "ops/bench": ["statemachine", "log", "ops/bench"],
+    "ops/bench": ["statemachine", "log", "client/common/process", "ops/bench"],
 }
 
 # A folder that lies inside a lower layer, but is above it. Only folders that name it may include it.
@@ -88,7 +88,7 @@ LIBRARIES = {
     "openssl/": ["log/merkle", "client/common/crypto"],
     "jansson.h": ["client/common/json", "client/lib/trust", "client/common/i18n", "client/cli", "client/audit/commands/explain.c",
                   "client/gateway", "ops/bench"],
-    "ini.h": ["node/shell/options/options.c", "client/gateway/options.c", "client/cli/node_config.c"],
+    "ini.h": ["client/common/process/config_file.c"],
     "llhttp.h": ["node/shell/admin", "client/gateway/http/request"],
     "curl/": ["client/gateway/notify"],
     "xxhash.h": ["statemachine/base/checksum.c"],

@@ -157,16 +157,16 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     struct kz_point at = {0};
     uint64_t territory = 0;
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
-        {"--at", KZ_OPTION_POINT, false, &at, 0, 0},
-        {"--territory", KZ_OPTION_NUMBER, false, &territory, 1, UINT32_MAX},
-        {"--lang", KZ_OPTION_TEXT, false, &language, 0, 0},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--at", kz_option_when, .out = &at},
+        {"--territory", kz_option_number, .out = &territory, .min = 1, .max = UINT32_MAX},
+        {"--lang", kz_option_text, .out = &language},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
-    struct kz_catalogue *catalogue = kz_options_language(&language);
+    struct kz_catalogue *catalogue = kz_audit_open_language(&language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_machine *machine = NULL;
     struct origins origins = {0};

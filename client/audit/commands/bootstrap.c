@@ -3,8 +3,8 @@
  * Running the same command on each node's copy produces identical ledgers (see
  * log/backup/cluster_bootstrap.h). */
 #include "client/audit/audit.h"
+#include "client/common/process/addresses.h"
 #include "log/backup/cluster_bootstrap.h"
-#include "log/backup/members.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,14 +16,14 @@ int kz_audit_found(const struct kz_audit_command *self, int count, char **argume
     const char *cluster = NULL;
     const char *members = NULL;
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
-        {"--cluster-id", KZ_OPTION_TEXT, true, &cluster, 0, 0},
-        {"--cluster", KZ_OPTION_TEXT, true, &members, 0, 0},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster-id", kz_option_text, .out = &cluster, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster", kz_option_text, .out = &members, .flags = KZ_OPTION_REQUIRED},
     };
     struct kz_cluster_bootstrap bootstrap = {.index = 0};
-    if (!kz_options_read(self, options, 3, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 3, count, arguments, &exit_code)) return exit_code;
     struct kz_error error = {.text = ""};
-    if (kz_cluster_id_read(cluster, bootstrap.cluster, &error) != KZ_OK ||
+    if (kz_cluster_id_parse("--cluster-id", cluster, bootstrap.cluster, &error) != KZ_OK ||
         kz_members_read(members, &bootstrap.members, &error) != KZ_OK) {
         return kz_report_error(&error);
     }

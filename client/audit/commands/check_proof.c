@@ -72,10 +72,10 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     struct kz_signers signers;
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
-        {"FILE", KZ_OPTION_TEXT, true, &path, 0, 0},
-        {"--cluster-file", KZ_OPTION_TEXT, true, &cluster_file, 0, 0},
+        {"FILE", kz_option_text, .out = &path, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL},
+        {"--cluster-file", kz_option_text, .out = &cluster_file, .flags = KZ_OPTION_REQUIRED},
     };
-    if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
     if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);

@@ -130,7 +130,7 @@ int kz_audit_compare(const struct kz_audit_command *self, int count, char **argu
 {
     int exit_code = KZ_EXIT_OK;
     bool is_about_options = count > 0 && arguments[0][0] == '-';
-    if (is_about_options && !kz_options_read(self, NULL, 0, count, arguments, &exit_code))
+    if (is_about_options && !kz_audit_read_options(self, NULL, 0, count, arguments, &exit_code))
         return exit_code;
     if (count != 2) {
         kz_report("compare takes two directories: kezek-audit compare DIR DIR");

@@ -13,10 +13,10 @@ int kz_audit_digest(const struct kz_audit_command *self, int count, char **argum
     const char *data = NULL;
     struct kz_point point = {0};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
-        {"--at", KZ_OPTION_POINT, false, &point, 0, 0},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--at", kz_option_when, .out = &point},
     };
-    if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     struct kz_machine *machine = NULL;
     exit_code = kz_replay_to(data, &point, 0, NULL, NULL, &machine);

@@ -67,7 +67,7 @@ static int write(const struct kz_source *source, const struct request *request,
     kz_machine_destroy(machine);
     if (entry_listing->rows >= SPREADSHEET_ROWS_MAX)
         kz_report("the listing has %" PRIu64 " rows, but a spreadsheet can open only %d: select "
-                                             "fewer with --from and --to, or --territory",
+                  "fewer with --from and --to, or --territory",
                   entry_listing->rows, SPREADSHEET_ROWS_MAX);
     return KZ_EXIT_OK;
 }
@@ -77,17 +77,17 @@ int kz_audit_journal(const struct kz_audit_command *self, int count, char **argu
     int exit_code = KZ_EXIT_OK;
     struct request request = {.language = "en"};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--from", KZ_OPTION_POINT, false, &request.from, 0, 0},
-        {"--to", KZ_OPTION_POINT, false, &request.to, 0, 0},
-        {"--territory", KZ_OPTION_NUMBER, false, &request.territory, 1, UINT32_MAX},
-        {"--lang", KZ_OPTION_TEXT, false, &request.language, 0, 0},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--from", kz_option_when, .out = &request.from},
+        {"--to", kz_option_when, .out = &request.to},
+        {"--territory", kz_option_number, .out = &request.territory, .min = 1, .max = UINT32_MAX},
+        {"--lang", kz_option_text, .out = &request.language},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
-    struct kz_catalogue *catalogue = kz_options_language(&request.language);
+    struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_source source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);

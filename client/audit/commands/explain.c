@@ -247,17 +247,18 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
     int exit_code = KZ_EXIT_OK;
     struct request request = {.language = "en", .format = "table"};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--application", KZ_OPTION_NUMBER, true, &request.application, 1, UINT64_MAX},
-        {"--passed-by", KZ_OPTION_NUMBER, false, &request.passed_by, 1, UINT64_MAX},
-        {"--from", KZ_OPTION_POINT, false, &request.from, 0, 0},
-        {"--to", KZ_OPTION_POINT, false, &request.to, 0, 0},
-        {"--lang", KZ_OPTION_TEXT, false, &request.language, 0, 0},
-        {"-o", KZ_OPTION_TEXT, false, &request.format, 0, 0},
-        {"--by", KZ_OPTION_TEXT, false, &request.by, 0, 0},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--application", kz_option_number, .out = &request.application, .min = 1,
+         .max = UINT64_MAX, .flags = KZ_OPTION_REQUIRED | KZ_OPTION_POSITIONAL},
+        {"--passed-by", kz_option_number, .out = &request.passed_by, .min = 1, .max = UINT64_MAX},
+        {"--from", kz_option_when, .out = &request.from},
+        {"--to", kz_option_when, .out = &request.to},
+        {"--lang", kz_option_text, .out = &request.language},
+        {"-o", kz_option_text, .out = &request.format},
+        {"--by", kz_option_text, .out = &request.by},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code)) {
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code)) {
         return exit_code;
     }
     if (strcmp(request.format, "json") != 0 && strcmp(request.format, "table") != 0) {
@@ -272,7 +273,7 @@ int kz_audit_explain(const struct kz_audit_command *self, int count, char **argu
         kz_report("--by day cannot be used with -o json, which lists every entry");
         return KZ_EXIT_USAGE;
     }
-    struct kz_catalogue *catalogue = kz_options_language(&request.language);
+    struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     exit_code = run(&request, catalogue);
     kz_catalogue_close(catalogue);

@@ -220,12 +220,12 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
     struct kz_point first = {0};
     struct kz_point last = {0};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
-        {"--from", KZ_OPTION_POINT, false, &first, 0, 0},
-        {"--to", KZ_OPTION_POINT, false, &last, 0, 0},
-        {"--out", KZ_OPTION_TEXT, false, &out, 0, 0},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--from", kz_option_when, .out = &first},
+        {"--to", kz_option_when, .out = &last},
+        {"--out", kz_option_text, .out = &out},
     };
-    if (!kz_options_read(self, options, 4, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 4, count, arguments, &exit_code)) return exit_code;
 
     struct kz_source directory;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &directory);

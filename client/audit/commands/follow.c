@@ -146,15 +146,16 @@ int kz_audit_follow(const struct kz_audit_command *self, int count, char **argum
     uint64_t to = 0;
     struct kz_mirror_options request = {.data = NULL};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},
-        {"--endpoints", KZ_OPTION_TEXT, false, &request.endpoints, 0, 0},
-        {"--key", KZ_OPTION_TEXT, false, &request.key_file, 0, 0},
-        {"--image-every", KZ_OPTION_NUMBER, false, &request.image_every, 1, UINT32_MAX},
-        {"--to", KZ_OPTION_NUMBER, false, &to, 1, UINT32_MAX},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster-file", kz_option_text, .out = &request.cluster_file},
+        {"--endpoints", kz_option_text, .out = &request.endpoints},
+        {"--key", kz_option_text, .out = &request.key_file},
+        {"--image-every", kz_option_number, .out = &request.image_every, .min = 1,
+         .max = UINT32_MAX},
+        {"--to", kz_option_number, .out = &to, .min = 1, .max = UINT32_MAX},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
     return follow(&request, to);
 }

@@ -221,10 +221,10 @@ int kz_audit_import(const struct kz_audit_command *self, int count, char **argum
     const char *from = NULL;
     const char *data = NULL;
     const struct kz_option options[] = {
-        {"--from", KZ_OPTION_TEXT, true, &from, 0, 0},
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
+        {"--from", kz_option_text, .out = &from, .flags = KZ_OPTION_REQUIRED},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
     };
-    if (!kz_options_read(self, options, 2, count, arguments, &exit_code)) return exit_code;
+    if (!kz_audit_read_options(self, options, 2, count, arguments, &exit_code)) return exit_code;
 
     struct import *import = calloc(1, sizeof *import);
     if (import == NULL) {

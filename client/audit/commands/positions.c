@@ -109,14 +109,14 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
     struct kz_point at = {0};
     struct filter filter = {0};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &data, 0, 0},
-        {"--at", KZ_OPTION_POINT, false, &at, 0, 0},
-        {"--territory", KZ_OPTION_NUMBER, false, &filter.territory, 1, UINT32_MAX},
-        {"--birth-year", KZ_OPTION_NUMBER, false, &filter.birth_year, 2000, 2199},
-        {"--kind", KZ_OPTION_TEXT, false, &filter.kind, 0, 0},
+        {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
+        {"--at", kz_option_when, .out = &at},
+        {"--territory", kz_option_number, .out = &filter.territory, .min = 1, .max = UINT32_MAX},
+        {"--birth-year", kz_option_number, .out = &filter.birth_year, .min = 2000, .max = 2199},
+        {"--kind", kz_option_text, .out = &filter.kind},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code)) {
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code)) {
         return exit_code;
     }
     if (!filter_is_valid(&filter)) return KZ_EXIT_USAGE;

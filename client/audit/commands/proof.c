@@ -190,13 +190,14 @@ int kz_audit_proof(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     struct request request = {.data = NULL};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--application", KZ_OPTION_NUMBER, false, &request.application, 1, INT64_MAX},
-        {"--index", KZ_OPTION_NUMBER, false, &request.index, 1, INT64_MAX},
-        {"--at", KZ_OPTION_POINT, false, &request.at, 0, 0},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--application", kz_option_number, .out = &request.application, .min = 1, .max = INT64_MAX,
+         .flags = KZ_OPTION_POSITIONAL},
+        {"--index", kz_option_number, .out = &request.index, .min = 1, .max = INT64_MAX},
+        {"--at", kz_option_when, .out = &request.at},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
     if ((request.application == 0) == (request.index == 0)) {
         kz_report("proof requires either --application N or --index N");

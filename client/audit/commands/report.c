@@ -212,19 +212,19 @@ int kz_audit_report(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     struct request request = {.language = "en"};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--out", KZ_OPTION_TEXT, true, &request.out, 0, 0},
-        {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},
-        {"--csv", KZ_OPTION_TEXT, false, &request.csv, 0, 0},
-        {"--lang", KZ_OPTION_TEXT, false, &request.language, 0, 0},
-        {"--from", KZ_OPTION_POINT, false, &request.from, 0, 0},
-        {"--to", KZ_OPTION_POINT, false, &request.to, 0, 0},
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster-file", kz_option_text, .out = &request.cluster_file},
+        {"--csv", kz_option_text, .out = &request.csv},
+        {"--lang", kz_option_text, .out = &request.language},
+        {"--from", kz_option_when, .out = &request.from},
+        {"--to", kz_option_when, .out = &request.to},
     };
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
-    struct kz_catalogue *catalogue = kz_options_language(&request.language);
+    struct kz_catalogue *catalogue = kz_audit_open_language(&request.language);
     if (catalogue == NULL) return KZ_EXIT_USAGE;
     struct kz_source source;
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);

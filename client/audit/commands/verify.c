@@ -248,12 +248,12 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
     struct kz_saved_proof saved = {.proof = &proof};
     struct kz_error error = {.text = ""};
     const struct kz_option options[] = {
-        {"--data", KZ_OPTION_TEXT, true, &request.data, 0, 0},
-        {"--cluster-file", KZ_OPTION_TEXT, false, &request.cluster_file, 0, 0},
-        {"--checkpoint", KZ_OPTION_TEXT, false, &saved.path, 0, 0},
-        {"--by", KZ_OPTION_TEXT, false, &by, 0, 0}};
+        {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
+        {"--cluster-file", kz_option_text, .out = &request.cluster_file},
+        {"--checkpoint", kz_option_text, .out = &saved.path},
+        {"--by", kz_option_text, .out = &by}};
     size_t option_count = sizeof options / sizeof options[0];
-    if (!kz_options_read(self, options, option_count, count, arguments, &exit_code))
+    if (!kz_audit_read_options(self, options, option_count, count, arguments, &exit_code))
         return exit_code;
 
     request.by_actor = strcmp(by, "actor") == 0;

@@ -9,7 +9,7 @@
 #include "client/cli/cli.h"
 
 #include "client/cli/node_config.h"
-#include "log/backup/members.h"
+#include "client/common/process/addresses.h"
 #include "log/backup/restore.h"
 #include "statemachine/base/hex.h"
 
@@ -110,7 +110,8 @@ static enum kz_status parse_bootstrap(const struct cli *cli, struct kz_cluster_b
                             "--administrator must be a key hash of 64 hex digits; the key's owner "
                             "can print it with `kezek key show`");
     bootstrap->administrator = administrator != NULL ? out_key_hash : NULL;
-    if (cluster != NULL) status = kz_cluster_id_read(cluster, bootstrap->cluster, error);
+    if (cluster != NULL)
+        status = kz_cluster_id_parse("--cluster-id", cluster, bootstrap->cluster, error);
     if (status == KZ_OK && members != NULL)
         status = kz_members_read(members, &bootstrap->members, error);
     return status;

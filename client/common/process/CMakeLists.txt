@@ -1,2 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_library(kz_process logger.c LINKS kz_base)
+kz_library(kz_process
+    addresses.c config_file.c ini_lines.c logger.c option_parser.c
+    LINKS kz_record kz_fs PkgConfig::inih)

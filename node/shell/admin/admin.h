@@ -4,7 +4,7 @@
 #ifndef KZ_ADMIN_ADMIN_H
 #define KZ_ADMIN_ADMIN_H
 
-#include "node/shell/base/addresses.h"
+#include "client/common/process/addresses.h"
 
 #include <stdio.h>
 #include <sys/queue.h>

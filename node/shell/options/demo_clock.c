@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The wall clock that stamps entries. In a demonstration it runs faster than the world's. */
+/* The clock of --demo-clock, which gives entries their timestamps and runs faster than real
+ * time. */
 #include "node/shell/options/options.h"
 
+#include "client/common/process/option_parser.h"
 #include "statemachine/record/date.h"
 
 #include <string.h>
@@ -9,8 +11,8 @@
 
 #define DAY_MS 86400000
 
-/* Reads an ISO 8601 instant, "2021-06-09T17:00:00+06:00" or with Z, seconds and milliseconds
- * optional. Returns: what follows; NULL when there is none. */
+/* Parses an ISO 8601 instant such as "2021-06-09T17:00:00+06:00". Seconds and milliseconds are
+ * optional, and the offset may be Z. Returns the text after it, or NULL if it is malformed. */
 static const char *parse_instant(const char *text, int64_t *out_ms)
 {
     struct tm parts = {.tm_sec = 0};
@@ -23,13 +25,14 @@ static const char *parse_instant(const char *text, int64_t *out_ms)
     if (text != NULL) text = strptime(text, "%z", &parts);
     if (text == NULL) return NULL;
     int day = parts.tm_mday;
-    long offset_s = parts.tm_gmtoff; /* timegm() forgets it */
+    long offset_s = parts.tm_gmtoff; /* timegm() overwrites the offset. */
     *out_ms = ((int64_t)timegm(&parts) - offset_s) * 1000 + milliseconds;
-    return parts.tm_mday == day ? text : NULL; /* no 31 June */
+    return parts.tm_mday == day ? text : NULL; /* timegm() turns 31 June into 1 July. */
 }
 
-/* Keeps kz_demo_clock_at() far from overflow: 200 years at the highest rate are under 2^60 ms. */
-static bool is_of_the_rules(int64_t instant_ms)
+/* Returns true for an instant in the range of dates that the rules allow. This prevents overflow in
+ * kz_demo_clock_at(), because 200 years at the highest rate are less than 2^60 ms. */
+static bool is_in_range(int64_t instant_ms)
 {
     return instant_ms >= (int64_t)KZ_DATE_MIN * DAY_MS &&
            instant_ms < (int64_t)(KZ_DATE_MAX + 1) * DAY_MS;
@@ -48,7 +51,7 @@ bool kz_demo_clock_parse(const char *text, struct kz_demo_clock *out_clock)
     if (*text != ',') return false;
     text = parse_instant(text + 1, &clock.anchor_ms);
     if (text == NULL || *text != '\0') return false;
-    if (!is_of_the_rules(clock.instant_ms) || !is_of_the_rules(clock.anchor_ms)) return false;
+    if (!is_in_range(clock.instant_ms) || !is_in_range(clock.anchor_ms)) return false;
     clock.rate = (uint32_t)rate;
     *out_clock = clock;
     return true;

@@ -1,138 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The table of kezekd's options, the types of values that only kezekd has, and the [cluster]
+ * section of its configuration file. */
 #include "node/shell/options/options.h"
 
-#include "log/files/directory.h"
+#include "client/common/process/option_parser.h"
 #include "node/core/limits.h"
-#include "statemachine/base/hex.h"
-#include "statemachine/base/ini_lines.h"
 
-#include <assert.h>
-#include <errno.h>
-#include <ini.h>
-#include <limits.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 
-#define SHOWN_MAX 100 /* bytes of a wrong flag or value */
-#define SEE_HELP  "allowed are those of kezekd --help"
-#define MS_MAX    60000
-#define KIB       1024ull
-#define FLAG      UINT_MAX /* in place of a line: a flag gave the option */
+#define TIMEOUT_MS_MAX 60000
+#define MIB            (UINT64_C(1) << 20)
+#define TIB            (UINT64_C(1) << 40)
 
-enum kind {
-    KIND_NUMBER,
-    KIND_SIZE,
-    KIND_PATH,
-    KIND_ADDRESS,
-    KIND_ID,
-    KIND_ROSTER,
-    KIND_CLOCK,
-    KIND_LEAD,
-    KIND_SWITCH, /* a flag without a value; never in the file */
-    KIND_YES,    /* a flag without a value; NAME = yes in the file */
-};
-
-struct option {
-    const char *name;
-    const char *value; /* how the help names it; NULL: the flag has none */
-    enum kind kind;
-    size_t offset;
-    uint64_t min, max;
-    const char *allowed; /* NULL where the kind says it itself */
-    const char *help;
-};
-
-#define AT(field) offsetof(struct kz_options, field)
-
-static const struct option table[] = {
-    {"id", "N", KIND_NUMBER, AT(id), 1, KZ_NODE_ID_MAX, "a whole number from 1 to 1000000",
-     "number of this node (first start)"},
-    {"data", "DIR", KIND_PATH, AT(data), 0, 0, "a name of 1 to 4095 bytes",
-     "directory of the ledger; made when missing"},
-    {"client", "ADDR:PORT", KIND_ADDRESS, AT(client), 0, 0, NULL, "address for clients"},
-    {"peer", "ADDR:PORT", KIND_ADDRESS, AT(peer), 0, 0, NULL, "address for the other nodes"},
-    {"admin", "ADDR:PORT", KIND_ADDRESS, AT(admin), 0, 0, NULL,
-     "address of /livez, /readyz and /metrics"},
-    {"cluster-id", "HEX", KIND_ID, AT(cluster_id), 0, 0, "32 hexadecimal digits, not all zero",
-     "number of the cluster (first start)"},
-    {"cluster", "1=ADDR:PORT[#KEY],…", KIND_ROSTER, AT(cluster), 0, 0, NULL,
-     "peer addresses of all nodes (first start), and the keys that they must have"},
-    {"join", NULL, KIND_YES, AT(join), 0, 0, "yes", "instead of --cluster: wait for `member add`"},
-    {"config", "FILE", KIND_PATH, AT(config), 0, 0, "a name of 1 to 4095 bytes",
-     "read options from FILE too; flags win"},
-    {"check-config", NULL, KIND_SWITCH, AT(check_config), 0, 0, NULL, "only check the options"},
-    {"lead", "prefer|never", KIND_LEAD, AT(lead), 0, 0,
-     "prefer or never; without the option it leads like any other",
-     "lead whenever it can, or only when no other can"},
-    {"election-timeout", "MS", KIND_NUMBER, AT(election_timeout_ms), 50, MS_MAX,
-     "50 to 60000 milliseconds", "elect a leader after MS without one (300)"},
-    {"heartbeat", "MS", KIND_NUMBER, AT(heartbeat_ms), 10, MS_MAX, "10 to 60000 milliseconds",
-     "a leader's longest silence (50)"},
-    {"map-size", "BYTES", KIND_SIZE, AT(map_size), KIB *KIB, 64 * KIB *KIB *KIB *KIB,
-     "1M to 64T, as bytes or with K, M, G or T", "largest size of the ledger (1T)"},
-    {"connections", "N", KIND_NUMBER, AT(connections), 1, KZ_CONNECTIONS_LIMIT, "1 to 60000",
-     "clients at a time (10000)"},
-    {"connections-per-address", "N", KIND_NUMBER, AT(connections_per_address), 1,
-     KZ_CONNECTIONS_LIMIT, "1 to 60000", "the same from one address (256)"},
-    {"refusals-per-minute", "N", KIND_NUMBER, AT(refusals_per_minute), 1, UINT32_MAX,
-     "1 to 4294967295", "refused entries an actor may have (100000)"},
-    {"scrub-days", "N", KIND_NUMBER, AT(scrub_days), 0, 365, "0 to 365",
-     "check the whole ledger every N days; 0: never (7)"},
-    {"scrub-rate", "MIB", KIND_NUMBER, AT(scrub_rate), 0, 1024, "0 to 1024",
-     "and at least so many MiB a second (0)"},
-    {"image-every", "N", KIND_NUMBER, AT(image_every), 0, UINT32_MAX, "0 to 4294967295",
-     "0: do not save the state when the node stops"},
-    {"state-memory", "PERCENT", KIND_NUMBER, AT(state_memory), 1, 100, "1 to 100",
-     "of the memory, at most, for the state (50)"},
-    {"demo-clock", "INSTANT,RATE,ANCHOR", KIND_CLOCK, AT(clock), 0, 0,
-     "INSTANT,RATE,ANCHOR with instants of the years 2000 to 2199 and a rate of 1 to 100000, such "
-     "as 2021-06-09T17:00:00+06:00,2000,2026-11-23T10:00:00Z",
-     "a faster clock, for demonstrations"},
-    {"help", NULL, KIND_SWITCH, AT(help), 0, 0, NULL, "print this"},
-    {"version", NULL, KIND_SWITCH, AT(version), 0, 0, NULL, "print the version"},
-};
-
-#define TABLE_COUNT (sizeof table / sizeof table[0])
-
-static_assert(TABLE_COUNT <= KZ_OPTIONS_MAX, "each option has a line");
-
-static const struct kz_options defaults = {
-    .election_timeout_ms = 300,
-    .heartbeat_ms = 50,
-    .connections = KZ_CONNECTIONS_MAX,
-    .connections_per_address = KZ_CONNECTIONS_PER_ADDRESS_MAX,
-    .refusals_per_minute = KZ_REFUSALS_PER_MINUTE,
-    .scrub_days = 7,
-    .image_every = 1,
-    .state_memory = 50,
-};
-
-static const struct option *find_option(const char *name, size_t size)
-{
-    for (size_t i = 0; i < TABLE_COUNT; i++)
-        if (strlen(table[i].name) == size && memcmp(table[i].name, name, size) == 0)
-            return &table[i];
-    return NULL;
-}
-
-/* Puts a place before the sentence in ERROR. Returns: KZ_USAGE. */
-__attribute__((format(printf, 2, 3))) static enum kz_status name_place(struct kz_error *error,
-                                                                       const char *format, ...)
-{
-    struct kz_error inner = *error;
-    char place[sizeof inner.text];
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(place, sizeof place, format, arguments);
-    va_end(arguments);
-    return kz_error_set(error, KZ_USAGE, "%s%s", place, inner.text);
-}
+#define QUOTE(number)   #number
+#define TEXT_OF(number) QUOTE(number)
 
 /* ---- Values ---- */
 
-static bool parse_size(const char *text, uint64_t min, uint64_t max, uint64_t *out)
+static enum kz_status parse_map_size(const struct kz_option *option, const char *text,
+                                     struct kz_error *error)
 {
     size_t size = strlen(text);
     const char *suffixes = "KMGT";
@@ -141,243 +27,281 @@ static bool parse_size(const char *text, uint64_t min, uint64_t max, uint64_t *o
     uint64_t number;
 
     if (suffix != NULL) size--;
-    if (!kz_number_parse(text, size, 0, max >> shift, &number) || number << shift < min)
-        return false;
-    *out = number << shift;
-    return true;
+    if (!kz_number_parse(text, size, 0, 64 * TIB >> shift, &number) || number << shift < MIB)
+        return kz_option_reject(option, text, "from 1M to 64T, in bytes or with K, M, G or T",
+                                error);
+    *(uint64_t *)option->out = number << shift;
+    return KZ_OK;
 }
 
-static bool parse_lead(const char *text, enum kz_lead *out)
+static enum kz_status parse_lead(const struct kz_option *option, const char *text,
+                                 struct kz_error *error)
 {
     bool prefers = strcmp(text, "prefer") == 0;
-    if (!prefers && strcmp(text, "never") != 0) return false;
-    *out = prefers ? KZ_LEAD_PREFER : KZ_LEAD_NEVER;
-    return true;
+
+    if (!prefers && strcmp(text, "never") != 0)
+        return kz_option_reject(option, text, "prefer or never", error);
+    *(enum kz_lead *)option->out = prefers ? KZ_LEAD_PREFER : KZ_LEAD_NEVER;
+    return KZ_OK;
 }
 
-/* Sets OPTION to VALUE, which a key in LINE of the file gave, or a FLAG. A flag wins over a key. */
-static enum kz_status set(struct kz_options *options, const struct option *option, unsigned line,
-                          const char *value, struct kz_error *error)
+static enum kz_status parse_address(const struct kz_option *option, const char *text,
+                                    struct kz_error *error)
 {
-    void *field = (char *)options + option->offset;
-    unsigned *given = &options->lines[option - table];
-    enum kz_status status = KZ_OK;
-    bool right = true;
+    if (kz_address_parse(text, strlen(text), option->out, error) == KZ_OK) return KZ_OK;
+    return kz_option_prefix_error(option->name, error);
+}
 
-    if (line == FLAG ? *given == FLAG : *given != 0)
-        return kz_error_set(error, KZ_USAGE, "%s: is given twice", option->name);
-    *given = line;
-    if (value == NULL) {
-        return kz_error_set(error, KZ_USAGE, "%s: the value is missing (%s)", option->name,
-                            option->value);
-    }
-    size_t size = strlen(value);
-    switch (option->kind) {
-    case KIND_NUMBER: right = kz_number_parse(value, size, option->min, option->max, field); break;
-    case KIND_SIZE: right = parse_size(value, option->min, option->max, field); break;
-    case KIND_ID: right = kz_hex_read(value, field, KZ_ID_SIZE) && kz_has_request(field); break;
-    case KIND_LEAD: right = parse_lead(value, field); break;
-    case KIND_CLOCK: right = kz_demo_clock_parse(value, field); break;
-    case KIND_ADDRESS: status = kz_address_parse(value, size, field, error); break;
-    case KIND_ROSTER: status = kz_roster_parse(value, field, error); break;
-    case KIND_PATH:
-        right = size > 0 && size < KZ_PATH_SIZE;
-        if (right) memcpy(field, value, size + 1);
-        break;
-    case KIND_SWITCH:
-    case KIND_YES: right = *(bool *)field = strcmp(value, "yes") == 0; break;
-    }
-    if (status != KZ_OK) return name_place(error, "%s: ", option->name);
-    if (right) return KZ_OK;
-    return kz_error_set(error, KZ_USAGE, "%s: \"%.*s\" is not allowed; allowed: %s", option->name,
-                        SHOWN_MAX, value, option->allowed);
+static enum kz_status parse_roster(const struct kz_option *option, const char *text,
+                                   struct kz_error *error)
+{
+    if (kz_roster_parse(text, option->out, error) == KZ_OK) return KZ_OK;
+    return kz_option_prefix_error(option->name, error);
+}
+
+static enum kz_status parse_cluster_id(const struct kz_option *option, const char *text,
+                                       struct kz_error *error)
+{
+    return kz_cluster_id_parse(option->name, text, option->out, error);
+}
+
+static enum kz_status parse_demo_clock(const struct kz_option *option, const char *text,
+                                       struct kz_error *error)
+{
+    if (kz_demo_clock_parse(text, option->out)) return KZ_OK;
+    return kz_option_reject(
+        option, text,
+        "INSTANT,RATE,ANCHOR with instants in the years 2000 to 2199 and a rate from 1 to 100000, "
+        "such as 2021-06-09T17:00:00+06:00,2000,2026-11-23T10:00:00Z",
+        error);
+}
+
+/* ---- The table ---- */
+
+/* Sets OPTIONS to the defaults, and prepares PARSER to change them. */
+static void init_parser(struct kz_option_parser *parser, struct kz_options *options)
+{
+    const struct kz_option table[] = {
+        {"--id", kz_option_number, &options->id, .min = 1, .max = KZ_NODE_ID_MAX, .value_name = "N",
+         .help = "ID of this node. Needed at the first start"},
+        {"--data", kz_option_text_copy, options->data, .max = sizeof options->data,
+         .flags = KZ_OPTION_REQUIRED, .value_name = "DIR",
+         .help = "Data directory, which holds the ledger. It is created if it does not exist"},
+        {"--client", parse_address, &options->client, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "ADDR:PORT", .help = "Address at which clients connect to this node"},
+        {"--peer", parse_address, &options->peer, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "ADDR:PORT",
+         .help = "Address at which the other nodes connect to this node"},
+        {"--admin", parse_address, &options->admin, .flags = KZ_OPTION_REQUIRED,
+         .value_name = "ADDR:PORT",
+         .help = "Loopback address that serves /livez, /readyz and /metrics"},
+        {"--cluster-id", parse_cluster_id, options->cluster_id, .value_name = "HEX",
+         .help = "ID of the cluster, as 32 hexadecimal digits. Needed at the first start"},
+        {"--cluster", parse_roster, &options->cluster, .value_name = "1=ADDR:PORT[#KEY],…",
+         .help = "Peer addresses of all nodes, and optionally the public keys that they must have. "
+                 "Needed to bootstrap a cluster"},
+        {"--join", kz_option_switch, &options->join,
+         .help = "Wait for `kezek member add` to add this node to an existing cluster. Use it "
+                 "instead of --cluster"},
+        {"--config", kz_option_text_copy, options->config, .max = sizeof options->config,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .value_name = "FILE",
+         .help = "Read further options from FILE. The command line overrides the file"},
+        {"--check-config", kz_option_switch, &options->check_config,
+         .flags = KZ_OPTION_COMMAND_LINE_ONLY, .help = "Validate the options and exit"},
+        {"--lead", parse_lead, &options->lead, .value_name = "prefer|never",
+         .help = "With `prefer`, this node becomes the leader whenever it can. With `never`, it "
+                 "leads only if no other node can"},
+        {"--election-timeout", kz_option_number, &options->election_timeout_ms, .min = 50,
+         .max = TIMEOUT_MS_MAX, .default_value = "300", .value_name = "MS",
+         .help = "Milliseconds without a leader after which an election begins"},
+        {"--heartbeat", kz_option_number, &options->heartbeat_ms, .min = 10, .max = TIMEOUT_MS_MAX,
+         .default_value = "50", .value_name = "MS",
+         .help = "Milliseconds between the leader's heartbeats"},
+        {"--map-size", parse_map_size, &options->map_size, .value_name = "BYTES",
+         .help = "Maximum size of the ledger, in bytes or with K, M, G or T (default: 1T)"},
+        {"--connections", kz_option_number, &options->connections, .min = 1,
+         .max = KZ_CONNECTIONS_LIMIT, .default_value = TEXT_OF(KZ_CONNECTIONS_MAX),
+         .value_name = "N", .help = "Maximum number of client connections"},
+        {"--connections-per-address", kz_option_number, &options->connections_per_address, .min = 1,
+         .max = KZ_CONNECTIONS_LIMIT, .default_value = TEXT_OF(KZ_CONNECTIONS_PER_ADDRESS_MAX),
+         .value_name = "N", .help = "Maximum number of client connections from one IP address"},
+        {"--refusals-per-minute", kz_option_number, &options->refusals_per_minute, .min = 1,
+         .max = UINT32_MAX, .default_value = TEXT_OF(KZ_REFUSALS_PER_MINUTE), .value_name = "N",
+         .help = "Rate limit for one actor's entries that the rules refuse"},
+        {"--scrub-days", kz_option_number, &options->scrub_days, .max = 365, .default_value = "7",
+         .value_name = "N",
+         .help = "Check the whole ledger for corruption every N days, or never if N is 0"},
+        {"--scrub-rate", kz_option_number, &options->scrub_rate, .max = 1024, .default_value = "0",
+         .value_name = "MIB", .help = "Minimum speed of that check, in MiB per second"},
+        {"--image-every", kz_option_number, &options->image_every, .max = UINT32_MAX,
+         .default_value = "1", .value_name = "N",
+         .help = "Save a state image when the node stops, unless N is 0"},
+        {"--state-memory", kz_option_number, &options->state_memory, .min = 1, .max = 100,
+         .default_value = "50", .value_name = "PERCENT",
+         .help = "Maximum share of the machine's memory that the state machine may use"},
+        {"--demo-clock", parse_demo_clock, &options->clock, .value_name = "INSTANT,RATE,ANCHOR",
+         .help = "For demonstrations: use a clock that shows INSTANT at the real time ANCHOR, and "
+                 "runs RATE times as fast"},
+        {"--help", kz_option_switch, &options->help, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .help = "Print this help and exit"},
+        {"--version", kz_option_switch, &options->version, .flags = KZ_OPTION_COMMAND_LINE_ONLY,
+         .help = "Print the version and exit"},
+    };
+
+    *options = (struct kz_options){0};
+    kz_option_parser_init(parser, "kezekd --help", table, sizeof table / sizeof table[0], 0);
 }
 
 /* ---- The configuration file ---- */
 
-struct config {
-    struct kz_ini_lines lines;
+struct reading {
+    struct kz_option_parser parser;
     struct kz_options *options;
-    struct kz_roster cluster; /* of the section */
-    unsigned cluster_line;    /* of its first node */
-    unsigned wrong_line;      /* the first that has an ERROR, 0: none */
-    struct kz_error *error;
+    struct kz_roster section; /* The nodes in the [cluster] section. */
+    unsigned section_line;    /* The line of the first of them. */
 };
 
-static enum kz_status add_member(struct config *config, const char *name, const char *value)
+static enum kz_status add_node(struct reading *reading, const struct kz_config_setting *setting,
+                               struct kz_error *error)
 {
+    const char *address = setting->value;
     uint64_t id;
 
-    if (!kz_number_parse(name, strlen(name), 1, KZ_NODE_ID_MAX, &id)) {
-        return kz_error_set(config->error, KZ_USAGE,
-                            "%.60s: is no node's number; allowed in [cluster]: NUMBER = HOST:PORT",
-                            name);
+    if (!kz_number_parse(setting->key, strlen(setting->key), 1, KZ_NODE_ID_MAX, &id)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "\"%.60s\" is not a node ID; a line in [cluster] is ID = HOST:PORT",
+                            setting->key);
     }
-    if (config->cluster.count == 0) config->cluster_line = config->lines.line;
-    if (kz_roster_add(&config->cluster, id, value, strlen(value), config->error) == KZ_OK)
+    if (reading->section.count == 0) reading->section_line = setting->line;
+    if (kz_roster_add(&reading->section, id, address, strlen(address), error) == KZ_OK)
         return KZ_OK;
-    return name_place(config->error, "%.60s: ", name);
+    return kz_option_prefix_error(setting->key, error);
 }
 
-/* Options are taken behind [cluster] too, where people append a line. */
-static enum kz_status take_key(struct config *config, const char *section, const char *name,
-                               const char *value)
+/* Options are also accepted in the [cluster] section, because people append lines to the file. */
+static enum kz_status on_setting(void *context, const struct kz_config_setting *setting,
+                                 struct kz_error *error)
 {
-    const struct option *option = find_option(name, strlen(name));
-    struct kz_error *error = config->error;
+    struct reading *reading = context;
+    bool is_in_section = setting->section[0] != '\0';
 
-    if (section[0] != '\0' && strcmp(section, "cluster") != 0)
-        return kz_error_set(error, KZ_USAGE, "[%.60s]: is no section; allowed: [cluster]", section);
-    if (option == NULL && section[0] != '\0') return add_member(config, name, value);
-    if (option == NULL) return kz_error_set(error, KZ_USAGE, "%s: is no key; " SEE_HELP, name);
-    if (option->kind == KIND_SWITCH || option->offset == AT(config))
-        return kz_error_set(error, KZ_USAGE, "%s: is no key; it is a flag alone, --%s", name, name);
-    return set(config->options, option, config->lines.line, value, error);
-}
-
-static int on_key(void *context, const char *section, const char *name, const char *value)
-{
-    struct config *config = context;
-
-    if (config->wrong_line == 0 && take_key(config, section, name, value) != KZ_OK)
-        config->wrong_line = config->lines.line;
-    return config->wrong_line == 0;
-}
-
-/* Reports errno. A wrong path is the operator's mistake; any other failure may pass. */
-static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
-{
-    int code = errno;
-    return kz_error_set(error, kz_file_classify(code), "config: can not %s %s: %s", verb, path,
-                        strerror(code));
-}
-
-enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
-                                     struct kz_error *error)
-{
-    struct config config = {.options = options, .lines = {.file = file}, .error = error};
-    int line = ini_parse_stream(kz_ini_lines_next, &config.lines, on_key, &config);
-
-    /* This comes first: a line that a failed read has cut short would look like a mistake. */
-    if (ferror(file) != 0 || line < 0) return fail_to_read("read", path, error);
-    if (line != 0 && (config.wrong_line == 0 || (unsigned)line < config.wrong_line)) {
+    if (is_in_section && strcmp(setting->section, "cluster") != 0) {
         return kz_error_set(error, KZ_USAGE,
-                            "%s:%d: is neither key = value, [section] nor a comment", path, line);
+                            "unknown section [%.60s]; the only section is [cluster]",
+                            setting->section);
     }
-    if (config.wrong_line != 0) return name_place(error, "%s:%u: ", path, config.wrong_line);
-    if (config.lines.too_long) {
-        return kz_error_set(error, KZ_USAGE,
-                            "%s:%u: the line is too long; allowed: 198 bytes (the nodes may stand "
-                            "one a line in [cluster])",
-                            path, config.lines.line);
-    }
-    if (config.cluster.count == 0) return KZ_OK;
+    if (is_in_section &&
+        !kz_option_parser_has_key(&reading->parser, setting->key, strlen(setting->key)))
+        return add_node(reading, setting, error);
+    return kz_option_parser_read_setting(&reading->parser, setting, error);
+}
 
-    unsigned *given = &options->lines[find_option("cluster", strlen("cluster")) - table];
-    if (*given != 0) {
+/* Uses the [cluster] section, if the file has one, as the value of `cluster`. */
+static enum kz_status finish_file(struct reading *reading, const char *path, struct kz_error *error)
+{
+    if (reading->section.count == 0) return KZ_OK;
+    if (reading->options->cluster.count != 0)
         return kz_error_set(error, KZ_USAGE,
-                            "%s: cluster: is given twice, by the key and by the section", path);
-    }
-    *given = config.cluster_line;
-    options->cluster = config.cluster;
+                            "%s: cluster is given twice, as a key and as a section", path);
+    reading->options->cluster = reading->section;
+    kz_option_parser_set_line(&reading->parser, "cluster", reading->section_line);
     return KZ_OK;
 }
 
-/* Begins again from the defaults, with the file that OPTIONS name. */
-static enum kz_status read_file(struct kz_options *options, struct kz_error *error)
+enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *out_options,
+                                     struct kz_error *error)
+{
+    struct reading reading = {.options = out_options};
+
+    init_parser(&reading.parser, out_options);
+    enum kz_status status = kz_config_file_parse(file, path, on_setting, &reading, error);
+    return status == KZ_OK ? finish_file(&reading, path, error) : status;
+}
+
+/* Starts again from the defaults and reads the file that --config names. The caller then reads the
+ * command line a second time, so a wrong value in the file is reported even if it is overridden. */
+static enum kz_status read_file(struct reading *reading, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
 
-    memcpy(path, options->config, sizeof path);
-    *options = defaults;
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return fail_to_read("open", path, error);
-    enum kz_status status = kz_options_parse_file(file, path, options, error);
-    fclose(file);
-    return status;
+    memcpy(path, reading->options->config, sizeof path);
+    init_parser(&reading->parser, reading->options);
+    enum kz_status status = kz_config_file_read(path, on_setting, reading, error);
+    return status == KZ_OK ? finish_file(reading, path, error) : status;
 }
 
-/* Puts file and line before what a check said of an option, where the file gave that one. */
-static enum kz_status name_line(const struct kz_options *options, struct kz_error *error)
+/* ---- All options together ---- */
+
+/* Puts the configuration file and LINE before the message in ERROR, unless LINE is 0. */
+static enum kz_status locate(const struct kz_options *options, unsigned line,
+                             struct kz_error *error)
 {
-    const struct option *option = find_option(error->text, strcspn(error->text, ":"));
-    unsigned line = option == NULL ? 0 : options->lines[option - table];
-
-    if (line == 0 || line == FLAG) return KZ_USAGE;
-    return name_place(error, "%s:%u: ", options->config, line);
-}
-
-/* ---- The command line ---- */
-
-static enum kz_status read_flags(struct kz_options *options, int argc, char *const *argv,
-                                 struct kz_error *error)
-{
-    for (int i = 1; i < argc; i++) {
-        const char *flag = argv[i];
-        bool has_dashes = strncmp(flag, "--", 2) == 0;
-        size_t size = has_dashes ? strcspn(flag, "=") : strlen(flag);
-        const struct option *option = has_dashes ? find_option(flag + 2, size - 2) : NULL;
-        const char *value = flag[size] == '=' ? flag + size + 1 : NULL;
-
-        if (option == NULL) {
-            return kz_error_set(error, KZ_USAGE, "%.*s: is no flag; " SEE_HELP,
-                                size < SHOWN_MAX ? (int)size : SHOWN_MAX, flag);
-        }
-        if (option->value == NULL && value != NULL)
-            return kz_error_set(error, KZ_USAGE, "--%s: takes no value", option->name);
-        if (option->value == NULL) value = "yes";
-        if (value == NULL && i + 1 < argc) value = argv[++i];
-        if (set(options, option, FLAG, value, error) != KZ_OK) return name_place(error, "--");
-    }
-    return KZ_OK;
+    return line == 0 ? KZ_USAGE : kz_config_file_locate(options->config, line, error);
 }
 
 enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error)
 {
-    return kz_checks_cluster(options, error) == KZ_OK ? KZ_OK : name_line(options, error);
+    if (kz_options_validate_cluster(options, error) == KZ_OK) return KZ_OK;
+    return locate(options, options->cluster_line, error);
+}
+
+static enum kz_status validate(const struct reading *reading, struct kz_error *error)
+{
+    const struct kz_options *options = reading->options;
+
+    if (kz_option_parser_check_required(&reading->parser, error) != KZ_OK) return KZ_USAGE;
+    if (kz_options_validate(options, error) != KZ_OK) {
+        size_t key_size = strcspn(error->text, ":");
+        return locate(options, kz_option_parser_line(&reading->parser, error->text, key_size),
+                      error);
+    }
+    return options->check_config ? kz_options_check_cluster(options, error) : KZ_OK;
 }
 
 enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
                                struct kz_error *error)
 {
+    struct reading reading = {.options = out_options};
+    struct kz_option_parser *parser = &reading.parser;
     struct kz_options *options = out_options;
     bool is_key = argc > 1 && strcmp(argv[1], "key") == 0;
+    int skipped = is_key ? 2 : 1;
 
-    if (is_key) {
-        argc--;
-        argv++;
-    }
-    *options = defaults;
-    enum kz_status status = read_flags(options, argc, argv, error);
+    init_parser(parser, options);
+    enum kz_status status =
+        kz_option_parser_read_arguments(parser, argc - skipped, argv + skipped, error);
     if (status != KZ_OK || options->help || options->version) return status;
     if (options->config[0] != '\0') {
-        status = read_file(options, error);
-        if (status == KZ_OK) status = read_flags(options, argc, argv, error); /* they win */
+        status = read_file(&reading, error);
+        if (status == KZ_OK)
+            status = kz_option_parser_read_arguments(parser, argc - skipped, argv + skipped, error);
+        if (status != KZ_OK) return status;
     }
-    if (status != KZ_OK) return status;
+    options->cluster_line = kz_option_parser_line(parser, "cluster", strlen("cluster"));
     options->key = is_key;
-    if (is_key && options->data[0] == '\0')
-        return kz_error_set(error, KZ_USAGE, "--data is missing: it says whose key");
-    if (is_key) return KZ_OK;
-    if (kz_checks_all(options, error) != KZ_OK) return name_line(options, error);
-    return options->check_config ? kz_options_check_cluster(options, error) : KZ_OK;
+    if (!is_key) return validate(&reading, error);
+    if (options->data[0] != '\0') return KZ_OK;
+    return kz_error_set(error, KZ_USAGE, "--data is missing; it names the directory of the key");
 }
 
 void kz_options_print_help(FILE *out)
 {
-    fprintf(out, "kezekd " KZ_VERSION ": a node of a Kezek cluster\n\n"
-                 "usage: kezekd --id N --data DIR --client ADDR:PORT --peer ADDR:PORT\n"
-                 "              --admin ADDR:PORT --cluster-id HEX --cluster 1=ADDR:PORT,…\n"
-                 "       kezekd … --cluster-id HEX --join\n"
-                 "       kezekd key --data DIR        prints the node's public key, and makes a "
-                 "missing one\n\n"
-                 "To start a node again, type the same command.\n\noptions:\n");
-    for (size_t i = 0; i < TABLE_COUNT; i++) {
-        const char *value = table[i].value == NULL ? "" : table[i].value;
-        int used = fprintf(out, "  --%s %s", table[i].name, value);
-        if (strstr(value, "…") != NULL) used -= 2; /* one column of three bytes */
-        fprintf(out, "%*s%s\n", used < 31 ? 32 - used : 2, "", table[i].help);
-    }
-    fprintf(out, "\nexit codes: 0 after SIGTERM, 1 when it can not go on, 2 for wrong options,\n"
-                 "3 when no restart helps: it says what does\n");
+    struct kz_option_parser parser;
+    struct kz_options defaults;
+
+    init_parser(&parser, &defaults);
+    (void)fputs("kezekd " KZ_VERSION ": a node of a Kezek cluster\n\n"
+                "usage: kezekd --id N --data DIR --client ADDR:PORT --peer ADDR:PORT\n"
+                "              --admin ADDR:PORT --cluster-id HEX --cluster 1=ADDR:PORT,…\n"
+                "       kezekd … --cluster-id HEX --join\n"
+                "       kezekd key --data DIR\n\n"
+                "To restart a node, run the same command again. `kezekd key` prints the node's "
+                "public key, and\n"
+                "generates the key if there is none.\n\noptions:\n",
+                out);
+    kz_option_parser_print_help(&parser, out);
+    (void)fputs("\nexit codes: 0 after SIGTERM, 1 after a failure, 2 for invalid options, 3 after "
+                "a failure that a\n"
+                "restart cannot fix. In that case the error message says what to do.\n",
+                out);
 }

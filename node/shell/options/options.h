@@ -1,40 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What an operator says to kezekd, by flags and in a configuration file. One table has every
- * option. Its name is that of the flag (--name VALUE) and of the file's key. The file is INI;
- * the nodes of the cluster may stand one a line in a section of their own:
+/* The options of kezekd, from its command line and its configuration file. In the file, the nodes
+ * of the cluster may be listed one on each line in a section of their own:
  *
  *   id = 1
  *   [cluster]
- *   1 = 127.0.0.1:7001 */
+ *   1 = 127.0.0.1:7001
+ */
 #ifndef KZ_OPTIONS_OPTIONS_H
 #define KZ_OPTIONS_OPTIONS_H
 
+#include "client/common/process/addresses.h"
 #include "log/files/directory.h"
 #include "node/core/core.h"
-#include "node/shell/base/addresses.h"
 
 #include <stdio.h>
 
-#define KZ_OPTIONS_MAX   32 /* in the table */
 #define KZ_DEMO_RATE_MAX 100000
 
-/* The stamping clock showed INSTANT_MS at the real instant ANCHOR_MS, and runs RATE times as fast.
- * So all nodes with the same three values agree, also after a restart. */
+/* The clock that gives entries their timestamps. In a demonstration it shows `instant_ms` at the
+ * real time `anchor_ms` and runs `rate` times as fast as a real clock. All nodes with the same
+ * three values therefore agree, also after a restart. */
 struct kz_demo_clock {
-    bool demo; /* false: the machine's own wall clock */
+    bool demo; /* False if the node uses the machine's wall clock. */
     int64_t instant_ms;
     uint32_t rate;
     int64_t anchor_ms;
 };
 
+/* An option that was not given and has no default is zero or empty. */
 struct kz_options {
-    uint64_t id;             /* 0: not given */
-    char data[KZ_PATH_SIZE]; /* empty: not given */
+    uint64_t id;
+    char data[KZ_PATH_SIZE];
     struct kz_address client;
     struct kz_address peer;
     struct kz_address admin;
-    uint8_t cluster_id[KZ_ID_SIZE]; /* zero: not given */
-    struct kz_roster cluster;       /* empty: not given */
+    uint8_t cluster_id[KZ_ID_SIZE];
+    struct kz_roster cluster;
+    unsigned cluster_line; /* The line of the file that set `cluster`, or 0 if no line did. */
     struct kz_demo_clock clock;
     enum kz_lead lead;
     uint64_t election_timeout_ms;
@@ -44,47 +46,56 @@ struct kz_options {
     uint64_t connections_per_address;
     uint64_t refusals_per_minute;
     uint64_t scrub_days;
-    uint64_t scrub_rate;   /* MiB a second */
-    uint64_t image_every;  /* 0: the state is not saved */
-    uint64_t state_memory; /* percent */
+    uint64_t scrub_rate;   /* The minimum speed of the scrub, in MiB per second. */
+    uint64_t image_every;  /* If it is 0, the node saves no state image. */
+    uint64_t state_memory; /* The state machine's share of the memory, in percent. */
     char config[KZ_PATH_SIZE];
-    bool key; /* only print the node's key */
+    bool key; /* True for the subcommand `kezekd key`. */
     bool join;
     bool check_config;
     bool help;
     bool version;
-    unsigned lines[KZ_OPTIONS_MAX]; /* for each option the file's line that gave it; 0: not given */
 };
 
-/* Reads the flags and the file of --config (a flag wins over the file's key), and checks that all
- * of it fits together. The cluster's nodes are checked with --check-config alone, since only a
- * first start needs them. With --help or --version nothing is checked. Errors: KZ_USAGE with file
- * and line or flag, what was wrong and what is allowed; KZ_IO if the file cannot be read. */
+/* Reads the command line and the file that --config names, and checks that the options are
+ * consistent. The list of nodes is checked only with --check-config, because only a first start
+ * uses it. With --help or --version, the file is not read and consistency is not checked.
+ *
+ * Errors:
+ * - KZ_USAGE: an option is wrong. The message names the option, and its line if it is in the file.
+ * - KZ_IO: the file cannot be read. */
 enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
                                struct kz_error *error);
 
-/* Adds what FILE says to OPTIONS. Errors: KZ_USAGE with "PATH:LINE: key: what, allowed"
- * (no INI, unknown section or key, wrong value, line too long); KZ_IO if a read fails. */
-enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *options,
+/* Sets OUT_OPTIONS to the defaults and the settings in FILE, without checking their consistency.
+ * The errors are those of kz_config_file_parse(). */
+enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *out_options,
                                      struct kz_error *error);
 
-/* Checks that the cluster's nodes, where they are given, fit this one. Errors: KZ_USAGE, with file
- * and line where the file gave the option. */
+/* Checks that the list of nodes, if there is one, agrees with this node's ID and addresses. Errors:
+ * KZ_USAGE, with the file and line if the list is in the configuration file. */
 enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error);
 
 void kz_options_print_help(FILE *out);
 
-/* validation.c: all but the cluster's nodes; and those. Errors: KZ_USAGE, "option: what is wrong".
- */
-enum kz_status kz_checks_all(const struct kz_options *options, struct kz_error *error);
-enum kz_status kz_checks_cluster(const struct kz_options *options, struct kz_error *error);
+/* ---- validation.c ---- */
 
-/* Reads "INSTANT,RATE,ANCHOR", both instants from 2000 to 2199, the rate from 1 to
- * KZ_DEMO_RATE_MAX. Returns: whether TEXT is that. */
+/* Checks that the options are consistent with each other. Errors: KZ_USAGE, with a message that
+ * begins with the key of the wrong option and a colon. */
+enum kz_status kz_options_validate(const struct kz_options *options, struct kz_error *error);
+
+/* Checks the list of nodes against this node's ID and addresses, with errors of the same form. */
+enum kz_status kz_options_validate_cluster(const struct kz_options *options,
+                                           struct kz_error *error);
+
+/* ---- demo_clock.c ---- */
+
+/* Parses "INSTANT,RATE,ANCHOR". Returns true if both instants are in the years 2000 to 2199 and the
+ * rate is from 1 to KZ_DEMO_RATE_MAX. */
 bool kz_demo_clock_parse(const char *text, struct kz_demo_clock *out_clock);
 
-/* Returns: what CLOCK shows at the real instant REAL_US (microseconds since 1970 UTC), in
- * milliseconds. Pure. */
+/* Returns the time in milliseconds that CLOCK shows at the real time REAL_US, which is in
+ * microseconds since 1970 UTC. */
 int64_t kz_demo_clock_at(const struct kz_demo_clock *clock, int64_t real_us);
 
 #endif

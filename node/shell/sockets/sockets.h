@@ -13,7 +13,7 @@
 #ifndef KZ_SOCKETS_SOCKETS_H
 #define KZ_SOCKETS_SOCKETS_H
 
-#include "node/shell/base/addresses.h"
+#include "client/common/process/addresses.h"
 #include "node/shell/base/event_inbox.h"
 
 #include <uv.h>

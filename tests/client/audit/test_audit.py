@@ -342,8 +342,8 @@ class Usage(audit.Case):
                 self.expect(2, "found", "--data", self.data, "--cluster-id", CLUSTER, "--cluster", members)
 
     def test_a_directory_alone_is_told_its_option(self):
-        self.assertIn('an option is missing before "n1"', self.expect(2, "verify", "n1").error)
-        self.assertIn('"-n1" is no option of this command', self.expect(2, "verify", "-n1").error)
+        self.assertIn('unexpected argument "n1"', self.expect(2, "verify", "n1").error)
+        self.assertIn('unknown option "-n1"', self.expect(2, "verify", "-n1").error)
 
     def test_help_is_given(self):
         self.assertIn("verify", self.expect(0, "--help").out)

@@ -66,7 +66,7 @@ class Compare(audit.Case):
     def test_mistakes_are_told(self):
         for words in ((), (self.data,), (self.data, self.data, self.data)):
             self.assertIn("compare takes two directories", self.expect(2, "compare", *words).error)
-        self.assertIn('"--at" is no option', self.expect(2, "compare", "--at", 3).error)
+        self.assertIn('unknown option "--at"', self.expect(2, "compare", "--at", 3).error)
         self.assertIn(str(self.other), self.expect(1, "compare", self.data, self.other).error)
 
 

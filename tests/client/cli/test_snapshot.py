@@ -201,7 +201,7 @@ class Snapshot(Case):
         (self.place / "new" / "letter").write_text("")
         self.assertIn("is not empty: it contains letter", self.restore("new", code=1).stderr)
         for words, text in ((("--cluster-id", "00" * 16, "--cluster", "1=a:1"), "not all zero"),
-                            (("--cluster-id", "ab" * 16, "--cluster", "a:1"), "--cluster is a list")):
+                            (("--cluster-id", "ab" * 16, "--cluster", "a:1"), '--cluster: "a:1" is not a valid node')):
             done = run("snapshot", "restore", str(self.directory), "--data", str(self.place / "three"), *words)
             self.assertEqual(done.returncode, 2)
             self.assertIn(text, done.stderr)

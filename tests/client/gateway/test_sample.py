@@ -30,7 +30,7 @@ class Sample(unittest.TestCase):
         subprocess.run([portal.GATEWAY, "messages", "--check-config", "--config", MESSAGES], check=True)
 
     def test_a_long_line_is_refused_and_the_rest_of_a_long_comment_is_no_setting(self):
-        for start, code, said in (("# ", 0, ""), ("data = /", 2, ":1: the line is too long; allowed: 198 bytes")):
+        for start, code, said in (("# ", 0, ""), ("data = /", 2, ":1: the line is longer than the limit of 198 bytes")):
             with self.subTest(start), tempfile.NamedTemporaryFile("w") as file:
                 file.write(start + "x" * (199 - len(start)) + "open-entries = nonsense\ndata = here\nkey = key\n")
                 file.flush()

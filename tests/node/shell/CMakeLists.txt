@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-foreach(noun addresses bounds checker clocks machine_memory metrics options systemd)
+foreach(noun bounds checker clocks machine_memory metrics options systemd)
     kz_test(test_shell_${noun} test_${noun}.c LINKS kz_shell)
 endforeach()
 kz_test(test_shell_writer test_writer.c ../../log/failing.c LINKS kz_shell)

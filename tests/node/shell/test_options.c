@@ -117,12 +117,12 @@ static void a_node_prefers_to_lead_or_never_does(void **state)
 
     for (size_t i = 0; i < COUNT(table); i++) {
         struct kz_options options;
-        struct kz_error error = {.text = "allowed: prefer or never"};
+        struct kz_error error = {.text = "must be prefer or never"};
         enum kz_status status =
             read_flags((const char *const[]){table[i].flag, NULL}, &options, &error);
         assert_int_equal(status, table[i].status);
         assert_int_equal(options.lead, table[i].lead);
-        assert_non_null(strstr(error.text, "allowed: prefer or never"));
+        assert_non_null(strstr(error.text, "must be prefer or never"));
     }
 }
 
@@ -163,7 +163,8 @@ static void a_wrong_value_in_the_file_is_told_even_when_a_flag_wins(void **state
 
     assert_int_equal(read_file("heartbeat = often\n", "--heartbeat=60", &options, &error),
                      KZ_USAGE);
-    assert_non_null(strstr(error.text, ":1: heartbeat: \"often\" is not allowed"));
+    assert_non_null(
+        strstr(error.text, ":1: heartbeat must be a number from 10 to 60000, not \"often\""));
 }
 
 static void the_section_gives_the_nodes_unless_a_flag_does(void **state)
@@ -209,7 +210,7 @@ static void a_failed_read_is_neither_the_end_of_the_file_nor_a_mistake(void **st
         struct kz_error error;
         FILE *file = fopencookie(&text, "r", (cookie_io_functions_t){.read = read_then_fail});
         assert_int_equal(kz_options_parse_file(file, "FILE", &options, &error), KZ_IO);
-        assert_string_equal(error.text, "config: can not read FILE: Input/output error");
+        assert_string_equal(error.text, "config: cannot read FILE: Input/output error");
         assert_int_equal(fclose(file), 0);
     }
 }

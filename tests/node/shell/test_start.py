@@ -52,50 +52,50 @@ class Flags(unittest.TestCase):
         self.assertEqual(run(*self.flags(cluster=None), "--join", "--check-config")[0], 0)
 
     def test_a_flag_without_its_value_is_told(self):
-        self.assertEqual(run("--id"), (2, "", "kezekd: --id: the value is missing (N)\n"))
+        self.assertEqual(run("--id"), (2, "", "kezekd: --id needs a value\n"))
 
     def test_wrong_flags_end_with_2_and_say_what_is_allowed(self):
         table = [
-            (["--nonsense"], "--nonsense: is no flag; allowed are those of kezekd --help"),
-            (["nonsense"], "nonsense: is no flag"),
-            (["--help=1"], "--help: takes no value"),
-            (["--id", "1", "--id", "2"], "--id: is given twice"),
-            (self.flags(id="0"), '--id: "0" is not allowed; allowed: a whole number from 1 to 1000000'),
-            (self.flags(id="x"), '--id: "x" is not allowed'),
+            (["--nonsense"], 'unknown option "--nonsense"; see `kezekd --help`'),
+            (["nonsense"], 'unexpected argument "nonsense"'),
+            (["--help=1"], "--help does not take a value"),
+            (["--id", "1", "--id", "2"], "--id is given twice"),
+            (self.flags(id="0"), '--id must be a number from 1 to 1000000, not "0"'),
+            (self.flags(id="x"), '--id must be a number from 1 to 1000000, not "x"'),
             (self.flags(data=None), "--data is missing"),
             (self.flags(client=None), "--client is missing"),
-            (self.flags(peer="localhost"), '--peer: "localhost" is no address; allowed: HOST:PORT'),
-            (self.flags(admin="127.0.0.1:0"), "is no address"),
-            (self.flags(admin="127.0.0.1:65536"), "is no address"),
-            (self.flags(client="10.0.0.300:80"), "is no address"),
-            (self.flags(client="node1:80", peer="node1:80", cluster="1=node1:80"), "peer: node1:80 is --client's too"),
-            (self.flags(admin="node1:80"), "admin: node1:80 is no loopback address"),
-            (self.flags(client="0.0.0.0:80"), "client: 0.0.0.0:80 names every address of this machine"),
-            (self.flags(peer="[::]:80"), "peer: [::]:80 names every address of this machine"),
-            (self.flags(cluster="1=127.0.0.1:2,2=0.0.0.0:5"), "cluster: 0.0.0.0:5 names every address"),
-            (self.flags(admin="[2001:db8::1]:80"), "admin: [2001:db8::1]:80 is no loopback address"),
-            (self.flags(client="10.0.0.1:80") + DEMO, "client: 10.0.0.1:80 is no loopback address"),
-            (self.flags(peer="10.0.0.1:80") + DEMO, "peer: 10.0.0.1:80 is no loopback address"),
-            (self.flags(cluster="1=127.0.0.1:2,2=10.0.0.1:5") + DEMO, "cluster: 10.0.0.1:5 is no loopback address"),
-            (self.flags(cluster="2=127.0.0.1:2"), "cluster: has no node 1"),
-            (self.flags(cluster="1=127.0.0.1:9"), "--peer that it is at 127.0.0.1:2"),
+            (self.flags(peer="localhost"), '--peer: "localhost" is not a valid address; use HOST:PORT'),
+            (self.flags(admin="127.0.0.1:0"), "is not a valid address"),
+            (self.flags(admin="127.0.0.1:65536"), "is not a valid address"),
+            (self.flags(client="10.0.0.300:80"), "is not a valid address"),
+            (self.flags(client="node1:80", peer="node1:80", cluster="1=node1:80"), "peer: node1:80 is also the address of --client"),
+            (self.flags(admin="node1:80"), "admin: node1:80 is not a loopback address"),
+            (self.flags(client="0.0.0.0:80"), "client: 0.0.0.0:80 is a wildcard"),
+            (self.flags(peer="[::]:80"), "peer: [::]:80 is a wildcard"),
+            (self.flags(cluster="1=127.0.0.1:2,2=0.0.0.0:5"), "cluster: 0.0.0.0:5 is a wildcard"),
+            (self.flags(admin="[2001:db8::1]:80"), "admin: [2001:db8::1]:80 is not a loopback address"),
+            (self.flags(client="10.0.0.1:80") + DEMO, "client: 10.0.0.1:80 is not a loopback address"),
+            (self.flags(peer="10.0.0.1:80") + DEMO, "peer: 10.0.0.1:80 is not a loopback address"),
+            (self.flags(cluster="1=127.0.0.1:2,2=10.0.0.1:5") + DEMO, "cluster: 10.0.0.1:5 is not a loopback address"),
+            (self.flags(cluster="2=127.0.0.1:2"), "cluster: the list does not contain node 1"),
+            (self.flags(cluster="1=127.0.0.1:9"), "but --peer is 127.0.0.1:2"),
             (self.flags(cluster="1=127.0.0.1:2,1=127.0.0.1:4"), "node 1 is given twice"),
             (self.flags(cluster="1=127.0.0.1:2,2=127.0.0.1:2"), "have the same address"),
-            (self.flags(cluster="1:127.0.0.1:2"), "is no node; allowed: NUMBER=HOST:PORT"),
-            (self.flags(client="127.0.0.1:2"), "peer: 127.0.0.1:2 is --client's too; allowed: an address of its own"),
-            (self.flags(admin="localhost:1"), "admin: localhost:1 is --client's too"),
-            (self.flags(admin="127.0.0.1:2"), "admin: 127.0.0.1:2 is --peer's too"),
-            (self.flags(cluster="1=127.0.0.1:2,2=127.0.0.1:3"), "cluster: 127.0.0.1:3 is --admin's too"),
-            (self.flags(cluster="1=127.0.0.1:2,2=127.0.0.1:1"), "cluster: 127.0.0.1:1 is --client's too"),
-            ([*self.flags(), "--join"], "join: --cluster is for the nodes that found a cluster together"),
-            (self.flags(cluster_id="00" * 16), "allowed: 32 hexadecimal digits, not all zero"),
-            (self.flags(cluster_id="ab"), "allowed: 32 hexadecimal digits"),
-            (self.flags(election_timeout="49"), "allowed: 50 to 60000 milliseconds"),
+            (self.flags(cluster="1:127.0.0.1:2"), "is not a valid node; use ID=HOST:PORT"),
+            (self.flags(client="127.0.0.1:2"), "peer: 127.0.0.1:2 is also the address of --client; each needs its own address"),
+            (self.flags(admin="localhost:1"), "admin: localhost:1 is also the address of --client"),
+            (self.flags(admin="127.0.0.1:2"), "admin: 127.0.0.1:2 is also the address of --peer"),
+            (self.flags(cluster="1=127.0.0.1:2,2=127.0.0.1:3"), "cluster: 127.0.0.1:3 is also the address of --admin"),
+            (self.flags(cluster="1=127.0.0.1:2,2=127.0.0.1:1"), "cluster: 127.0.0.1:1 is also the address of --client"),
+            ([*self.flags(), "--join"], "join: --cluster bootstraps a new cluster"),
+            (self.flags(cluster_id="00" * 16), "must be 32 hexadecimal digits (not all zero)"),
+            (self.flags(cluster_id="ab"), "must be 32 hexadecimal digits"),
+            (self.flags(election_timeout="49"), "must be a number from 50 to 60000"),
             (self.flags(heartbeat="200"), "heartbeat: 200 ms is more than half of the election timeout of 300 ms"),
-            (self.flags(map_size="1X"), "allowed: 1M to 64T"),
-            (self.flags(demo_clock="now,1,now"), "allowed: INSTANT,RATE,ANCHOR"),
-            (self.flags(config="/nowhere/kezekd.ini"), "config: can not open /nowhere/kezekd.ini"),
-            (self.flags(config="/"), "config: can not read /: Is a directory"),
+            (self.flags(map_size="1X"), "must be from 1M to 64T"),
+            (self.flags(demo_clock="now,1,now"), "must be INSTANT,RATE,ANCHOR"),
+            (self.flags(config="/nowhere/kezekd.ini"), "config: cannot open /nowhere/kezekd.ini"),
+            (self.flags(config="/"), "config: cannot read /: Is a directory"),
         ]
         for flags, sentence in table:
             with self.subTest(sentence):
@@ -123,7 +123,7 @@ class Config(unittest.TestCase):
 
     def test_a_failed_read_exits_with_a_code_that_systemd_restarts(self):
         self.assertEqual(run("--config", "/proc/self/mem"),  # its first page gives EIO
-                         (1, "", "kezekd: config: can not read /proc/self/mem: Input/output error\n"))
+                         (1, "", "kezekd: config: cannot read /proc/self/mem: Input/output error\n"))
 
     def test_a_flag_wins_over_the_file(self):
         self.assertEqual(self.check(["heartbeat = 300"] + self.RIGHT, "--heartbeat", "20"), (0, ""))
@@ -131,33 +131,33 @@ class Config(unittest.TestCase):
 
     def test_a_flag_that_is_wrong_beside_the_file_names_no_line(self):
         code, said = self.check(self.RIGHT, "--admin", "127.0.0.1:2")
-        self.assertEqual((code, said), (2, "kezekd: admin: 127.0.0.1:2 is --peer's too; allowed: an address of its own\n"))
+        self.assertEqual((code, said), (2, "kezekd: admin: 127.0.0.1:2 is also the address of --peer; each needs its own address\n"))
         self.assertIn("kezekd: heartbeat: 200 ms", self.check(self.RIGHT, "--heartbeat", "200")[1])
 
     def test_wrong_files_name_the_line(self):
         table = [
-            (["# words", "idd = 1"], "FILE:2: idd: is no key; allowed are those of kezekd --help"),
-            (["id = one"], 'FILE:1: id: "one" is not allowed; allowed: a whole number from 1 to 1000000'),
-            (["id = 1", "id = 2"], "FILE:2: id: is given twice"),
-            (["id"], "FILE:1: is neither key = value, [section] nor a comment"),
-            (["", "peer = here"], 'FILE:2: peer: "here" is no address; allowed'),
-            (["config = other"], "FILE:1: config: is no key"),
-            (["check-config = 1"], "FILE:1: check-config: is no key"),
-            (["[peers]", "1 = 127.0.0.1:1"], "FILE:2: [peers]: is no section; allowed: [cluster]"),
-            (["[cluster]", "one = 127.0.0.1:1"], "FILE:2: one: is no node's number"),
-            (["[cluster]", "1 = 127.0.0.1"], 'FILE:2: 1: "127.0.0.1" is no address'),
-            (["id = 1", "data = /" + "d" * 250], "FILE:2: the line is too long; allowed: 198 bytes"),
-            (self.RIGHT + ["cluster = 1=127.0.0.1:2"] + self.SECTION, "FILE: cluster: is given twice"),
+            (["# words", "idd = 1"], 'FILE:2: unknown key "idd"; the keys are the options of `kezekd --help`'),
+            (["id = one"], 'FILE:1: id must be a number from 1 to 1000000, not "one"'),
+            (["id = 1", "id = 2"], "FILE:2: id is given twice"),
+            (["id"], "FILE:1: expected key = value, a [section] or a comment"),
+            (["", "peer = here"], 'FILE:2: peer: "here" is not a valid address; use'),
+            (["config = other"], "FILE:1: --config is allowed only on the command line"),
+            (["check-config = 1"], "FILE:1: --check-config is allowed only on the command line"),
+            (["[peers]", "1 = 127.0.0.1:1"], "FILE:2: unknown section [peers]; the only section is [cluster]"),
+            (["[cluster]", "one = 127.0.0.1:1"], 'FILE:2: "one" is not a node ID'),
+            (["[cluster]", "1 = 127.0.0.1"], 'FILE:2: 1: "127.0.0.1" is not a valid address'),
+            (["id = 1", "data = /" + "d" * 250], "FILE:2: the line is longer than the limit of 198 bytes"),
+            (self.RIGHT + ["cluster = 1=127.0.0.1:2"] + self.SECTION, "FILE: cluster is given twice"),
             (self.RIGHT + ["election-timeout = 60001"], "FILE:7: election-timeout"),
-            (["join = true"], 'FILE:1: join: "true" is not allowed; allowed: yes'),
-            (["join = yes", *self.RIGHT, "cluster = 1=127.0.0.1:2"], "FILE:1: join: --cluster is for"),
-            (["help = yes"], "FILE:1: help: is no key; it is a flag alone, --help"),
-            (["admin = 0.0.0.0:3"] + self.RIGHT[:4], "FILE:1: admin: 0.0.0.0:3 is no loopback address"),
-            (self.RIGHT[:4] + ["admin = 127.0.0.1:2"], "FILE:5: admin: 127.0.0.1:2 is --peer's too"),
+            (["join = true"], 'FILE:1: join must be "yes" or omitted, not "true"'),
+            (["join = yes", *self.RIGHT, "cluster = 1=127.0.0.1:2"], "FILE:1: join: --cluster bootstraps"),
+            (["help = yes"], "FILE:1: --help is allowed only on the command line"),
+            (["admin = 0.0.0.0:3"] + self.RIGHT[:4], "FILE:1: admin: 0.0.0.0:3 is not a loopback address"),
+            (self.RIGHT[:4] + ["admin = 127.0.0.1:2"], "FILE:5: admin: 127.0.0.1:2 is also the address of --peer"),
             (self.RIGHT + ["heartbeat = 200"], "FILE:7: heartbeat: 200 ms is more than half"),
-            (self.RIGHT + ["cluster = 2=127.0.0.1:2"], "FILE:7: cluster: has no node 1"),
-            (self.RIGHT + ["[cluster]", "1 = 127.0.0.1:2", "2 = 0.0.0.0:2"], "FILE:8: cluster: 0.0.0.0:2 names every address"),
-            (self.RIGHT + ["[cluster]", "2 = 127.0.0.1:9"], "FILE:8: cluster: has no node 1"),
+            (self.RIGHT + ["cluster = 2=127.0.0.1:2"], "FILE:7: cluster: the list does not contain node 1"),
+            (self.RIGHT + ["[cluster]", "1 = 127.0.0.1:2", "2 = 0.0.0.0:2"], "FILE:8: cluster: 0.0.0.0:2 is a wildcard"),
+            (self.RIGHT + ["[cluster]", "2 = 127.0.0.1:9"], "FILE:8: cluster: the list does not contain node 1"),
         ]
         for lines, sentence in table:
             with self.subTest(sentence):
@@ -221,7 +221,7 @@ class Directories(unittest.TestCase):
         self.node.start().wait_ready()
 
     def test_a_first_start_whose_cluster_does_not_fit(self):
-        self.assertIn("cluster: has no node 1, which --id says we are", self.refused("--cluster", "2=127.0.0.1:9", code=2))
+        self.assertIn("cluster: the list does not contain node 1, which is this node's --id", self.refused("--cluster", "2=127.0.0.1:9", code=2))
         self.assertFalse((self.node.directory / "identity").exists())
 
     def test_a_directory_that_can_not_be_made(self):
@@ -275,7 +275,7 @@ class Keys(unittest.TestCase):
             self.assertEqual(run("key", f"--data={node.directory}"), (0, key, ""))
 
     def test_whose_key_must_be_said(self):
-        self.assertEqual(run("key"), (2, "", "kezekd: --data is missing: it says whose key\n"))
+        self.assertEqual(run("key"), (2, "", "kezekd: --data is missing; it names the directory of the key\n"))
         self.assertEqual(run("key", "--data", "/nowhere/at/all")[0], 1)
 
 

@@ -79,7 +79,7 @@ test("one changed byte anywhere is found", async () => {
 });
 
 test("proofs that the engine accepts are right here too", async () => {
-  const folder = `${process.cwd()}/../../tests/proof/golden`;
+  const folder = `${process.cwd()}/../../tests/client/replay/proof/golden`;
   const { nodes: signers } = JSON.parse(readFileSync(`${folder}/cluster.kezek`, "utf8"));
   const names = readdirSync(folder).filter((name) => /^(entry|position)-/.test(name));
 

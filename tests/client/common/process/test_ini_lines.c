@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statemachine/base/ini_lines.h"
+#include "client/common/process/ini_lines.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <stdio.h>

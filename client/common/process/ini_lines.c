@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statemachine/base/ini_lines.h"
+/* Reads the lines of a configuration file, and skips the rest of a long comment. */
+#include "client/common/process/ini_lines.h"
 
 #include <string.h>
 
@@ -25,6 +26,6 @@ char *kz_ini_lines_next(char *out, int size, void *stream)
         return NULL;
     }
     skip_rest(lines->file);
-    out[length - 1] = '\n'; /* else newer releases of inih ask for the rest */
+    out[length - 1] = '\n'; /* Otherwise newer versions of inih read the rest of the line. */
     return out;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "node/shell/base/addresses.h"
+#include "client/common/process/addresses.h"
+#include "client/common/process/option_parser.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Parses configuration files with the inih library. */
+#include "client/common/process/config_file.h"
+
+#include "client/common/process/ini_lines.h"
+#include "log/files/directory.h"
+
+#include <errno.h>
+#include <ini.h>
+#include <string.h>
+
+struct parse {
+    struct kz_ini_lines lines;
+    kz_config_setting_fn *on_setting;
+    void *context;
+    unsigned rejected_line; /* The line that the callback rejected, or 0. */
+    struct kz_error *error;
+};
+
+static int on_key(void *context, const char *section, const char *key, const char *value)
+{
+    struct parse *parse = context;
+    const struct kz_config_setting setting = {section, key, value, parse->lines.line};
+
+    if (parse->rejected_line != 0) return 0;
+    if (parse->on_setting(parse->context, &setting, parse->error) == KZ_OK) return 1;
+    parse->rejected_line = setting.line;
+    return 0;
+}
+
+/* Reports errno. The status tells a wrong path, which the operator must correct, from a failure
+ * that may be temporary. */
+static enum kz_status fail_to_read(const char *verb, const char *path, struct kz_error *error)
+{
+    int code = errno;
+    return kz_error_set(error, kz_file_classify(code), "config: cannot %s %s: %s", verb, path,
+                        strerror(code));
+}
+
+enum kz_status kz_config_file_locate(const char *path, unsigned line, struct kz_error *error)
+{
+    const struct kz_error cause = *error;
+    return kz_error_set(error, KZ_USAGE, "%s:%u: %s", path, line, cause.text);
+}
+
+enum kz_status kz_config_file_parse(FILE *file, const char *path, kz_config_setting_fn *on_setting,
+                                    void *context, struct kz_error *error)
+{
+    struct parse parse = {
+        .lines = {.file = file}, .on_setting = on_setting, .context = context, .error = error};
+    int line = ini_parse_stream(kz_ini_lines_next, &parse.lines, on_key, &parse);
+
+    /* A failed read is reported first, because the line that it cut short looks malformed. */
+    if (ferror(file) != 0 || line < 0) return fail_to_read("read", path, error);
+    if (line != 0 && (parse.rejected_line == 0 || (unsigned)line < parse.rejected_line)) {
+        return kz_error_set(error, KZ_USAGE,
+                            "%s:%d: expected key = value, a [section] or a comment", path, line);
+    }
+    if (parse.rejected_line != 0) return kz_config_file_locate(path, parse.rejected_line, error);
+    if (!parse.lines.too_long) return KZ_OK;
+    return kz_error_set(error, KZ_USAGE,
+                        "%s:%u: the line is longer than the limit of 198 bytes; write a long list "
+                        "of nodes or origins as one line for each",
+                        path, parse.lines.line);
+}
+
+enum kz_status kz_config_file_read(const char *path, kz_config_setting_fn *on_setting,
+                                   void *context, struct kz_error *error)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return fail_to_read("open", path, error);
+
+    enum kz_status status = kz_config_file_parse(file, path, on_setting, context, error);
+    (void)fclose(file);
+    return status;
+}

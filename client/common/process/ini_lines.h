@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A line reader for the inih library. It detects lines that do not fit into inih's buffer, which
+ * inih would split in two, reading the second half as another setting. */
+#ifndef KZ_PROCESS_INI_LINES_H
+#define KZ_PROCESS_INI_LINES_H
+
+#include <stdbool.h>
+#include <stdio.h>
+
+struct kz_ini_lines {
+    FILE *file;
+    unsigned line; /* The number of the line that was read last. */
+    bool too_long; /* True if that line was too long. Nothing is read after it. */
+};
+
+/* Reads the next line for ini_parse_stream(). STREAM is a struct kz_ini_lines. A comment may have
+ * any length, and any other line at most SIZE − 2 bytes. */
+char *kz_ini_lines_next(char *out, int size, void *stream);
+
+#endif

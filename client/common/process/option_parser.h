@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table-driven option parser of kezekd, kezek-gateway, kezek-audit and kezek-bench. One table
+ * defines a program's command line, the keys of its configuration file, its defaults and its help.
+ * (`kezek` has its own parser, because its options come from the schema of the entry types.)
+ *
+ * An option is written as `--name VALUE` or `--name=VALUE` on the command line, and as
+ * `name = VALUE` in a configuration file. The command line overrides the file. */
+#ifndef KZ_PROCESS_OPTION_PARSER_H
+#define KZ_PROCESS_OPTION_PARSER_H
+
+#include "client/common/process/config_file.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define KZ_OPTIONS_MAX 32 /* The most options that one command can have. */
+
+struct kz_option;
+
+/* Validates TEXT and stores its value in OPTION's `out`. Errors: KZ_USAGE, with a message that
+ * begins with the option's name. */
+typedef enum kz_status kz_option_parse_fn(const struct kz_option *option, const char *text,
+                                          struct kz_error *error);
+
+enum kz_option_flag {
+    KZ_OPTION_REQUIRED = 1 << 0,
+    /* The option is not accepted in a configuration file. */
+    KZ_OPTION_COMMAND_LINE_ONLY = 1 << 1,
+    /* The option may be given several times. Its parse function is called for each value. */
+    KZ_OPTION_REPEATABLE = 1 << 2,
+    /* The value may be given without the option's name. At most one option has this flag. */
+    KZ_OPTION_POSITIONAL = 1 << 3,
+};
+
+struct kz_option {
+    const char *name; /* With its dashes, as in "--data". */
+    kz_option_parse_fn *parse;
+    void *out; /* The variable that receives the value. `parse` determines its type. */
+    uint64_t min;
+    uint64_t max;
+    unsigned flags;            /* Bits of enum kz_option_flag. */
+    unsigned commands;         /* One bit for each subcommand that has the option, or 0 for all. */
+    const char *default_value; /* Parsed like a value that the user gave. It may be NULL. */
+    const char *value_name;    /* The value's name in the help, as in "DIR". */
+    const char *help;          /* One or more sentences, without the last period. */
+};
+
+struct kz_option_parser {
+    const char *help_command; /* Recommended in the error for an unknown option. */
+    size_t count;
+    struct kz_option options[KZ_OPTIONS_MAX];
+    bool on_command_line[KZ_OPTIONS_MAX];
+    unsigned lines[KZ_OPTIONS_MAX]; /* The line of the file that has each option, or 0. */
+};
+
+/* Copies those of the COUNT options in TABLE that belong to the subcommand with the bit COMMAND,
+ * and stores their default values. A program without subcommands passes 0. */
+void kz_option_parser_init(struct kz_option_parser *parser, const char *help_command,
+                           const struct kz_option *table, size_t count, unsigned command);
+
+/* Parses the COUNT arguments that follow the name of the program or subcommand. Errors: KZ_USAGE if
+ * an option is unknown or repeated, or if its value is missing or invalid. */
+enum kz_status kz_option_parser_read_arguments(struct kz_option_parser *parser, int count,
+                                               char *const *arguments, struct kz_error *error);
+
+/* Parses one setting of a configuration file, whatever its section. The value is ignored if the
+ * option was already read from the command line. Errors: KZ_USAGE if the key is unknown or
+ * repeated, or if the value is invalid. */
+enum kz_status kz_option_parser_read_setting(struct kz_option_parser *parser,
+                                             const struct kz_config_setting *setting,
+                                             struct kz_error *error);
+
+/* Errors: KZ_USAGE if an option with KZ_OPTION_REQUIRED was not given. */
+enum kz_status kz_option_parser_check_required(const struct kz_option_parser *parser,
+                                               struct kz_error *error);
+
+/* Returns true if KEY, which has SIZE bytes and no dashes, names an option. */
+bool kz_option_parser_has_key(const struct kz_option_parser *parser, const char *key, size_t size);
+
+/* Returns the line of the configuration file that set the option KEY, or 0 if the option is
+ * unknown, was not in the file, or was overridden on the command line. */
+unsigned kz_option_parser_line(const struct kz_option_parser *parser, const char *key, size_t size);
+
+/* Records that LINE of the configuration file set the option KEY in a way that the caller parsed.
+ */
+void kz_option_parser_set_line(struct kz_option_parser *parser, const char *key, unsigned line);
+
+/* Prints each option with its help and default, in the layout that ops/cmake/manual.awk reads. */
+void kz_option_parser_print_help(const struct kz_option_parser *parser, FILE *out);
+
+/* ---- Parse functions ---- */
+
+/* Sets a bool. The option has no value on the command line, and the value `yes` in a file. */
+kz_option_parse_fn kz_option_switch;
+
+/* Sets a uint64_t to a decimal number from `min` to `max`. */
+kz_option_parse_fn kz_option_number;
+
+/* Sets a const char * to the text, which must not be empty. The text is not copied, so this cannot
+ * be used with a configuration file. */
+kz_option_parse_fn kz_option_text;
+
+/* Copies the text, which must not be empty, to a char array of `max` bytes. The values of a
+ * repeatable option are joined with commas. */
+kz_option_parse_fn kz_option_text_copy;
+
+/* Sets ERROR to `NAME must be EXPECTED, not "TEXT"`, for a parse function. Returns KZ_USAGE. */
+enum kz_status kz_option_reject(const struct kz_option *option, const char *text,
+                                const char *expected, struct kz_error *error);
+
+/* Puts "NAME: " before the message in ERROR, for a parse function. Returns KZ_USAGE. */
+enum kz_status kz_option_prefix_error(const char *name, struct kz_error *error);
+
+/* Parses the SIZE bytes at TEXT as a decimal number without a sign. Returns true if they are a
+ * number from MIN to MAX. */
+bool kz_number_parse(const char *text, size_t size, uint64_t min, uint64_t max,
+                     uint64_t *out_number);
+
+#endif
