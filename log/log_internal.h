@@ -17,7 +17,7 @@ struct kz_log {
     struct kz_head head; /* The head as of the last LMDB commit. */
     /* The terms and memberships of all entries, both in LMDB and in the WAL cache. */
     struct kz_term_index history;
-    struct kz_logger_write journal;
+    struct kz_wal journal;
     struct kz_wal_cache tail; /* The entries and results that are in the WAL and not yet in LMDB. */
     struct kz_append_file reached;
     /* The warnings since the last call of kz_log_take_warnings(). */

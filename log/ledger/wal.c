@@ -13,7 +13,7 @@
 #define HEADER_SIZE   ((size_t)32)
 #define CHECKSUM_SIZE 8
 
-enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_logger_write *out_wal,
+enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_wal *out_wal,
                            struct kz_error *error)
 {
     kz_wal_begin(out_wal);
@@ -21,12 +21,12 @@ enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_logge
     return kz_wal_file_open(&out_wal->file, directory, to_write, error);
 }
 
-void kz_wal_close(struct kz_logger_write *wal)
+void kz_wal_close(struct kz_wal *wal)
 {
     kz_append_close(&wal->file);
 }
 
-void kz_wal_begin(struct kz_logger_write *wal)
+void kz_wal_begin(struct kz_wal *wal)
 {
     wal->end = 0;
     wal->count = 0;
@@ -37,8 +37,8 @@ static size_t round_up(size_t size)
     return (size + ALIGNMENT - 1) & ~(ALIGNMENT - 1);
 }
 
-enum kz_status kz_wal_append(struct kz_logger_write *wal, uint64_t head,
-                             const struct kz_log_write *write, struct kz_error *error)
+enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
+                             struct kz_error *error)
 {
     uint32_t count = 0;
     size_t size = HEADER_SIZE + write->result_count;
@@ -72,8 +72,8 @@ enum kz_status kz_wal_append(struct kz_logger_write *wal, uint64_t head,
 
 /* Reads the record at OFFSET into the WAL's buffer. Errors: KZ_NOT_FOUND (the bytes there are not a
  * valid record for the head checksum HEAD), KZ_IO. */
-static enum kz_status read_at(struct kz_logger_write *wal, uint64_t head, size_t offset,
-                              size_t *out_size, struct kz_error *error)
+static enum kz_status read_at(struct kz_wal *wal, uint64_t head, size_t offset, size_t *out_size,
+                              struct kz_error *error)
 {
     const struct kz_append_file *file = &wal->file;
     uint8_t *buffer = wal->buffer;
@@ -96,7 +96,7 @@ static enum kz_status read_at(struct kz_logger_write *wal, uint64_t head, size_t
 
 /* Classifies the invalid record after the last valid one, by reading the rest of the file. Returns
  * KZ_NOT_FOUND if it marks the end, KZ_CORRUPT if a valid record follows it, or KZ_IO. */
-static enum kz_status check_end(struct kz_logger_write *wal, uint64_t head, struct kz_error *error)
+static enum kz_status check_end(struct kz_wal *wal, uint64_t head, struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = KZ_NOT_FOUND;
@@ -126,8 +126,8 @@ static enum kz_status decode(const uint8_t *record, size_t size, uint32_t number
                           &out_record->entries);
 }
 
-enum kz_status kz_wal_next(struct kz_logger_write *wal, uint64_t head,
-                           struct kz_wal_record *out_record, struct kz_error *error)
+enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t head, struct kz_wal_record *out_record,
+                           struct kz_error *error)
 {
     size_t size = 0;
     enum kz_status status = read_at(wal, head, wal->end, &size, error);

@@ -31,7 +31,7 @@
 
 #define KZ_WAL_RECORD_MAX ((size_t)64 << 10)
 
-struct kz_logger_write {
+struct kz_wal {
     struct kz_append_file file;
     size_t end;     /* The file offset after the last valid record. */
     uint32_t count; /* The number of valid records. */
@@ -41,18 +41,18 @@ struct kz_logger_write {
 /* Opens the WAL in DIRECTORY for reading with kz_wal_next(). With TO_WRITE, creates an empty WAL
  * for writing instead.
  * Errors: KZ_NOT_FOUND (only when reading), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_logger_write *out_wal,
+enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_wal *out_wal,
                            struct kz_error *error);
-void kz_wal_close(struct kz_logger_write *wal); /* WAL may already be closed. */
+void kz_wal_close(struct kz_wal *wal); /* WAL may already be closed. */
 
 /* Rewinds the WAL, so that the next record is at the beginning of the file. */
-void kz_wal_begin(struct kz_logger_write *wal);
+void kz_wal_begin(struct kz_wal *wal);
 
 /* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
  * the ledger's current head.
  * Errors: KZ_TOO_LARGE (the record does not fit; ERROR is not set), KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_wal_append(struct kz_logger_write *wal, uint64_t head,
-                             const struct kz_log_write *write, struct kz_error *error);
+enum kz_status kz_wal_append(struct kz_wal *wal, uint64_t head, const struct kz_log_write *write,
+                             struct kz_error *error);
 
 /* A decoded WAL record. */
 struct kz_wal_record {
@@ -67,7 +67,7 @@ struct kz_wal_record {
  * Errors: KZ_NOT_FOUND (there are no more records), KZ_CORRUPT (the record is malformed, or it is
  * invalid and a valid one follows it), KZ_NEWER (only a newer version can read its entries),
  * KZ_IO. */
-enum kz_status kz_wal_next(struct kz_logger_write *wal, uint64_t head,
-                           struct kz_wal_record *out_record, struct kz_error *error);
+enum kz_status kz_wal_next(struct kz_wal *wal, uint64_t head, struct kz_wal_record *out_record,
+                           struct kz_error *error);
 
 #endif

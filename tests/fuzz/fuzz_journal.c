@@ -58,7 +58,7 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
 }
 
 /* Appends what RECORD says once more. */
-static void append(struct kz_logger_write *journal, const struct kz_wal_record *record)
+static void append(struct kz_wal *journal, const struct kz_wal_record *record)
 {
     const struct kz_batch *batch = record->entries;
     uint8_t results[KZ_WAL_RECORD_MAX];
@@ -76,7 +76,7 @@ static void append(struct kz_logger_write *journal, const struct kz_wal_record *
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static uint8_t before[FILE_SIZE];
-    struct kz_logger_write journal;
+    struct kz_wal journal;
     struct kz_wal_record record;
     struct kz_error error;
     if (size < 20 || size + 12 > KZ_WAL_RECORD_MAX) return 0;
