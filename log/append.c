@@ -28,22 +28,22 @@ static uint64_t size_of_write(const struct kz_log *log, const struct kz_log_writ
 
 static uint64_t size_of_cache(const struct kz_log *log)
 {
-    return size_of_batch(log->tail.entries) + log->tail.result_count;
+    return size_of_batch(log->wal_cache.entries) + log->wal_cache.result_count;
 }
 
 /* Updates the term index after WRITE has become durable. */
 static void update_term_index(struct kz_log *log, const struct kz_log_write *write)
 {
-    if (write->drop_from != 0) kz_term_index_drop_from(&log->history, write->drop_from);
+    if (write->drop_from != 0) kz_term_index_drop_from(&log->term_index, write->drop_from);
     for (uint32_t i = 0; i < write->batch_count; i++)
-        kz_term_index_add(&log->history, write->batches[i]);
+        kz_term_index_add(&log->term_index, write->batches[i]);
 }
 
 /* Updates the high-water mark after a write became durable. */
 static void update_high_water_mark(struct kz_log *log)
 {
-    const struct kz_reached mark = {log->transaction, log->journal.count};
-    if (kz_reached_note(&log->reached, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
+    const struct kz_reached mark = {log->transaction, log->wal.count};
+    if (kz_reached_note(&log->mark_file, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
 }
 
 void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings)
@@ -58,7 +58,7 @@ void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnin
 enum kz_status kz_log_begin_change(struct kz_log *log, uint64_t size, struct kz_error *error,
                                    struct kz_log_change *out_change)
 {
-    const struct kz_wal_cache *cache = &log->tail;
+    const struct kz_wal_cache *cache = &log->wal_cache;
     struct kz_transaction *transaction = &out_change->transaction;
     KZ_ASSERT(!log->read_only);
     if (log->poisoned) {
@@ -90,7 +90,7 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     struct kz_log *log = change->log;
     uint64_t number = kz_transaction_number(&change->transaction);
     bool is_tried = status == KZ_OK;
-    change->head.is_journaled = log->journals;
+    change->head.has_wal = log->uses_wal;
     if (status == KZ_OK) status = kz_head_write(&change->transaction, &change->head);
     if (status == KZ_OK) {
         log->sync_count++;
@@ -103,8 +103,8 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     KZ_ASSERT(number > log->transaction);
     log->transaction = number;
     log->head = change->head;
-    kz_wal_cache_begin(&log->tail, &log->head);
-    kz_wal_begin(&log->journal);
+    kz_wal_cache_begin(&log->wal_cache, &log->head);
+    kz_wal_begin(&log->wal);
     update_high_water_mark(log);
     return KZ_OK;
 }
@@ -117,7 +117,7 @@ static enum kz_status apply_write(struct kz_log_change *change, const struct kz_
     KZ_ASSERT(write->drop_from == 0 || write->drop_from > head->applied_index);
     KZ_ASSERT(write->result_count == 0 || write->result_first == head->applied_index + 1);
     if (write->drop_from != 0 && write->drop_from <= head->last_index)
-        status = kz_entries_drop_from(transaction, head, &change->log->history, write->drop_from);
+        status = kz_entries_drop_from(transaction, head, &change->log->term_index, write->drop_from);
     for (uint32_t i = 0; i < write->batch_count && status == KZ_OK; i++)
         status = kz_entries_append(transaction, head, write->batches[i]);
     if (status != KZ_OK) return status;
@@ -137,16 +137,16 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
     if (status != KZ_OK) return status;
     /* An empty write only checks for free space, and that check has passed. The transaction is not
      * committed, because each commit uses new pages while a reader holds the old ones. */
-    if (is_empty(write) && kz_wal_cache_is_empty(&log->tail)) {
+    if (is_empty(write) && kz_wal_cache_is_empty(&log->wal_cache)) {
         kz_transaction_abort(&change.transaction);
         return KZ_OK;
     }
     status = kz_log_end_change(&change, apply_write(&change, write));
     if (status != KZ_OK) return status;
     update_term_index(log, write);
-    KZ_ASSERT(log->head.last_term == kz_term_index_term(&log->history, log->head.last_index));
-    KZ_ASSERT(log->head.run_count == log->history.run_count);
-    KZ_ASSERT(log->head.membership_count == log->history.membership_count);
+    KZ_ASSERT(log->head.last_term == kz_term_index_term(&log->term_index, log->head.last_index));
+    KZ_ASSERT(log->head.run_count == log->term_index.run_count);
+    KZ_ASSERT(log->head.membership_count == log->term_index.membership_count);
     return KZ_OK;
 }
 
@@ -154,10 +154,10 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
 
 bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
 {
-    const struct kz_wal_cache *cache = &log->tail;
+    const struct kz_wal_cache *cache = &log->wal_cache;
     size_t size = cache->entries->size;
     uint64_t end = kz_batch_end(cache->entries);
-    uint64_t term = kz_term_index_term(&log->history, end - 1);
+    uint64_t term = kz_term_index_term(&log->term_index, end - 1);
     for (uint32_t i = 0; i < write->batch_count; i++) {
         const struct kz_batch *batch = write->batches[i];
         if (batch->count == 0) continue;
@@ -175,7 +175,7 @@ bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
 void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
 {
     update_term_index(log, write);
-    kz_wal_cache_add(&log->tail, write);
+    kz_wal_cache_add(&log->wal_cache, write);
 }
 
 /* Returns true if WRITE may be appended to the WAL. On a full disk it may not, because only an LMDB
@@ -187,17 +187,17 @@ void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
 static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *write)
 {
     uint64_t reserve = kz_store_room(log->store);
-    return log->journals && log->head.is_journaled && !log->poisoned && !log->is_full &&
+    return log->uses_wal && log->head.has_wal && !log->poisoned && !log->is_full &&
            !is_empty(write) && kz_store_has_room(log->store) &&
            (reserve == 0 || size_of_cache(log) + size_of_write(log, write) <= reserve / 4) &&
-           (write->drop_from == 0 || write->drop_from >= kz_batch_end(log->tail.entries));
+           (write->drop_from == 0 || write->drop_from >= kz_batch_end(log->wal_cache.entries));
 }
 
 /* Appends WRITE to the WAL. Returns true if it is now durable. */
 static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 {
     enum kz_status status =
-        kz_wal_append(&log->journal, log->head.checksum, write, &log->warnings.last);
+        kz_wal_append(&log->wal, log->head.checksum, write, &log->warnings.last);
     if (status != KZ_OK) {
         if (status != KZ_TOO_LARGE) log->warnings.count++;
         return false;
@@ -223,6 +223,6 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
 
 enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error)
 {
-    if (kz_wal_cache_is_empty(&log->tail)) return KZ_OK;
+    if (kz_wal_cache_is_empty(&log->wal_cache)) return KZ_OK;
     return kz_log_append(log, &(struct kz_log_write){.batches = NULL}, error);
 }

@@ -17,29 +17,29 @@
 
 uint64_t kz_log_last_index(const struct kz_log *log)
 {
-    return kz_batch_end(log->tail.entries) - 1;
+    return kz_batch_end(log->wal_cache.entries) - 1;
 }
 
 uint64_t kz_log_last_term(const struct kz_log *log)
 {
-    return kz_term_index_term(&log->history, kz_log_last_index(log));
+    return kz_term_index_term(&log->term_index, kz_log_last_index(log));
 }
 
 uint64_t kz_log_applied_index(const struct kz_log *log)
 {
-    return log->head.applied_index + log->tail.result_count;
+    return log->head.applied_index + log->wal_cache.result_count;
 }
 
 const struct kz_term_run *kz_log_term_runs(const struct kz_log *log, uint32_t *out_count)
 {
-    *out_count = log->history.run_count;
-    return log->history.runs;
+    *out_count = log->term_index.run_count;
+    return log->term_index.runs;
 }
 
 const uint64_t *kz_log_memberships(const struct kz_log *log, uint32_t *out_count)
 {
-    *out_count = log->history.membership_count;
-    return log->history.memberships;
+    *out_count = log->term_index.membership_count;
+    return log->term_index.memberships;
 }
 
 uint64_t kz_log_used_bytes(const struct kz_log *log)
@@ -76,7 +76,7 @@ static enum kz_status report_lost_records(const struct kz_log *log, const char *
         error, KZ_MISMATCH,
         "%s/journal has lost records that were durable: it ends after %u records, but had "
         "%" PRIu64 "%s",
-        directory, log->journal.count, durable_count,
+        directory, log->wal.count, durable_count,
         log->read_only ? ". If no other copy of the ledger is left, delete the file `reached` next "
                          "to it to continue without them"
                        : "");
@@ -88,7 +88,7 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
                                struct kz_error *error)
 {
     struct kz_wal_record record;
-    enum kz_status status = kz_wal_open(directory, false, &log->journal, error);
+    enum kz_status status = kz_wal_open(directory, false, &log->wal, error);
     if (status == KZ_NOT_FOUND) {
         return kz_error_set(error, KZ_CORRUPT,
                             "%s/journal is missing, and it may hold the ledger's last entries "
@@ -96,7 +96,7 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
                             directory);
     }
     if (status != KZ_OK) return status;
-    while ((status = kz_wal_next(&log->journal, log->head.checksum, &record, error)) == KZ_OK) {
+    while ((status = kz_wal_next(&log->wal, log->head.checksum, &record, error)) == KZ_OK) {
         const struct kz_batch *batch = record.entries;
         const struct kz_log_write write = {.batches = &batch,
                                            .batch_count = batch != NULL,
@@ -111,12 +111,12 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
                                 directory);
     }
     if (status != KZ_NOT_FOUND) return status;
-    if (log->journal.count < durable_count)
+    if (log->wal.count < durable_count)
         return report_lost_records(log, directory, durable_count, error);
     /* A killed process may have left a record that is only in the page cache. A writer is about to
      * treat it as durable, and a full disk can prevent the commit that would make it so. */
-    if (log->read_only || log->journal.count == 0) return KZ_OK;
-    return kz_wal_file_sync(&log->journal.file, error);
+    if (log->read_only || log->wal.count == 0) return KZ_OK;
+    return kz_wal_file_sync(&log->wal.file, error);
 }
 
 /* Adds advice to the message of a failed read of the WAL or the high-water mark. */
@@ -135,13 +135,13 @@ static enum kz_status refuse_unreadable(struct kz_error *error)
 static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     struct kz_reached mark = {0};
-    if (log->read_only && !log->head.is_journaled) return KZ_OK;
+    if (log->read_only && !log->head.has_wal) return KZ_OK;
 
     enum kz_status status = kz_reached_read(directory, &mark, error);
     uint64_t records = mark.transaction == log->transaction ? mark.records : 0;
-    if (status == KZ_OK && log->head.is_journaled)
+    if (status == KZ_OK && log->head.has_wal)
         status = read_wal(log, directory, records, error);
-    kz_wal_close(&log->journal);
+    kz_wal_close(&log->wal);
     if (status != KZ_OK) return status == KZ_IO ? refuse_unreadable(error) : status;
     if (log->read_only || mark.transaction <= log->transaction) return KZ_OK;
     return kz_error_set(error, KZ_MISMATCH,
@@ -159,12 +159,12 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
 
     log->transaction = kz_transaction_number(&transaction);
     status = kz_head_read(&transaction, &log->head);
-    if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->history);
-    if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->history);
-    kz_wal_cache_begin(&log->tail, &log->head);
+    if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->term_index);
+    if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->term_index);
+    kz_wal_cache_begin(&log->wal_cache, &log->head);
     if (status == KZ_OK) status = recover(log, directory, error);
     if (status == KZ_OK && !log->read_only)
-        status = kz_reached_open(&log->reached, directory, error);
+        status = kz_reached_open(&log->mark_file, directory, error);
     kz_transaction_abort(&transaction);
     return status;
 }
@@ -236,9 +236,9 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
 
     struct kz_log *log = kz_memory_zeroed(sizeof *log);
     log->read_only = mode == KZ_LOG_READ_ONLY;
-    log->reached.descriptor = -1;
-    log->journal.file.descriptor = -1;
-    kz_wal_cache_init(&log->tail);
+    log->mark_file.descriptor = -1;
+    log->wal.file.descriptor = -1;
+    kz_wal_cache_init(&log->wal_cache);
     status = kz_store_open(path, log->read_only, map_size, &log->store, error);
     if (status == KZ_OK) status = load(log, directory, error);
     if (status == KZ_OK && !log->read_only) status = try_to_write(log, error);
@@ -254,9 +254,9 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, str
 {
     /* Opening the WAL erases it, so its records must be in LMDB first. */
     enum kz_status status = kz_log_settle(log, error);
-    if (status == KZ_OK) status = kz_wal_open(directory, true, &log->journal, error);
+    if (status == KZ_OK) status = kz_wal_open(directory, true, &log->wal, error);
     if (status == KZ_OK) {
-        log->journals = true;
+        log->uses_wal = true;
     } else {
         log->warnings.count++;
         log->warnings.last = *error;
@@ -268,8 +268,8 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, str
 enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
-    if (!log->journals || !log->head.is_journaled || log->poisoned) return KZ_OK;
-    log->journals = false;
+    if (!log->uses_wal || !log->head.has_wal || log->poisoned) return KZ_OK;
+    log->uses_wal = false;
     enum kz_status status = kz_log_begin_change(log, 0, error, &change);
     return status == KZ_OK ? kz_log_end_change(&change, KZ_OK) : status;
 }
@@ -278,10 +278,10 @@ void kz_log_close(struct kz_log *log)
 {
     if (log == NULL) return;
     (void)kz_log_end_journal(log, NULL);
-    kz_wal_close(&log->journal);
-    kz_wal_cache_finish(&log->tail);
+    kz_wal_close(&log->wal);
+    kz_wal_cache_finish(&log->wal_cache);
     kz_store_close(log->store);
-    kz_append_close(&log->reached);
-    kz_term_index_finish(&log->history);
+    kz_append_close(&log->mark_file);
+    kz_term_index_finish(&log->term_index);
     free(log);
 }

@@ -16,10 +16,10 @@ struct kz_log {
     struct kz_store *store;
     struct kz_head head; /* The head as of the last LMDB commit. */
     /* The terms and memberships of all entries, both in LMDB and in the WAL cache. */
-    struct kz_term_index history;
-    struct kz_wal journal;
-    struct kz_wal_cache tail; /* The entries and results that are in the WAL and not yet in LMDB. */
-    struct kz_append_file reached;
+    struct kz_term_index term_index;
+    struct kz_wal wal;
+    struct kz_wal_cache wal_cache; /* The entries and results that are in the WAL and not yet in LMDB. */
+    struct kz_append_file mark_file;
     /* The warnings since the last call of kz_log_take_warnings(). */
     struct kz_log_warnings warnings;
     uint64_t transaction; /* The transaction number of the last LMDB commit. */
@@ -27,7 +27,7 @@ struct kz_log {
     bool read_only;
     /* True if the WAL is enabled. Each commit then marks the head as possibly followed by WAL
      * records. */
-    bool journals;
+    bool uses_wal;
     bool poisoned;
     /* True if LMDB had no space for the last write. The WAL then accepts no writes either. */
     bool is_full;

@@ -12,7 +12,7 @@ enum kz_status kz_log_read(struct kz_log *log, uint64_t first, uint32_t count_ma
     KZ_ASSERT(first > 0 && count_max > 0);
     /* The WAL cache is tried first. An entry leaves the cache only after LMDB has it, so this order
      * cannot miss an entry that is being moved. */
-    *out_batch = kz_wal_cache_read(&log->tail, first, count_max, size_max);
+    *out_batch = kz_wal_cache_read(&log->wal_cache, first, count_max, size_max);
     if (*out_batch != NULL) return KZ_OK;
 
     struct kz_head head;
@@ -30,12 +30,12 @@ enum kz_status kz_log_read_members(struct kz_log *log, struct kz_membership_fiel
                                    uint64_t *out_index, struct kz_batch **out_batch,
                                    struct kz_error *error)
 {
-    for (uint32_t i = log->history.membership_count; i > 0; i--) {
+    for (uint32_t i = log->term_index.membership_count; i > 0; i--) {
         uint32_t size;
         struct kz_entry entry;
         struct kz_error reason;
         struct kz_batch *batch;
-        uint64_t index = log->history.memberships[i - 1];
+        uint64_t index = log->term_index.memberships[i - 1];
         enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &batch, &reason);
         if (status == KZ_IO || status == KZ_NO_MEMORY)
             return kz_error_set(error, status, "%s", reason.text);
@@ -57,7 +57,7 @@ enum kz_status kz_log_read_results(struct kz_log *log, uint64_t first, uint32_t 
                                    struct kz_error *error)
 {
     KZ_ASSERT(first > 0);
-    count -= kz_wal_cache_read_results(&log->tail, first, count, out);
+    count -= kz_wal_cache_read_results(&log->wal_cache, first, count, out);
     if (count == 0) return KZ_OK;
 
     struct kz_head head;

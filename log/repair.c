@@ -83,7 +83,7 @@ static enum kz_status count_intact(struct kz_log_change *change, uint64_t index,
     uint32_t count = 0;
     uint64_t first = index > NEIGHBOURS ? index - NEIGHBOURS : 1;
     for (uint64_t i = first; i <= index + NEIGHBOURS && i <= change->head.last_index; i++) {
-        enum kz_status status = kz_entries_find(&change->transaction, &change->log->history, i);
+        enum kz_status status = kz_entries_find(&change->transaction, &change->log->term_index, i);
         if (status != KZ_OK && status != KZ_NOT_FOUND) return status;
         count += status == KZ_OK;
     }
@@ -93,7 +93,7 @@ static enum kz_status count_intact(struct kz_log_change *change, uint64_t index,
 
 static enum kz_status repair_entry(struct kz_log_change *change, const struct kz_batch *entry)
 {
-    const struct kz_term_index *term_index = &change->log->history;
+    const struct kz_term_index *term_index = &change->log->term_index;
     uint32_t before = 0;
     uint32_t after = 0;
     uint64_t index = entry->first_index;

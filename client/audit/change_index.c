@@ -7,7 +7,7 @@
 #include "client/replay/history/state_at_entry.h"
 
 struct builder {
-    struct kz_change_index *trail;
+    struct kz_change_index *changes;
     struct kz_steps steps; /* The queue changes made by the current entry. */
     uint64_t done;         /* The index of the last valid entry. */
 };
@@ -16,10 +16,10 @@ static enum kz_status on_step(void *context, const struct kz_replay_step *step,
                               struct kz_error *error)
 {
     struct builder *builder = context;
-    if (step->index <= builder->trail->end) return KZ_OK;
+    if (step->index <= builder->changes->end) return KZ_OK;
     if (!kz_steps_read(&builder->steps, step->machine, step->entry))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
-    return kz_change_index_add(builder->trail, builder->steps.items, builder->steps.count, error);
+    return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }
 
 static enum kz_status seal(struct kz_change_index *changes, struct kz_log *log, uint64_t index,
@@ -39,7 +39,7 @@ static enum kz_status add(void *context, const struct kz_machine *machine,
     struct builder *builder = context;
     if (!kz_steps_read(&builder->steps, machine, entry))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for an entry's queue changes");
-    return kz_change_index_add(builder->trail, builder->steps.items, builder->steps.count, error);
+    return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }
 
 /* Adds the missing entries to the index by advancing STATE, which must not be past the end of the
@@ -47,7 +47,7 @@ static enum kz_status add(void *context, const struct kz_machine *machine,
 static enum kz_status extend_from_state(struct kz_change_index *changes, struct kz_log *log,
                                         struct kz_history_state *state, struct kz_error *error)
 {
-    struct builder builder = {.trail = changes};
+    struct builder builder = {.changes = changes};
     uint64_t last = kz_log_last_index(log);
     enum kz_status status = kz_history_state_advance(state, log, changes->end, NULL, NULL, error);
     if (status == KZ_OK) status = kz_history_state_advance(state, log, last, add, &builder, error);
@@ -60,7 +60,7 @@ static enum kz_status extend_from_state(struct kz_change_index *changes, struct 
 static enum kz_status extend_by_replay(struct kz_change_index *changes, struct kz_log *log,
                                        uint64_t to, struct kz_error *error)
 {
-    struct builder builder = {.trail = changes};
+    struct builder builder = {.changes = changes};
     struct kz_machine *machine = NULL;
     const struct kz_replay replay = {.log = log,
                                      .to = kz_log_last_index(log),

@@ -30,7 +30,7 @@ struct point {
 };
 
 struct kz_checkpoint_checks {
-    struct kz_checkpoint_verifier *examiner;
+    struct kz_checkpoint_verifier *verifier;
     unsigned next;
     struct point points[POINTS_MAX]; /* A ring buffer, in which slot `next` is the oldest. */
 };
@@ -39,8 +39,8 @@ struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted
 {
     struct kz_checkpoint_checks *checks = calloc(1, sizeof *checks);
     if (checks == NULL) return NULL;
-    checks->examiner = kz_checkpoint_verifier_create(known);
-    if (checks->examiner != NULL) return checks;
+    checks->verifier = kz_checkpoint_verifier_create(known);
+    if (checks->verifier != NULL) return checks;
     free(checks);
     return NULL;
 }
@@ -48,7 +48,7 @@ struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted
 const struct kz_checkpoint_verifier *
 kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks)
 {
-    return checks->examiner;
+    return checks->verifier;
 }
 
 static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
@@ -111,7 +111,7 @@ static enum kz_status note_point(struct kz_checkpoint_checks *checks,
                                  const struct kz_replay_step *step, struct kz_error *error)
 {
     struct point *point = &checks->points[checks->next];
-    if (!kz_checkpoint_verifier_wants_positions(checks->examiner, step->machine)) return KZ_OK;
+    if (!kz_checkpoint_verifier_wants_positions(checks->verifier, step->machine)) return KZ_OK;
     enum kz_status status = finish_point(point, error);
     if (status != KZ_OK) return status;
 
@@ -146,7 +146,7 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          .result = step->result,
                                          .machine = step->machine,
                                          .root = step->root};
-    enum kz_status status = kz_checkpoint_verifier_take(checks->examiner, &examined, error);
+    enum kz_status status = kz_checkpoint_verifier_take(checks->verifier, &examined, error);
     if (status != KZ_OK) return status;
     if (step->entry->type == KZ_BARRIER) return note_point(checks, step, error);
     if (step->entry->type != KZ_CHECKPOINT) return KZ_OK;
@@ -171,7 +171,7 @@ void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks)
     struct kz_error error;
     if (checks == NULL) return;
     (void)kz_checkpoint_checks_finish(checks, &error);
-    kz_checkpoint_verifier_destroy(checks->examiner);
+    kz_checkpoint_verifier_destroy(checks->verifier);
     free(checks);
 }
 

@@ -111,7 +111,7 @@ static struct crossing find_crossing(const struct position_history histories[sta
 
 struct printer {
     const struct kz_catalogue *catalogue;
-    struct kz_actions deeds;
+    struct kz_actions actions;
     uint32_t index;
 };
 
@@ -120,7 +120,7 @@ static enum kz_status print_step(void *context, const struct kz_replay_step *ste
 {
     struct printer *printer = context;
     struct kz_action action;
-    if (!kz_actions_read(&printer->deeds, step->machine, step->entry, step->result, step->writer,
+    if (!kz_actions_read(&printer->actions, step->machine, step->entry, step->result, step->writer,
                          &action))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry");
     if (step->index == printer->index)
@@ -182,7 +182,7 @@ static int print_crossing(struct kz_log *log, const struct position_history hist
                                      .context = &printer};
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     kz_machine_destroy(machine);
-    kz_actions_finish(&printer.deeds);
+    kz_actions_finish(&printer.actions);
     if (status != KZ_OK) return kz_report_error(&error);
     print_move(catalogue, histories[1].application, crossing.before[1], crossing.after[1]);
     print_move(catalogue, histories[0].application, crossing.before[0], crossing.after[0]);

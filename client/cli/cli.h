@@ -54,15 +54,15 @@ struct cli {
     int parameter_count;
     /* The positional arguments. Until kz_cli_bind() is called, they begin with the subcommand's
      * name. */
-    const char *const *words;
-    int word_count;
+    const char *const *arguments;
+    int argument_count;
     /* A function that replaces the connection to the cluster, or NULL to connect to the nodes.
      * `kezek-audit` uses it to run point-in-time queries on a local ledger. */
     struct kezek_connection *(*connect)(void *data);
-    void *data_of_connect;
+    void *connect_data;
     /* An optional callback that receives changes in the state of the connection to the nodes. */
     void (*on_state)(void *data, const struct kezek_state *state);
-    void *data_of_state;
+    void *on_state_data;
 };
 
 /* The definition of a subcommand. Each of its parameters can be given as an option, and the first
@@ -74,7 +74,7 @@ struct subcommand {
     int (*run)(const struct cli *cli, const struct subcommand *self);
     /* The space-separated names of the positional parameters, in order. A final "…" means that the
      * last one takes all remaining arguments. */
-    const char *words;
+    const char *positional;
     /* The space-separated names of the parameters that can only be given as options. */
     const char *options;
     /* The type of the entry that the subcommand appends, or NULL if it appends none. The entry's
@@ -353,7 +353,7 @@ struct row_builder {
     unsigned unknown;
     /* True to sort the rows by their first value, which must be a number. */
     bool by_number;
-    const char *none; /* The message to print if there are no rows, or NULL. */
+    const char *empty_message; /* The message to print if there are no rows, or NULL. */
     json_t *rows;
 };
 

@@ -51,11 +51,11 @@ struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
         .timeout_ms = cli->timeout_ms != 0 ? cli->timeout_ms : default_timeout_ms,
         .any_node = any_node,
         .on_state = cli->on_state,
-        .data = cli->data_of_state,
+        .data = cli->on_state_data,
     };
     struct kezek_error error;
 
-    if (cli->connect != NULL) return cli->connect(cli->data_of_connect);
+    if (cli->connect != NULL) return cli->connect(cli->connect_data);
     if (cli->cluster_file == NULL && (cli->endpoints == NULL || cli->endpoints[0] == '\0')) {
         (void)kz_cli_fail(
             EXIT_USAGE,

@@ -32,18 +32,18 @@ static int run(int argc, char **argv)
         (void)puts("kezek " KZ_VERSION);
         return EXIT_OK;
     }
-    if (cli.help) return help(cli.words, cli.word_count);
-    if (cli.word_count == 0) {
+    if (cli.help) return help(cli.arguments, cli.argument_count);
+    if (cli.argument_count == 0) {
         kz_cli_print_help(stderr);
         return EXIT_USAGE;
     }
-    if (strcmp(cli.words[0], "help") == 0) return help(cli.words + 1, cli.word_count - 1);
-    if (strcmp(cli.words[0], "complete") == 0) {
-        return kz_cli_complete(cli.words + 1, cli.word_count - 1);
+    if (strcmp(cli.arguments[0], "help") == 0) return help(cli.arguments + 1, cli.argument_count - 1);
+    if (strcmp(cli.arguments[0], "complete") == 0) {
+        return kz_cli_complete(cli.arguments + 1, cli.argument_count - 1);
     }
 
-    const struct subcommand *subcommand = kz_cli_find(cli.words, cli.word_count, &used);
-    if (subcommand == NULL) return kz_cli_unknown_command(cli.words, cli.word_count);
+    const struct subcommand *subcommand = kz_cli_find(cli.arguments, cli.argument_count, &used);
+    if (subcommand == NULL) return kz_cli_unknown_command(cli.arguments, cli.argument_count);
     if (!kz_cli_bind(&cli, subcommand, used)) return EXIT_USAGE;
     return subcommand->run(&cli, subcommand);
 }

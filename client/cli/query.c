@@ -39,8 +39,8 @@ static int print(struct row_builder *builder, bool one)
     bool any = json_array_size(builder->rows) > 0;
     if (builder->by_number) sort(builder->rows);
     int code = kz_cli_print(builder->cli, json_incref(builder->rows), one);
-    if (!any && builder->none != NULL && !kz_cli_is_json(builder->cli)) {
-        (void)fprintf(stderr, "%s\n", builder->none);
+    if (!any && builder->empty_message != NULL && !kz_cli_is_json(builder->cli)) {
+        (void)fprintf(stderr, "%s\n", builder->empty_message);
     }
     return code;
 }

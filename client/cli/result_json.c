@@ -27,9 +27,9 @@ static json_t *hour_of(int32_t minutes)
 static json_t *numbers_of(const struct kz_item_field *item_field, const uint8_t *member)
 {
     json_t *numbers = json_array();
-    uint8_t size = kz_forms[item_field->field.form].size;
+    uint8_t size = kz_forms[item_field->field.type].size;
     for (unsigned at = 0; at < item_field->size; at += size) {
-        int64_t number = kz_field_type_get(item_field->field.form, member + at);
+        int64_t number = kz_field_type_get(item_field->field.type, member + at);
         if (number == 0) break;
         (void)json_array_append_new(numbers, json_integer(number));
     }
@@ -41,10 +41,10 @@ static json_t *value_of(const struct cli *cli, const struct kz_item_field *item_
                         const void *source, int32_t offset_minutes)
 {
     const uint8_t *member = (const uint8_t *)source + item_field->offset;
-    const struct kz_field_type *form = &kz_forms[item_field->field.form];
+    const struct kz_field_type *form = &kz_forms[item_field->field.type];
     const char *enum_name;
 
-    switch (item_field->field.form) {
+    switch (item_field->field.type) {
     case KZ_FIELD_TYPE_ENUM:
         enum_name = *(const char *const *)(const void *)member;
         return enum_name == NULL ? json_null() : json_string(enum_name);
@@ -57,9 +57,9 @@ static json_t *value_of(const struct cli *cli, const struct kz_item_field *item_
     default: break;
     }
     if (item_field->size > form->size) return numbers_of(item_field, member);
-    int64_t number = kz_field_type_get(item_field->field.form, member);
+    int64_t number = kz_field_type_get(item_field->field.type, member);
     if (item_field->field.optional && number == 0) return json_null();
-    switch (item_field->field.form) {
+    switch (item_field->field.type) {
     case KZ_FIELD_TYPE_DATE: return date_of((int32_t)number);
     case KZ_FIELD_TYPE_HOUR: return hour_of((int32_t)number);
     case KZ_FIELD_TYPE_TIME: return kz_cli_time(cli, number, offset_minutes);

@@ -89,11 +89,11 @@ static void close_all(struct service *service)
     struct kz_gateway *gateway = &service->gateway;
 
     if (gateway->pseudonyms != NULL) kz_pseudonyms_close(gateway->pseudonyms);
-    if (gateway->messages != NULL) kz_ipc_client_close(gateway->messages);
+    if (gateway->notifier != NULL) kz_ipc_client_close(gateway->notifier);
     kz_claims_close(gateway->claims);
     kz_events_close(gateway->events);
     kz_cluster_clock_close(gateway->clock);
-    kz_mirror_close(gateway->follower, on_closed, NULL);
+    kz_mirror_close(gateway->mirror, on_closed, NULL);
     kezek_uv_close(gateway->kezek, NULL, NULL);
     if (gateway->administrator != NULL) kezek_uv_close(gateway->administrator, NULL, NULL);
     for (size_t i = 0; i < sizeof service->signals / sizeof service->signals[0]; i++)
@@ -123,7 +123,7 @@ static void on_signal(uv_signal_t *signal, int number)
     service->gateway.is_stopping = true;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
     kz_http_server_stop(service->gateway.server);
-    kz_whatif_launcher_stop(service->gateway.trials);
+    kz_whatif_launcher_stop(service->gateway.whatif);
     (void)uv_timer_start(&service->stopping, on_stopping, 0, 20);
 }
 
@@ -139,7 +139,7 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
 static void on_event(void *context, enum kz_logger_level level, const char *text)
 {
     const struct service *service = context;
-    const struct kz_mirror *mirror = service->gateway.follower;
+    const struct kz_mirror *mirror = service->gateway.mirror;
 
     kz_logger_write(level, "ledger text=%s", text);
     if (mirror != NULL && kz_mirror_stopped(mirror, NULL) == KZ_CORRUPT)
@@ -191,7 +191,7 @@ static bool open_cluster(struct service *service)
         return false;
     }
     if (options->demo_key[0] != '\0' && !open_administrator(service, &client)) return false;
-    if (kz_mirror_open(&service->loop, &mirror, &gateway->follower, &mirror_error) == KZ_OK)
+    if (kz_mirror_open(&service->loop, &mirror, &gateway->mirror, &mirror_error) == KZ_OK)
         return true;
     kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", mirror_error.text);
     return false;
@@ -255,10 +255,10 @@ int kz_serve(const struct kz_gateway_options *options)
 
     service.options = options;
     gateway->is_demo = options->demo;
-    gateway->gives_entries = options->open_entries;
+    gateway->has_public_entries = options->open_entries;
     gateway->demo_clock_file = null_if_empty(options->demo_clock_file);
     gateway->cache = kz_cache_create();
-    gateway->pasts = kz_past_positions_create();
+    gateway->past_positions = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
     kz_rate_limit_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
     kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
@@ -272,7 +272,7 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->loop = &service.loop;
     gateway->events = kz_events_create(gateway);
     gateway->codes = kz_codes_create();
-    gateway->trials = kz_whatif_launcher_create(&service.loop, options->data);
+    gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
     watch_signals(&service);
     raise_file_limit();
     if (!read_files(&service) || !open_cluster(&service)) return 1;
@@ -280,7 +280,7 @@ int kz_serve(const struct kz_gateway_options *options)
     if (options->pseudonyms[0] != '\0')
         gateway->pseudonyms = kz_pseudonyms_open(&service.loop, options->pseudonyms);
     if (options->messages[0] != '\0')
-        gateway->messages = kz_ipc_client_open(&service.loop, options->messages);
+        gateway->notifier = kz_ipc_client_open(&service.loop, options->messages);
     gateway->claims = kz_claims_create(gateway);
     gateway->devices = kz_devices_create();
     if (!listen_for_browsers(&service)) return 1;
@@ -288,13 +288,13 @@ int kz_serve(const struct kz_gateway_options *options)
 
     kz_http_server_destroy(gateway->server);
     kz_cache_destroy(gateway->cache);
-    kz_past_positions_destroy(gateway->pasts);
+    kz_past_positions_destroy(gateway->past_positions);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
     kz_devices_destroy(gateway->devices);
     kz_events_destroy(gateway->events);
     kz_codes_destroy(gateway->codes);
-    kz_whatif_launcher_destroy(gateway->trials);
+    kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);
     json_decref(gateway->contacts);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)

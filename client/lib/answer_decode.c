@@ -27,11 +27,11 @@ void kz_contents_take(const struct kz_field *field, const void *from, void *to, 
 {
     const uint8_t *member = (const uint8_t *)from + field->offset;
 
-    switch (field->form) {
+    switch (field->type) {
     case KZ_FIELD_TYPE_ENUM:
-        *(const char **)to = field->optional && !kz_enum_name_exists(field->words, *member)
+        *(const char **)to = field->optional && !kz_enum_name_exists(field->names, *member)
                                  ? NULL
-                                 : kz_enum_name(field->words, *member);
+                                 : kz_enum_name(field->names, *member);
         break;
     case KZ_FIELD_TYPE_TEXT:
     case KZ_FIELD_TYPE_ADDRESS:

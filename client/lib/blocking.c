@@ -31,8 +31,8 @@ struct kezek_connection {
     uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
     struct kezek_changed changed;
-    kz_answering answering; /* The local query handler, or NULL if queries go to the nodes. */
-    void *data_of_answering;
+    kz_answering local_handler; /* The local query handler, or NULL if queries go to the nodes. */
+    void *local_handler_data;
     uint8_t input[READ_SIZE];
 };
 
@@ -72,8 +72,8 @@ struct kezek_connection *kz_local_connect(kz_answering answering, void *data)
     if (connection == NULL) return NULL;
     connection->socket = -1;
     connection->dials.events = -1;
-    connection->answering = answering;
-    connection->data_of_answering = data;
+    connection->local_handler = answering;
+    connection->local_handler_data = data;
     return connection;
 }
 
@@ -299,8 +299,8 @@ const struct kezek_answer *kezek_ask(struct kezek_connection *connection,
     static const struct kezek_answer none = {.code = KEZEK_USAGE, .text = NO_CONNECTION};
     struct kezek_error error = {.code = KEZEK_OK};
     if (connection == NULL) return &none;
-    if (connection->answering != NULL)
-        return connection->answering(connection->data_of_answering, question);
+    if (connection->local_handler != NULL)
+        return connection->local_handler(connection->local_handler_data, question);
 
     struct kezek_answer *answer = &connection->answer;
     *answer = (struct kezek_answer){.code = WAITING};

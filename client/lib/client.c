@@ -13,7 +13,7 @@
  * endpoint is reported once, as is the first node that rejects the client or is not trusted. */
 static bool should_report(const struct kezek_client *client, const struct kezek_state *state)
 {
-    const struct reported_state *reported = &client->told;
+    const struct reported_state *reported = &client->reported;
 
     if (state->ready != reported->ready || state->node != reported->node ||
         state->leader != reported->leader || state->actor != reported->actor ||
@@ -43,8 +43,8 @@ static void format_connected(const struct kezek_client *client, const struct kez
 /* Calls the `on_state` callback if the connection state has changed since the last report. */
 static void report_state(struct kezek_client *client)
 {
-    char text[sizeof client->trouble + KEZEK_ADDRESS_SIZE];
-    struct kezek_state state = {.address = client->address, .text = client->trouble};
+    char text[sizeof client->last_failure + KEZEK_ADDRESS_SIZE];
+    struct kezek_state state = {.address = client->address, .text = client->last_failure};
 
     if (client->options.on_state == NULL) return;
     if (client->phase == PHASE_READY && kz_link_leads(client)) {
@@ -57,7 +57,7 @@ static void report_state(struct kezek_client *client)
         state.text = text;
         format_connected(client, &state, text, sizeof text);
     } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
-               client->is_looking) {
+               client->is_searching) {
         return; /* The client is between two states that are reported. */
     } else if (client->redirect[0] != '\0') {
         state.text = text;
@@ -65,7 +65,7 @@ static void report_state(struct kezek_client *client)
                        client->address, client->redirect);
     }
     if (!should_report(client, &state)) return;
-    client->told = (struct reported_state){state.ready, state.node,       state.leader,
+    client->reported = (struct reported_state){state.ready, state.node,       state.leader,
                                            state.actor, client->failures, client->was_refused};
     client->options.on_state(client->options.data, &state);
 }
@@ -106,8 +106,8 @@ void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const 
     kz_pending_advance(client, now_ms);
     kz_link_on_closed(client, reason == NULL ? "the connection was lost" : reason);
     kz_pending_on_closed(client);
-    if (client->strangers >= client->endpoint_count)
-        kz_pending_end(client, KEZEK_UNTRUSTED, client->trouble);
+    if (client->untrusted_count >= client->endpoint_count)
+        kz_pending_end(client, KEZEK_UNTRUSTED, client->last_failure);
     client->watch.sent = false;
     report_state(client);
 }
@@ -179,7 +179,7 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
     client->is_pinged = false;
     bool is_handshaking = !kz_tls_is_ready(client->tls);
     if (kz_session_receive(client, bytes, size, &error) != KZ_OK) {
-        if (is_handshaking && is_text(bytes, size)) client->foreign++;
+        if (is_handshaking && is_text(bytes, size)) client->protocol_failures++;
         kz_link_close(client, error.text);
         return;
     }
@@ -213,7 +213,7 @@ size_t kezek_client_output(struct kezek_client *client, const uint8_t **out_byte
 
 void kezek_client_on_sent(struct kezek_client *client, size_t size)
 {
-    if (client != NULL) client->travelled += size;
+    if (client != NULL) client->ciphertext_sent += size;
 }
 
 /* ---- Time ---- */

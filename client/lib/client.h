@@ -49,9 +49,9 @@ struct pending_request {
     bool uncertain;   /* True if an earlier attempt may have been executed. */
     bool busy;        /* True if the node was busy. Later requests may then overtake it. */
     bool cancelled;   /* True if the callback must not be called. */
-    bool is_foreign;  /* True if the node's message version is older than `version`. */
+    bool is_unsupported;  /* True if the node's message version is older than `version`. */
     uint32_t version; /* The minimum message version for this request, or 0 for any. */
-    const char *why;  /* The reason why the last attempt failed, or NULL if unknown. */
+    const char *failure_text;  /* The reason why the last attempt failed, or NULL if unknown. */
     uint64_t tag;     /* The tag of the frame that carries the request. */
     uint32_t timeout_ms;
     uint64_t deadline_ms;
@@ -93,23 +93,23 @@ struct kezek_client {
     struct kz_key *key;
     uint8_t key_hash[KZ_KEY_HASH_SIZE];
     struct kz_tls_context *tls_context;
-    struct kz_trust_store known;
+    struct kz_trust_store trust_store;
 
     /* True if the endpoints come from the cluster file, and are updated when it changes. */
-    bool knows_endpoints;
+    bool has_file_endpoints;
     char endpoints[ENDPOINTS_MAX][KEZEK_ADDRESS_SIZE];
     unsigned endpoint_count;
     unsigned endpoint; /* The index of the next endpoint to try. */
     /* A bit mask of the endpoints that have failed since the last good connection. */
-    uint32_t useless;
+    uint32_t failed_endpoints;
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
-    uint32_t named;
+    uint32_t tried_endpoints;
     /* True if all endpoints have failed, so that a lagging node is acceptable. */
-    bool settles;
+    bool accepts_lagging;
     bool races;       /* True if the adapter connects to all endpoints at once. */
     unsigned dialing; /* The number of addresses that the adapter is connecting to. */
     uint64_t dialed_ms;
-    struct reported_state told;
+    struct reported_state reported;
 
     enum phase phase;
     char address[KEZEK_ADDRESS_SIZE]; /* The address of the current or next connection. */
@@ -119,16 +119,16 @@ struct kezek_client {
     struct kz_welcome welcome;
     /* The deadline of the current phase, for the phases before PHASE_READY. */
     uint64_t until_ms;
-    unsigned late;        /* The number of consecutive connection attempts that timed out. */
+    unsigned connect_timeouts;        /* The number of consecutive connection attempts that timed out. */
     uint32_t distance_ms; /* The time that it took to establish the current connection. */
     /* The time that it took to connect to the leader after the last redirect. */
     uint32_t leader_distance_ms;
     /* The time of the next search for a nearer node, or UINT64_MAX for never. */
-    uint64_t look_at_ms;
+    uint64_t search_at_ms;
     /* The most recent interval between such searches, or 0 if none was scheduled. */
-    uint32_t look_after_ms;
+    uint32_t search_interval_ms;
     /* True if the connection was closed to search for a nearer node. */
-    bool is_looking;
+    bool is_searching;
     uint64_t leaderless_since_ms; /* The time since which the connected node has known no leader. */
     /* The time since which nothing has been received from the node. */
     uint64_t quiet_since_ms;
@@ -137,22 +137,22 @@ struct kezek_client {
     uint32_t unanswered;
     uint32_t unanswered_submits; /* The number of SUBMIT frames among the unanswered frames. */
     /* True if the node has accepted a command, so that several SUBMIT frames may be in flight. */
-    bool flowing;
+    bool may_pipeline;
     uint64_t redirected_ms; /* The time at which the last redirect was followed. */
     unsigned failures;      /* The number of consecutive connections that failed. */
     /* The number of those failures in which the server used a different protocol. */
-    unsigned foreign;
+    unsigned protocol_failures;
     /* True if one of those failures was a GOODBYE or an untrusted key. */
     bool was_refused;
     /* The number of consecutive endpoints that presented an untrusted key. */
-    unsigned strangers;
+    unsigned untrusted_count;
     /* True if the current connection follows a redirect, instead of going to an endpoint. */
     bool was_redirected;
     /* The tag of the MEMBERS query that updates the cluster file. */
     uint64_t members_tag;
-    char trouble[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
+    char last_failure[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
     /* The most recent reason that a node gave for not accepting commands. */
-    char closed[KZ_REASON_SIZE_MAX];
+    char unavailable_text[KZ_REASON_SIZE_MAX];
     /* The address of the last node that knew no leader. It is cleared when a leader is known. */
     char leaderless[KEZEK_ADDRESS_SIZE];
 
@@ -160,12 +160,12 @@ struct kezek_client {
     uint64_t now_ms; /* The latest time that the adapter has passed in. */
     uint64_t next_tag;
     struct kz_tls *tls;              /* The TLS session of the current connection. */
-    struct kz_tls_output travelling; /* The encrypted bytes to send. */
-    size_t travelled;                /* The number of those encrypted bytes that have been sent. */
+    struct kz_tls_output ciphertext; /* The encrypted bytes to send. */
+    size_t ciphertext_sent;                /* The number of those encrypted bytes that have been sent. */
     struct kz_buffer input;          /* The received plaintext, and the plaintext to send. */
     struct kz_buffer output;
 
-    struct pending_request *calls;
+    struct pending_request *requests;
     /* The link at the end of the list, where the next request is added. */
     struct pending_request **end;
     struct pending_request *unsent;

@@ -70,25 +70,25 @@ static bool copy_to_entry(const struct kz_field *field, const struct member *mem
     const uint8_t *from = (const uint8_t *)command + member->offset;
     uint8_t *to = (uint8_t *)entry + field->offset;
 
-    if (field->form == KZ_FIELD_TYPE_ENUM) {
+    if (field->type == KZ_FIELD_TYPE_ENUM) {
         const char *enum_name = *(const char *const *)(const void *)from;
         return enum_name != NULL &&
-               kz_enum_name_find(field->words, enum_name, strlen(enum_name), to);
+               kz_enum_name_find(field->names, enum_name, strlen(enum_name), to);
     }
-    if (field->form == KZ_FIELD_TYPE_TEXT) {
+    if (field->type == KZ_FIELD_TYPE_TEXT) {
         const char *text = (const char *)from;
         size_t size = strnlen(text, member->size);
         return size < member->size && kz_field_parse(field, text, size, entry);
     }
-    if (field->form == KZ_FIELD_TYPE_SETTING) {
+    if (field->type == KZ_FIELD_TYPE_SETTING) {
         *to = *(const bool *)from ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
     }
-    KZ_ASSERT(member->size == kz_forms[field->form].size);
+    KZ_ASSERT(member->size == kz_forms[field->type].size);
     memcpy(to, from, member->size);
-    if (field->form == KZ_FIELD_TYPE_TIME && field->optional)
+    if (field->type == KZ_FIELD_TYPE_TIME && field->optional)
         entry->application.has_applied_at = true;
-    return field->form != KZ_FIELD_TYPE_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
+    return field->type != KZ_FIELD_TYPE_U64 || *(const uint64_t *)(const void *)to <= INT64_MAX;
 }
 
 /* Copies FIELD from the entry to the command. */
@@ -112,7 +112,7 @@ static void describe_non_ascii(const struct kz_field *field, const char *value,
     out[0] = '\0';
     while (value[begin] != '\0' && (value[begin] & 0x80) == 0)
         begin++;
-    if (value[begin] == '\0' || field->form == KZ_FIELD_TYPE_TEXT) return;
+    if (value[begin] == '\0' || field->type == KZ_FIELD_TYPE_TEXT) return;
     if (!kz_utf8_is_text(value, strlen(value))) return;
     while ((value[begin + size] & 0xc0) == 0x80)
         size++;

@@ -13,7 +13,7 @@
 
 void kz_endpoints_take_known(struct kezek_client *client)
 {
-    const struct kz_trusted_cluster *cluster = &client->known.cluster;
+    const struct kz_trusted_cluster *cluster = &client->trust_store.cluster;
     unsigned count = 0;
 
     for (unsigned i = 0; i < cluster->count && count < ENDPOINTS_MAX; i++) {
@@ -23,7 +23,7 @@ void kz_endpoints_take_known(struct kezek_client *client)
     if (count == 0) return;
     client->endpoint_count = count;
     client->endpoint %= count;
-    client->useless = 0;
+    client->failed_endpoints = 0;
 }
 
 /* Selects the next endpoint that has not failed and is not yet part of the current attempt. Returns
@@ -32,10 +32,10 @@ static bool select_next(struct kezek_client *client)
 {
     for (unsigned i = 0; i < client->endpoint_count; i++) {
         unsigned at = (client->endpoint + i) % client->endpoint_count;
-        if (((client->useless | client->named) >> at & 1) != 0) continue;
+        if (((client->failed_endpoints | client->tried_endpoints) >> at & 1) != 0) continue;
         memcpy(client->address, client->endpoints[at], KEZEK_ADDRESS_SIZE);
         client->endpoint = (at + 1) % client->endpoint_count;
-        client->named |= 1U << at;
+        client->tried_endpoints |= 1U << at;
         return true;
     }
     return false;
@@ -45,14 +45,14 @@ static bool select_next(struct kezek_client *client)
 static void select_first(struct kezek_client *client)
 {
     client->was_redirected = client->redirect[0] != '\0';
-    client->named = 0;
+    client->tried_endpoints = 0;
     if (client->was_redirected) {
         memcpy(client->address, client->redirect, KEZEK_ADDRESS_SIZE);
         client->redirect[0] = '\0';
     } else if (!select_next(client)) {
-        client->settles = true;
-        client->is_looking = false;
-        client->useless = 0;
+        client->accepts_lagging = true;
+        client->is_searching = false;
+        client->failed_endpoints = 0;
         (void)select_next(client);
     }
 }
@@ -65,7 +65,7 @@ static uint64_t connect_timeout_ms(const struct kezek_client *client)
 
     /* The network may be slow, so each attempt that times out doubles the timeout of the next
      * one. */
-    for (unsigned i = 0; i < client->late && timeout < client->options.timeout_ms; i++)
+    for (unsigned i = 0; i < client->connect_timeouts && timeout < client->options.timeout_ms; i++)
         timeout *= 2;
     return timeout < client->options.timeout_ms ? timeout : client->options.timeout_ms;
 }
@@ -110,7 +110,7 @@ static unsigned find_current(const struct kezek_client *client)
 void kz_endpoints_failed(struct kezek_client *client)
 {
     unsigned at = find_current(client);
-    if (at < client->endpoint_count) client->useless |= 1U << at;
+    if (at < client->endpoint_count) client->failed_endpoints |= 1U << at;
 }
 
 void kz_endpoints_prefer_present(struct kezek_client *client)

@@ -13,7 +13,7 @@ struct change {
     struct pending_request pending;
     kezek_changed_callback callback;
     /* The node's latest message about why the change has not been made. */
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1];
+    char message[KZ_CHANGE_SENTENCE_SIZE_MAX + 1];
     uint8_t frame[KZ_CHANGE_FRAME_SIZE_MAX];
 };
 
@@ -107,15 +107,15 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
         kz_link_close(client, "the node's response to a change is malformed");
         return;
     }
-    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_CHANGE, frame->tag);
+    struct pending_request **at = kz_pending_find(&client->requests, KZ_MESSAGE_CHANGE, frame->tag);
     if (at == NULL) return; /* The request has already timed out. */
 
     struct change *change = (struct change *)*at;
     const char *why = kz_why(response.reason);
-    if (response.sentence.size > 0) { /* The message is more specific than the reason code. */
-        (void)snprintf(change->sentence, sizeof change->sentence, "%.*s",
-                       (int)response.sentence.size, response.sentence.bytes);
-        why = change->sentence;
+    if (response.message.size > 0) { /* The message is more specific than the reason code. */
+        (void)snprintf(change->message, sizeof change->message, "%.*s",
+                       (int)response.message.size, response.message.bytes);
+        why = change->message;
     }
     struct kezek_changed changed = {
         .code = KEZEK_OK, .index = response.index, .leader = response.leader};

@@ -32,7 +32,7 @@ void kz_link_open(struct kezek_client *client)
     client->quiet_since_ms = client->now_ms;
     client->distance_ms = (uint32_t)(client->now_ms - client->dialed_ms);
     if (client->was_redirected) client->leader_distance_ms = client->distance_ms;
-    client->look_at_ms = UINT64_MAX;
+    client->search_at_ms = UINT64_MAX;
     memcpy(hello.cluster, client->options.cluster, KZ_ID_SIZE);
     kz_hello_encode(&writer, client->next_tag++, &hello);
     if (kz_session_begin(client, &error) != KZ_OK) {
@@ -48,12 +48,12 @@ void kz_link_note_trouble(struct kezek_client *client, const char *reason)
 {
     bool is_leaderless = client->leaderless[0] != '\0';
     bool is_other = is_leaderless && strcmp(client->leaderless, client->address) != 0;
-    (void)snprintf(client->trouble, sizeof client->trouble, "%s%s%s: %s%s",
+    (void)snprintf(client->last_failure, sizeof client->last_failure, "%s%s%s: %s%s",
                    is_other ? client->leaderless : "", is_other ? " knows no leader, " : "",
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    if (client->phase == PHASE_READY) client->look_after_ms = 0; /* The node may return soon. */
+    if (client->phase == PHASE_READY) client->search_interval_ms = 0; /* The node may return soon. */
     kz_endpoints_failed(client);
 }
 
@@ -72,7 +72,7 @@ void kz_link_on_closed(struct kezek_client *client, const char *reason)
     client->welcome = (struct kz_welcome){0};
     client->unanswered = 0;
     client->unanswered_submits = 0;
-    client->flowing = false;
+    client->may_pipeline = false;
     kz_session_end(client);
     kz_buffer_take(&client->input, kz_buffer_size(&client->input));
     kz_buffer_take(&client->output, kz_buffer_size(&client->output));
@@ -104,11 +104,11 @@ static bool is_trusted(struct kezek_client *client, const struct kz_welcome *wel
                                      kz_tls_other_key(client->tls)};
     struct kz_error error;
 
-    if (kz_trust_store_check(&client->known, &node, &error) == KZ_OK) {
-        client->strangers = 0;
+    if (kz_trust_store_check(&client->trust_store, &node, &error) == KZ_OK) {
+        client->untrusted_count = 0;
         return true;
     }
-    if (!client->was_redirected) client->strangers++;
+    if (!client->was_redirected) client->untrusted_count++;
     client->was_refused = true;
     kz_link_close(client, error.text);
     return false;
@@ -128,7 +128,7 @@ static void redirect_to_leader(struct kezek_client *client, const struct kz_welc
     memcpy(leader.client, address->bytes, address->size);
     memcpy(client->redirect, leader.client, sizeof leader.client);
     memcpy(leader.key, welcome->leader_key, KZ_KEY_SIZE);
-    kz_trust_store_add(&client->known, &leader);
+    kz_trust_store_add(&client->trust_store, &leader);
     kz_link_close(client, "the node is not the leader");
 }
 
@@ -139,7 +139,7 @@ static void redirect_to_leader(struct kezek_client *client, const struct kz_welc
  * have been removed. */
 static void query_members(struct kezek_client *client)
 {
-    if (client->known.path[0] == '\0') return;
+    if (client->trust_store.path[0] == '\0') return;
     client->members_tag = client->next_tag;
     (void)send_query(client, &(struct kz_query){.what = KZ_QUERY_MEMBERS});
 }
@@ -151,17 +151,17 @@ static void schedule_search(struct kezek_client *client)
     if (!client->options.any_node || !client->races || client->endpoint_count == 1 ||
         client->distance_ms <= NEAR_MS)
         return;
-    uint32_t after = client->look_after_ms == 0 ? SEARCH_FIRST_MS : 2 * client->look_after_ms;
-    client->look_after_ms = after < SEARCH_MAX_MS ? after : SEARCH_MAX_MS;
-    client->look_at_ms =
-        client->now_ms + client->look_after_ms + client->look_after_ms / 256 * client->key_hash[0];
+    uint32_t after = client->search_interval_ms == 0 ? SEARCH_FIRST_MS : 2 * client->search_interval_ms;
+    client->search_interval_ms = after < SEARCH_MAX_MS ? after : SEARCH_MAX_MS;
+    client->search_at_ms =
+        client->now_ms + client->search_interval_ms + client->search_interval_ms / 256 * client->key_hash[0];
 }
 
 /* Closes the connection so that all nodes are tried again. The current node is tried first, so it
  * is kept if no other node is nearer. */
 static void search_nearer_node(struct kezek_client *client)
 {
-    client->is_looking = true;
+    client->is_searching = true;
     kz_endpoints_prefer_present(client);
     client->phase = PHASE_CLOSING;
 }
@@ -180,7 +180,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     }
     bool is_first = client->phase == PHASE_GREETING;
     if (is_first && !is_trusted(client, &welcome)) return;
-    if (welcome.is_behind && client->options.any_node && !client->settles &&
+    if (welcome.is_behind && client->options.any_node && !client->accepts_lagging &&
         client->endpoint_count > 1) {
         kz_link_close(client, "the node is lagging behind the others");
         return;
@@ -194,13 +194,13 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     if (welcome.leader != 0) client->leaderless[0] = '\0';
     if (kz_link_leads(client)) {
         client->failures = 0;
-        client->foreign = 0;
+        client->protocol_failures = 0;
         client->was_refused = false;
-        client->late = 0;
-        client->is_looking = false;
+        client->connect_timeouts = 0;
+        client->is_searching = false;
         if (welcome.leader != 0 && !welcome.is_behind) {
-            client->useless = 0;
-            client->settles = false;
+            client->failed_endpoints = 0;
+            client->accepts_lagging = false;
         }
         if (is_first) schedule_search(client);
         query_members(client);
@@ -231,8 +231,8 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         memcpy(nodes[i].key, member->key, KZ_KEY_SIZE);
     }
     if (!is_member) return; /* The node was removed, or the ledger has no node keys yet. */
-    kz_trust_store_refresh(&client->known, nodes, view.count, view.last_index);
-    if (client->knows_endpoints) kz_endpoints_take_known(client);
+    kz_trust_store_refresh(&client->trust_store, nodes, view.count, view.last_index);
+    if (client->has_file_endpoints) kz_endpoints_take_known(client);
 }
 
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame)
@@ -257,7 +257,7 @@ void kz_link_sent(struct kezek_client *client)
  * locally stays if the other nodes are no better. */
 static uint64_t leaderless_until(const struct kezek_client *client)
 {
-    bool stays = client->options.any_node && !client->watch.on && client->settles;
+    bool stays = client->options.any_node && !client->watch.on && client->accepts_lagging;
     if (client->phase != PHASE_READY || client->welcome.leader != 0 || stays ||
         client->endpoint_count == 1)
         return UINT64_MAX;
@@ -281,8 +281,8 @@ void kz_link_check(struct kezek_client *client)
 {
     if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_GREETING) &&
         client->now_ms >= client->until_ms) {
-        client->late++;
-        if (client->phase == PHASE_CONNECTING) client->useless |= client->named;
+        client->connect_timeouts++;
+        if (client->phase == PHASE_CONNECTING) client->failed_endpoints |= client->tried_endpoints;
         kz_link_close(client, "the connection attempt timed out");
     }
     if (client->phase != PHASE_READY) return;
@@ -296,7 +296,7 @@ void kz_link_check(struct kezek_client *client)
         client->is_pinged =
             send_query(client, &(struct kz_query){.what = KZ_QUERY_STATUS, .local = true});
         if (!client->is_pinged) client->quiet_since_ms = client->now_ms; /* Try again later. */
-    } else if (client->unanswered == 0 && client->now_ms >= client->look_at_ms) {
+    } else if (client->unanswered == 0 && client->now_ms >= client->search_at_ms) {
         search_nearer_node(client);
     }
 }
@@ -306,7 +306,7 @@ uint64_t kz_link_deadline(const struct kezek_client *client)
     if (client->phase < PHASE_READY) return client->until_ms;
 
     uint64_t deadline =
-        client->unanswered > 0 ? client->quiet_since_ms + STALL_MS : client->look_at_ms;
+        client->unanswered > 0 ? client->quiet_since_ms + STALL_MS : client->search_at_ms;
     if (ping_at(client) < deadline) deadline = ping_at(client);
     if (leaderless_until(client) < deadline) deadline = leaderless_until(client);
     return deadline;

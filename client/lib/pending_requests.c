@@ -66,9 +66,9 @@ void kz_pending_again(struct kezek_client *client, struct pending_request *pendi
     pending->sent = false;
     pending->busy = code == KZ_ANSWER_BUSY;
     pending->uncertain |= code == KZ_ANSWER_UNKNOWN;
-    pending->why = why;
+    pending->failure_text = why;
     pending->not_before_ms = client->now_ms + (retry_ms > 0 ? retry_ms : RETRY_MS);
-    client->unsent = client->calls;
+    client->unsent = client->requests;
 }
 
 struct pending_request *kz_pending_unsent(struct kezek_client *client)
@@ -96,7 +96,7 @@ void kz_pending_send(struct kezek_client *client)
                         (pending->message == KZ_MESSAGE_CHANGE && kz_link_leads(client));
         if (!can_send || pending->sent || pending->not_before_ms > client->now_ms) continue;
         if (pending->version > client->welcome.version) {
-            pending->is_foreign = true;
+            pending->is_unsupported = true;
             expire_at_next_tick(client, pending);
             continue;
         }
@@ -108,25 +108,25 @@ void kz_pending_send(struct kezek_client *client)
 
 void kz_pending_on_closed(struct kezek_client *client)
 {
-    for (struct pending_request *pending = client->calls; pending != NULL;
+    for (struct pending_request *pending = client->requests; pending != NULL;
          pending = pending->next) {
         pending->uncertain |= pending->sent;
         pending->sent = false;
         if (!pending->busy) pending->not_before_ms = 0; /* It can go to the next node at once. */
     }
-    client->unsent = client->calls;
+    client->unsent = client->requests;
 }
 
 static void expire(const struct kezek_client *client, struct pending_request *pending)
 {
     bool may_be_done =
         pending->message != KZ_MESSAGE_QUERY && (pending->sent || pending->uncertain);
-    const char *why = pending->why != NULL         ? pending->why
-                      : client->trouble[0] != '\0' ? client->trouble
+    const char *why = pending->failure_text != NULL         ? pending->failure_text
+                      : client->last_failure[0] != '\0' ? client->last_failure
                                                    : "no leader was found";
     char text[TROUBLE_SIZE + 32];
 
-    if (pending->is_foreign) {
+    if (pending->is_unsupported) {
         (void)snprintf(text, sizeof text,
                        "the leader at %s runs an older version that does not support this request; "
                        "upgrade it, or make another node the leader (kezek leader move)",
@@ -135,7 +135,7 @@ static void expire(const struct kezek_client *client, struct pending_request *pe
         return;
     }
     (void)snprintf(text, sizeof text, "no answer in %u ms: %s", pending->timeout_ms, why);
-    bool is_foreign = client->failures > 0 && client->foreign == client->failures;
+    bool is_foreign = client->failures > 0 && client->protocol_failures == client->failures;
     pending->fail(pending,
                   may_be_done  ? KEZEK_UNKNOWN
                   : is_foreign ? KEZEK_PROTOCOL
@@ -148,7 +148,7 @@ void kz_pending_expire(struct kezek_client *client)
     if (client->now_ms < client->earliest_ms) return;
 
     client->earliest_ms = UINT64_MAX;
-    for (struct pending_request **at = &client->calls; *at != NULL;) {
+    for (struct pending_request **at = &client->requests; *at != NULL;) {
         if ((*at)->deadline_ms <= client->now_ms) {
             expire(client, kz_pending_take(client, at));
             continue;
@@ -160,7 +160,7 @@ void kz_pending_expire(struct kezek_client *client)
 
 uint64_t kz_pending_deadline(const struct kezek_client *client)
 {
-    if (client->calls == NULL) return UINT64_MAX;
+    if (client->requests == NULL) return UINT64_MAX;
     if (client->unbegun != NULL) return 0;
 
     uint64_t deadline = client->earliest_ms;
@@ -175,7 +175,7 @@ uint64_t kz_pending_deadline(const struct kezek_client *client)
 void kezek_client_cancel(struct kezek_client *client, const void *data)
 {
     if (client == NULL) return;
-    for (struct pending_request *pending = client->calls; pending != NULL;
+    for (struct pending_request *pending = client->requests; pending != NULL;
          pending = pending->next) {
         if (pending->data != data) continue;
         pending->cancelled = true;
@@ -189,7 +189,7 @@ void kz_pending_end(struct kezek_client *client, enum kezek_code code, const cha
     /* A callback may start new requests. They are appended after the existing ones, and are kept
      * for the next connection. */
     for (uint32_t left = client->waiting; left > 0; left--) {
-        struct pending_request *pending = kz_pending_take(client, &client->calls);
+        struct pending_request *pending = kz_pending_take(client, &client->requests);
         bool may_be_done = pending->uncertain && code == KEZEK_UNTRUSTED;
         pending->fail(pending, may_be_done ? KEZEK_UNKNOWN : code, text);
     }

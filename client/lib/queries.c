@@ -157,7 +157,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
 
 void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame)
 {
-    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_QUERY, frame->tag);
+    struct pending_request **at = kz_pending_find(&client->requests, KZ_MESSAGE_QUERY, frame->tag);
     struct kz_answer_header header;
     struct kz_reader reader;
     if (at == NULL) return; /* It answers a ping, or a query that has timed out. */

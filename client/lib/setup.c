@@ -81,7 +81,7 @@ static enum kezek_code open_identity(struct kezek_client *client, const char *ke
 
     enum kz_status status = open_key(key_file, &client->key, trust_path, &cause);
     if (status == KZ_OK)
-        status = kz_trust_store_init(&client->known, cluster_file, trust_path, &cause);
+        status = kz_trust_store_init(&client->trust_store, cluster_file, trust_path, &cause);
     if (status != KZ_OK)
         return kz_fail(error, status == KZ_NO_MEMORY ? KEZEK_NO_MEMORY : KEZEK_USAGE, "%s",
                        cause.text);
@@ -102,8 +102,8 @@ size_t kezek_client_describe(const struct kezek_client *client, char *out, size_
 {
     char text[KZ_CLUSTER_FILE_SIZE_MAX];
 
-    if (client == NULL || out == NULL || client->known.cluster.count == 0) return 0;
-    size_t size = kz_cluster_file_format(&client->known.cluster, text);
+    if (client == NULL || out == NULL || client->trust_store.cluster.count == 0) return 0;
+    size_t size = kz_cluster_file_format(&client->trust_store.cluster, text);
     if (size >= capacity) return 0;
     memcpy(out, text, size + 1);
     return size;
@@ -147,11 +147,11 @@ static enum kezek_code open_all(struct kezek_client *client, const struct kezek_
         endpoints = variable("KEZEK_ENDPOINTS");
         cluster_file = variable("KEZEK_CLUSTER_FILE");
     }
-    client->knows_endpoints = endpoints == NULL && cluster_file != NULL;
+    client->has_file_endpoints = endpoints == NULL && cluster_file != NULL;
     enum kezek_code code =
-        client->knows_endpoints ? KEZEK_OK : parse_endpoints(client, endpoints, error);
+        client->has_file_endpoints ? KEZEK_OK : parse_endpoints(client, endpoints, error);
     if (code == KEZEK_OK) code = open_identity(client, options->key_file, cluster_file, error);
-    if (code != KEZEK_OK || !client->knows_endpoints) return code;
+    if (code != KEZEK_OK || !client->has_file_endpoints) return code;
 
     kz_endpoints_take_known(client);
     if (client->endpoint_count > 0) return KEZEK_OK;
@@ -174,7 +174,7 @@ struct kezek_client *kezek_client_create(const struct kezek_options *given,
         (void)kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a client");
         return NULL;
     }
-    client->end = &client->calls;
+    client->end = &client->requests;
     client->earliest_ms = UINT64_MAX;
     if (open_all(client, &options, error) != KEZEK_OK) {
         kezek_client_destroy(client);
@@ -195,7 +195,7 @@ void kezek_client_destroy(struct kezek_client *client)
     kz_buffer_finish(&client->input);
     kz_buffer_finish(&client->output);
     kz_session_end(client);
-    free(client->travelling.bytes);
+    free(client->ciphertext.bytes);
     kz_tls_context_destroy(client->tls_context);
     kz_key_destroy(client->key);
     kz_contents_finish(&client->contents);

@@ -20,7 +20,7 @@ struct command {
     /* True if the command was already rejected once as unsigned. This happens if the ledger got its
      * first actor before the client learned of it. */
     bool unsigned_once;
-    uint16_t place;     /* The command's index in its SUBMIT frame, from 0. */
+    uint16_t frame_index;     /* The command's index in its SUBMIT frame, from 0. */
     uint16_t count;     /* The number of commands in that frame. */
     uint16_t sent_size; /* The size of the record in `sent`, or 0 if it was never sent. */
     const uint8_t *sent;
@@ -157,7 +157,7 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
         .key_size = sizeof key,
         .bytes = bytes,
     };
-    size_t text_size = kz_record_signed_text(sent->record, sent->size, client->known.cluster.id,
+    size_t text_size = kz_record_signed_text(sent->record, sent->size, client->trust_store.cluster.id,
                                              signature.signed_at, text);
     kz_key_spki(kz_key_public(client->key), key);
     if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* The node will reject it. */
@@ -181,7 +181,7 @@ static bool add(const struct kezek_client *client, struct kz_message_writer *sub
     if (kz_record_actor(record) == 0) kz_record_set_actor(record, client->welcome.actor);
     if (needs_signature(client, record, sent.size)) sign(client, &sent, record + sent.size);
     if (!kz_submit_add(submit, &sent)) return false;
-    command->place = (uint16_t)(submit->count - 1);
+    command->frame_index = (uint16_t)(submit->count - 1);
     command->sent = sent.record;
     command->sent_size = sent.size;
     return true;
@@ -225,7 +225,7 @@ static bool send_frame(struct kezek_client *client)
  * the first, become the leader, and accept the second, which would reorder the commands. */
 void kz_commands_send(struct kezek_client *client)
 {
-    while ((client->flowing || client->unanswered_submits == 0) && send_frame(client)) {
+    while ((client->may_pipeline || client->unanswered_submits == 0) && send_frame(client)) {
     }
 }
 
@@ -305,8 +305,8 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
 static const char *retry_reason(struct kezek_client *client, const struct kz_answer *answer)
 {
     if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0) return kz_why(answer->reason);
-    kz_reason_write(answer->reason, answer->index, client->closed);
-    return client->closed;
+    kz_reason_write(answer->reason, answer->index, client->unavailable_text);
+    return client->unavailable_text;
 }
 
 /* Handles the response to the command at AT. The command stays in the list if it must be resent. */
@@ -316,7 +316,7 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
     struct pending_request *pending = *at;
     struct kezek_outcome outcome;
 
-    client->flowing = answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
+    client->may_pipeline = answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
                       (answer->code != KZ_ANSWER_NOT_LEADER &&
                        answer->code != KZ_ANSWER_UNAVAILABLE && answer->code != KZ_ANSWER_UNKNOWN);
     pending->sent = false;
@@ -332,7 +332,7 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
 void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *frame)
 {
     struct kz_answer answers[KZ_COMMANDS_MAX];
-    struct pending_request **at = kz_pending_find(&client->calls, KZ_MESSAGE_SUBMIT, frame->tag);
+    struct pending_request **at = kz_pending_find(&client->requests, KZ_MESSAGE_SUBMIT, frame->tag);
     uint16_t count;
 
     if (kz_results_decode(frame, answers, KZ_COMMANDS_MAX, &count) != KZ_OK) {
@@ -344,7 +344,7 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
         return;
     }
     while (at != NULL) { /* Some commands of the frame may have timed out. */
-        uint16_t place = ((struct command *)*at)->place;
+        uint16_t place = ((struct command *)*at)->frame_index;
         handle_answer(client, at, &answers[place]);
         at = place + 1 < count ? kz_pending_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
     }

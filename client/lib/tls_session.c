@@ -12,15 +12,15 @@ enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *er
 
     client->tls = kz_tls_create(client->tls_context, KZ_TLS_CLIENT);
     if (client->tls == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
-    return kz_tls_handshake(client->tls, &nothing, &client->travelling, error);
+    return kz_tls_handshake(client->tls, &nothing, &client->ciphertext, error);
 }
 
 void kz_session_end(struct kezek_client *client)
 {
     kz_tls_destroy(client->tls);
     client->tls = NULL;
-    client->travelling.size = 0;
-    client->travelled = 0;
+    client->ciphertext.size = 0;
+    client->ciphertext_sent = 0;
 }
 
 enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *bytes, size_t size,
@@ -31,11 +31,11 @@ enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *by
     size_t got = RECORD_SIZE;
     enum kz_status status = KZ_OK;
 
-    if (!kz_tls_is_ready(tls)) status = kz_tls_handshake(tls, &input, &client->travelling, error);
+    if (!kz_tls_is_ready(tls)) status = kz_tls_handshake(tls, &input, &client->ciphertext, error);
     while (status == KZ_OK && kz_tls_is_ready(tls) && got == RECORD_SIZE) {
         uint8_t *space = kz_buffer_room(&client->input, RECORD_SIZE);
         if (space == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
-        status = kz_tls_read(tls, &input, &client->travelling, space, RECORD_SIZE, &got, error);
+        status = kz_tls_read(tls, &input, &client->ciphertext, space, RECORD_SIZE, &got, error);
         if (status == KZ_OK) kz_buffer_added(&client->input, got);
     }
     return status;
@@ -43,18 +43,18 @@ enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *by
 
 size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 {
-    struct kz_tls_output *ciphertext = &client->travelling;
+    struct kz_tls_output *ciphertext = &client->ciphertext;
     size_t size = kz_buffer_size(&client->output);
 
-    if (client->travelled == ciphertext->size) {
+    if (client->ciphertext_sent == ciphertext->size) {
         ciphertext->size = 0;
-        client->travelled = 0;
+        client->ciphertext_sent = 0;
         if (size > ENCRYPT_SIZE_MAX) size = ENCRYPT_SIZE_MAX;
         if (size > 0 && client->tls != NULL && kz_tls_is_ready(client->tls) &&
             kz_tls_write(client->tls, kz_buffer_start(&client->output), size, ciphertext))
             kz_buffer_take(&client->output, size);
     }
     if (ciphertext->size == 0) return 0;
-    *out_bytes = ciphertext->bytes + client->travelled;
-    return ciphertext->size - client->travelled;
+    *out_bytes = ciphertext->bytes + client->ciphertext_sent;
+    return ciphertext->size - client->ciphertext_sent;
 }

@@ -45,14 +45,14 @@ static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
 {
     uint32_t size = 0;
     struct kz_batch *last = NULL;
-    uint64_t index = restore->founding.index - 1;
+    uint64_t index = restore->bootstrap.index - 1;
     uint64_t applied = kz_log_applied_index(log);
     enum kz_status status = kz_log_read(log, index, 1, SIZE_MAX, &last, error);
     if (status != KZ_OK) return status;
     restore->end = (struct kz_ledger_end){.index = index,
                                           .term = kz_batch_term(last, 0),
                                           .time = kz_record_time(kz_batch_record(last, 0, &size))};
-    restore->open_count = index > applied ? index - applied : 0;
+    restore->unapplied_count = index > applied ? index - applied : 0;
     kz_batch_release(last);
     return KZ_OK;
 }
@@ -60,7 +60,7 @@ static enum kz_status read_end(struct kz_restore *restore, struct kz_log *log,
 enum kz_status kz_restore_begin(struct kz_restore *restore, struct kz_source *out_source,
                                 struct kz_error *error)
 {
-    struct kz_cluster_bootstrap *bootstrap = &restore->founding;
+    struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
     enum kz_status status = kz_source_open(restore->source, KZ_LOG_READ_ONLY, out_source, error);
     if (status != KZ_OK) return status;
 
@@ -124,9 +124,9 @@ static bool is_same_single_node(const struct kz_restore *restore,
                                 const struct kz_identity *identity)
 {
     const struct kz_member *existing = &restore->former.members[0];
-    const struct kz_member *wanted = &restore->founding.members.members[0];
-    return identity->id != 0 && restore->founding.administrator == NULL &&
-           restore->former.count == 1 && restore->founding.members.count == 1 &&
+    const struct kz_member *wanted = &restore->bootstrap.members.members[0];
+    return identity->id != 0 && restore->bootstrap.administrator == NULL &&
+           restore->former.count == 1 && restore->bootstrap.members.count == 1 &&
            existing->id == wanted->id && is_same_text(existing->peer, wanted->peer);
 }
 
@@ -147,9 +147,9 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
         uint32_t count = 0;
         const struct kz_term_run *runs = kz_log_term_runs(source->log, &count);
         restore->was_done = true;
-        restore->founding.index = restore->former_index;
-        restore->founding.term = kz_terms_find(runs, count, restore->former_index);
-        memcpy(restore->founding.cluster, identity.cluster, KZ_ID_SIZE);
+        restore->bootstrap.index = restore->former_index;
+        restore->bootstrap.term = kz_terms_find(runs, count, restore->former_index);
+        memcpy(restore->bootstrap.cluster, identity.cluster, KZ_ID_SIZE);
         return KZ_OK;
     }
     kz_log_close(source->log);
@@ -161,8 +161,8 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
     if (status == KZ_OK) status = kz_identity_write(data, &blank, &no_vote, error);
     if (status != KZ_OK) return status;
 
-    status = kz_cluster_bootstrap_append(&restore->founding, source->log, error);
-    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restore->founding, data, error);
+    status = kz_cluster_bootstrap_append(&restore->bootstrap, source->log, error);
+    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restore->bootstrap, data, error);
     if (has_identity) (void)kz_identity_write(data, &identity, &vote, NULL);
     return status;
 }
@@ -239,7 +239,7 @@ static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *
                                      struct kz_error *error)
 {
     const char *data = restore->data;
-    const struct kz_cluster_bootstrap *bootstrap = &restore->founding;
+    const struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
     struct kz_log *existing = NULL;
     struct kz_identity identity = {.id = 0};
     struct kz_vote vote;
@@ -276,8 +276,8 @@ static enum kz_status build_and_install(struct kz_restore *restore, const struct
 {
     struct kz_ledger_copy *copy = NULL;
     struct kz_ledger_end end;
-    struct kz_cluster_bootstrap *bootstrap = &restore->founding;
-    enum kz_status status = kz_ledger_copy_create(draft->place, &copy, error);
+    struct kz_cluster_bootstrap *bootstrap = &restore->bootstrap;
+    enum kz_status status = kz_ledger_copy_create(draft->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "restored", copy, &end, error);
     if (status == KZ_OK) status = number_administrator(bootstrap, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
@@ -312,7 +312,7 @@ enum kz_status kz_restore_run(struct kz_restore *restore, struct kz_source *sour
     enum kz_status status = kz_file_owner_become(restore->data, error);
     if (status == KZ_OK && is_in_place) {
         status = kz_integrity_check_run(source->log, "checked", NULL, &end, error);
-        if (status == KZ_OK) status = number_administrator(&restore->founding, &end, error);
+        if (status == KZ_OK) status = number_administrator(&restore->bootstrap, &end, error);
         if (status == KZ_OK) status = bootstrap_in_place(restore, source, error);
     } else if (status == KZ_OK) {
         status = copy_to_data(restore, source->log, error);

@@ -29,12 +29,12 @@ struct kz_restore {
     const char *data;
     /* The new cluster. If it has no members, the voters of the ledger's last membership are
      * used. */
-    struct kz_cluster_bootstrap founding;
+    struct kz_cluster_bootstrap bootstrap;
 
     /* The remaining members are outputs, which the caller can report to the user. */
     struct kz_ledger_end end; /* The last entry of SOURCE. */
     /* The number of entries at the end of SOURCE that have no result. */
-    uint64_t open_count;
+    uint64_t unapplied_count;
     bool was_done; /* True if DATA already belongs to the new cluster. */
     /* The folder to which DATA's old content was moved, or an empty string if there was none. */
     char moved_to[KZ_PATH_SIZE];

@@ -52,21 +52,21 @@ static void remove_draft(const struct kz_staging *directory)
     static const char *const parts[] = {"/ledger", "/ledger.new"};
     char name[KZ_STAGING_PATH_SIZE + 32];
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        (void)snprintf(name, sizeof name, "%s%s", directory->place, parts[i]);
+        (void)snprintf(name, sizeof name, "%s%s", directory->draft_path, parts[i]);
         if (access(name, F_OK) == 0 && kz_directory_make_empty(name, NULL) == KZ_OK) {
             (void)rmdir(name);
         }
     }
-    (void)kz_reached_forget(directory->place, NULL);
-    (void)rmdir(directory->place);
+    (void)kz_reached_forget(directory->draft_path, NULL);
+    (void)rmdir(directory->draft_path);
 }
 
 enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_staging *out_directory,
                                struct kz_error *error)
 {
     struct kz_staging directory = {.path = path, .lock = -1};
-    int size = snprintf(directory.place, sizeof directory.place, "%s/" DRAFT_NAME, path);
-    if (size < 0 || (size_t)size >= sizeof directory.place) {
+    int size = snprintf(directory.draft_path, sizeof directory.draft_path, "%s/" DRAFT_NAME, path);
+    if (size < 0 || (size_t)size >= sizeof directory.draft_path) {
         return kz_error_set(error, KZ_IO, "the path %.64s… is too long", path);
     }
     /* The check also precedes locking, which would leave a lock file in an unrelated directory. */
@@ -76,7 +76,7 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
     status = check_free(path, may_be_node, error);
     if (status == KZ_OK) {
         remove_draft(&directory);
-        status = kz_directory_make_empty(directory.place, error);
+        status = kz_directory_make_empty(directory.draft_path, error);
     }
     if (status != KZ_OK) {
         kz_directory_unlock(directory.lock);
@@ -90,7 +90,7 @@ enum kz_status kz_staging_keep(const struct kz_staging *directory, struct kz_err
 {
     char from[KZ_STAGING_PATH_SIZE + 32];
     char to[KZ_STAGING_PATH_SIZE + 32];
-    (void)snprintf(from, sizeof from, "%s/ledger", directory->place);
+    (void)snprintf(from, sizeof from, "%s/ledger", directory->draft_path);
     (void)snprintf(to, sizeof to, "%s/ledger", directory->path);
     const struct kz_identity identity = {.id = 0};
     const struct kz_vote vote = {.term = 0};

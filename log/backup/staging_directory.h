@@ -14,7 +14,7 @@
 struct kz_staging {
     const char *path;
     int lock;
-    char place[KZ_STAGING_PATH_SIZE]; /* The path of the draft, DIR/ledger.draft. */
+    char draft_path[KZ_STAGING_PATH_SIZE]; /* The path of the draft, DIR/ledger.draft. */
 };
 
 /* Locks PATH, creating it if necessary, and creates an empty draft. A draft left by an interrupted

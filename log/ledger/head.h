@@ -38,7 +38,7 @@ struct kz_head {
     uint8_t results[KZ_RESULTS_PER_BLOCK]; /* The latest results, which do not fill a block yet. */
     /* The checksum of the row, as it was last read or written. */
     uint64_t checksum;
-    bool is_journaled;
+    bool has_wal;
 };
 
 /* Reads and validates the head. Errors: KZ_MALFORMED (there is no head), KZ_NEWER, KZ_CORRUPT,

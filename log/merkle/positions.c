@@ -76,7 +76,7 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
 
 struct list {
     const struct kz_positions_queue *queue;
-    struct kz_kept_tree pieces;
+    struct kz_kept_tree chunks;
     uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
 };
 
@@ -92,7 +92,7 @@ static enum kz_status read_list(void *data, unsigned level, uint64_t number,
     const struct list *list = data;
 
     if (level >= CHUNK_LEVEL)
-        memcpy(out_hash, kz_kept_tree_at(&list->pieces, level - CHUNK_LEVEL, number),
+        memcpy(out_hash, kz_kept_tree_at(&list->chunks, level - CHUNK_LEVEL, number),
                KZ_LEAF_HASH_SIZE);
     else
         hash_list(list->queue->applications + (number << level), UINT64_C(1) << level, out_hash);
@@ -114,7 +114,7 @@ static void cache_list(struct kz_kept_positions *kept, struct list *list)
 
     for (uint64_t i = 0; i < queue->count >> CHUNK_LEVEL; i++) {
         hash_list(queue->applications + (i << CHUNK_LEVEL), CHUNK_COUNT, hash);
-        kz_kept_tree_add(&list->pieces, hash);
+        kz_kept_tree_add(&list->chunks, hash);
     }
     enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
     KZ_ASSERT(status == KZ_OK);
@@ -139,7 +139,7 @@ void kz_kept_positions_destroy(struct kz_kept_positions *kept)
 {
     if (kept == NULL) return;
     for (uint32_t i = 0; i < kept->count; i++)
-        kz_kept_tree_finish(&kept->lists[i].pieces);
+        kz_kept_tree_finish(&kept->lists[i].chunks);
     kz_kept_tree_finish(&kept->queues);
     free(kept);
 }

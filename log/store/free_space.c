@@ -194,10 +194,10 @@ static int count_free_bytes(const struct kz_store *store, uint64_t size, uint64_
 static int take_from_reserve(struct kz_store *store, uint64_t have, uint64_t used, uint64_t need)
 {
     uint64_t free = 0;
-    int code = count_free_bytes(store, need + store->room, &free);
+    int code = count_free_bytes(store, need + store->reserve, &free);
     if (code != MDB_SUCCESS) return code;
     uint64_t end = smaller(used + need, store->map_size);
-    store->has_room = free >= need + store->room;
+    store->has_reserve = free >= need + store->reserve;
     if (free < need) return grow(store, have, end, 0);
     /* LMDB may allocate a page after the end of the file and free it without writing it. The file
      * must still extend to that page. */
@@ -220,8 +220,8 @@ enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, stru
     /* The factor allows for LMDB's copy of each page that it changes. */
     uint64_t need = 2 * size + 32 * store->page_size;
     uint64_t step = smaller(used / 8 > FILE_STEP_MIN ? used / 8 : FILE_STEP_MIN, FILE_STEP_MAX);
-    int code = grow(store, have, used + need + store->room, step);
-    store->has_room = code == 0;
+    int code = grow(store, have, used + need + store->reserve, step);
+    store->has_reserve = code == 0;
     if (kz_lmdb_status(code) == KZ_NO_SPACE) code = take_from_reserve(store, have, used, need);
     return code == 0 ? KZ_OK : kz_lmdb_fail(store, code, error);
 }

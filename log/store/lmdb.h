@@ -16,10 +16,10 @@ struct kz_store {
     uint64_t page_size;
     uint64_t map_size;
     /* The reserve: the number of bytes to keep free in addition to what the next write needs. */
-    uint64_t room;
+    uint64_t reserve;
     /* The value of kz_store_used_bytes() at the last write. That value must never decrease. */
     uint64_t used_before;
-    bool has_room;
+    bool has_reserve;
     char path[];
 };
 

@@ -43,17 +43,17 @@ static const char *const table_names[KZ_STORE_TABLE_END] = {
 void kz_store_keep_room(struct kz_store *store, uint64_t size)
 {
     uint64_t size_max = store->map_size / RESERVE_DIVISOR;
-    store->room = size < size_max ? size : size_max;
+    store->reserve = size < size_max ? size : size_max;
 }
 
 uint64_t kz_store_room(const struct kz_store *store)
 {
-    return store->room;
+    return store->reserve;
 }
 
 bool kz_store_has_room(const struct kz_store *store)
 {
-    return store->has_room;
+    return store->has_reserve;
 }
 
 /* ---- Transactions ---- */
@@ -278,7 +278,7 @@ static struct kz_store *allocate(const char *path)
     struct kz_store *store = kz_memory_zeroed(sizeof *store + strlen(path) + 1);
     memcpy(store->path, path, strlen(path) + 1);
     store->lock_file = -1;
-    store->has_room = true;
+    store->has_reserve = true;
     return store;
 }
 

@@ -44,7 +44,7 @@ enum kz_event_type {
      * link. */
     KZ_EVENT_BAD_FRAME,
     /* The send queue of `link` has fallen below the low-water mark. The core requests this event
-     * with `tell_drained` in struct kz_outgoing. */
+     * with `report_drained` in struct kz_outgoing. */
     KZ_EVENT_DRAINED,
     KZ_EVENT_CLOSED, /* The connection `link` was closed. */
     /* All writes up to `ticket` are durable. The status KZ_NO_SPACE means that they used the space
@@ -102,7 +102,7 @@ struct kz_event {
     uint64_t used_bytes;
     /* For a FRAME with a SUBMIT, one enum kz_check for each command, whether it is signed or not.
      * NULL if the host verified no signatures. */
-    const uint8_t *verdicts;
+    const uint8_t *signature_checks;
     const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
     bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
 };
@@ -114,7 +114,7 @@ struct kz_outgoing {
     size_t size;
     /* If true, the host reports KZ_EVENT_DRAINED as soon as the link's send queue is below the
      * low-water mark. */
-    bool tell_drained;
+    bool report_drained;
 };
 
 struct kz_write_order {
@@ -192,8 +192,8 @@ struct kz_update {
     struct kz_hash_order hash;
     const kz_link *closes; /* The links to close once their queued data has been sent. */
     uint32_t close_count;
-    const struct kz_log_event *notices;
-    uint32_t notice_count;
+    const struct kz_log_event *log_events;
+    uint32_t log_event_count;
     /* The nodes to stay connected to, including this node, or NULL if the list is unchanged. */
     const struct kz_membership_fields *dial;
     /* The monotonic time at which the host must run the next step, at the latest. */
@@ -350,7 +350,7 @@ struct kz_core_figures {
     /* The wall-clock time at which the last scrub pass ended, or 0 if none has. */
     int64_t scrub_last_ms;
     /* The number of commands, queries and changes that authorization refused, for each reason. */
-    uint64_t refused_askers[KZ_REASON_END];
+    uint64_t authorization_failures[KZ_REASON_END];
     uint64_t replay_target; /* The index that the replay at startup has to reach. */
     /* The last index that a digest or checkpoint entry covers, or 0 if there is none. */
     uint64_t digest_at;

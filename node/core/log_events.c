@@ -9,9 +9,9 @@
 
 void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
 {
-    if (core->notice_count == KZ_LOG_EVENTS_MAX) return;
+    if (core->log_event_count == KZ_LOG_EVENTS_MAX) return;
 
-    struct kz_log_event *event = &core->notices[core->notice_count++];
+    struct kz_log_event *event = &core->log_events[core->log_event_count++];
     event->level = level;
     va_list arguments;
     va_start(arguments, format);

@@ -45,8 +45,8 @@ struct kz_core {
     /* ---- The current step ---- */
     uint64_t now_ms;
     int64_t wall_ms;
-    struct kz_log_event notices[KZ_LOG_EVENTS_MAX];
-    uint32_t notice_count;
+    struct kz_log_event log_events[KZ_LOG_EVENTS_MAX];
+    uint32_t log_event_count;
     bool identity_changed; /* True if the host must make the identity durable. */
     bool vote_changed;     /* True if the host must make the term and vote durable. */
 
@@ -63,7 +63,7 @@ struct kz_core {
     uint64_t halt_due_ms;
     struct kz_error halt;
     /* The counters among the metrics. The other metrics are computed on demand. */
-    struct kz_core_figures figures;
+    struct kz_core_figures metrics;
 
     /* ---- Raft, and the leadership as of the last step ---- */
     struct kz_driver *driver;
@@ -75,7 +75,7 @@ struct kz_core {
     uint64_t led_ms;
     bool is_leaderless; /* True if the current absence of a leader has been logged. */
     /* True if `voter_far` has been logged during this node's current leadership. */
-    bool is_far_told;
+    bool is_far_voter_logged;
 
     /* ---- Peers ---- */
     struct kz_identity identity;
@@ -91,7 +91,7 @@ struct kz_core {
     uint64_t id_max;          /* The highest node id in any membership that was ever applied. */
     struct kz_members dialed; /* The nodes to stay connected to (see members.h). */
     /* The index of the newest membership that a peer has reported, or 0. */
-    uint64_t told_index;
+    uint64_t reported_members_index;
     /* The id of a node that an operator wants to add, or 0. The leader dials it to learn its
      * key. */
     uint64_t candidate;
@@ -101,52 +101,52 @@ struct kz_core {
      * not. */
     uint64_t removed_since_ms;
     /* The first report from a peer that this node's data directory was rolled back. */
-    struct kz_error older;
+    struct kz_error rollback_report;
     bool dial_changed;
     /* The last time at which this node's hello messages were checked for changes. Setting it to 0
      * forces a check. */
-    uint64_t greeted_ms;
+    uint64_t hellos_checked_ms;
 
     /* ---- The ledger ---- */
     struct kz_machine *machine;
     uint64_t applied;
     uint64_t applied_term;
     uint64_t used_bytes;
-    struct kz_storage storing;
+    struct kz_storage storage;
     struct kz_results results;
     struct kz_startup_replay replay;
     uint64_t machine_seed; /* The seed of the state machine's hash tables. */
     /* The size of the state image whose memory the state machine uses, or 0 if it uses none. */
     uint64_t image_size;
-    struct kz_state_comparison agreement;
+    struct kz_state_comparison comparison;
     struct kz_checkpoints checkpoints;
-    struct kz_scheduled_entries clockwork;
+    struct kz_scheduled_entries scheduled;
     int64_t stamped; /* The timestamp of the last entry in this leader's log. */
     /* The time since which this leader's clock has been untrusted, or 0 if the clock is trusted or
      * the node is not the leader. */
     uint64_t untrusted_since_ms;
-    struct kz_leader_preference succession;
+    struct kz_leader_preference leader_preference;
     /* Tracks how long the ledger's time has been ahead of the voters' clocks. */
     struct kz_lasting ledger_ahead;
     /* Tracks how long this node's clock has differed from those of a quorum. */
     struct kz_lasting clock_off;
     /* The reason why the leader's clock may not stamp entries, or KZ_REASON_NONE if it may. */
     enum kz_reason clock_trouble;
-    bool ledger_noticed;
-    bool join_noticed;
+    bool is_ledger_size_logged;
+    bool is_join_logged;
 
     /* ---- Repair ---- */
     struct kz_repair repairing;
     struct kz_scrub scrub;
 
     /* ---- Clients ---- */
-    struct kz_refused_askers refused_askers;
+    struct kz_refused_askers refusal_log;
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
     /* The value of `actors_index` when clients were last notified of their identities. */
-    uint64_t actors_told;
-    uint64_t members_told; /* The index of the membership of which clients were last notified. */
+    uint64_t notified_actors_index;
+    uint64_t notified_members_index; /* The index of the membership of which clients were last notified. */
     /* True if clients were notified that this node lags far behind the leader. */
-    bool behind_told;
+    bool notified_behind;
     struct kz_inflight inflight;
     struct kz_quota quota;
     struct kz_reads reads;
@@ -156,7 +156,7 @@ struct kz_core {
     uint32_t submit_count;
     uint32_t submit_capacity;
     /* The number of commands in this step that got BUSY because too many were in flight. */
-    uint32_t turned_away;
+    uint32_t busy_count;
     bool has_more; /* True if this step left work that the next step can do immediately. */
 };
 

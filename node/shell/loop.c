@@ -38,9 +38,9 @@ struct node {
     struct kz_admin admin;
     struct kz_ledger_writer writer;
     struct kz_loader loader;
-    struct kz_signature_pool checker;
+    struct kz_signature_pool signature_pool;
     /* The node's metrics. write_page() fills in those that other components maintain. */
-    struct kz_node_metrics figures;
+    struct kz_node_metrics metrics;
     struct kz_arena *arena; /* The memory of the core's state machine. */
     /* Runs the core before the loop polls for I/O, if there are events. */
     uv_prepare_t prepare;
@@ -52,7 +52,7 @@ struct node {
     uv_signal_t interrupt;
     bool was_ready;
     struct kz_systemd systemd;
-    bool is_in_turn;
+    bool is_stepping;
     enum phase phase;
     enum kz_status status;
     struct kz_error error;
@@ -107,8 +107,8 @@ static bool persist_vote(struct node *node, const struct kz_update *update)
     enum kz_status status = kz_identity_write(node->options->data, &directory->identity,
                                               &directory->vote, &node->error);
     uint64_t took_ns = uv_hrtime() - begin_ns;
-    kz_histogram_add(&node->figures.disk.votes, took_ns);
-    kz_disk_metrics_note_sync(&node->figures.disk, "vote", took_ns);
+    kz_histogram_add(&node->metrics.disk.votes, took_ns);
+    kz_disk_metrics_note_sync(&node->metrics.disk, "vote", took_ns);
     if (status == KZ_OK) return true;
     kz_failure_marker_create(node->options->data);
     begin_exit(node, status);
@@ -117,8 +117,8 @@ static bool persist_vote(struct node *node, const struct kz_update *update)
 
 static void log_events(struct node *node, const struct kz_update *update)
 {
-    for (uint32_t i = 0; i < update->notice_count; i++)
-        kz_logger_write(update->notices[i].level, "%s", update->notices[i].text);
+    for (uint32_t i = 0; i < update->log_event_count; i++)
+        kz_logger_write(update->log_events[i].level, "%s", update->log_events[i].text);
     if (node->was_ready) return;
 
     struct kz_core_figures metrics;
@@ -176,13 +176,13 @@ static void run_periodic_tasks(struct node *node, uint64_t now_ms)
 static void step(struct node *node, struct kz_update *out_update)
 {
     struct kz_inbox *inbox = &node->inbox;
-    kz_signature_pool_take(&node->checker, node->core);
+    kz_signature_pool_take(&node->signature_pool, node->core);
     uint64_t begin_ns = uv_hrtime();
     run_periodic_tasks(node, begin_ns / 1000000);
     int64_t wall_ms = kz_demo_clock_at(&node->options->clock, kz_system_real_us());
 
     kz_core_step(node->core, begin_ns / 1000000, wall_ms, inbox->events, inbox->count, out_update);
-    kz_histogram_add(&node->figures.steps, uv_hrtime() - begin_ns);
+    kz_histogram_add(&node->metrics.steps, uv_hrtime() - begin_ns);
     kz_inbox_settle(inbox);
 }
 
@@ -214,14 +214,14 @@ static void run_steps(struct node *node)
 {
     struct kz_update update;
 
-    KZ_ASSERT(!node->is_in_turn);
-    node->is_in_turn = true;
+    KZ_ASSERT(!node->is_stepping);
+    node->is_stepping = true;
     while (node->phase != PHASE_EXITING) {
         step(node, &update);
         execute_update(node, &update);
         if (node->inbox.count == 0) break;
     }
-    node->is_in_turn = false;
+    node->is_stepping = false;
     if (node->phase != PHASE_EXITING) wake_at(node, update.wake_ms);
 }
 
@@ -250,7 +250,7 @@ static void on_check(uv_check_t *check)
 static unsigned write_page(void *context, const char *path, FILE *out)
 {
     struct node *node = context;
-    struct kz_node_metrics *metrics = &node->figures;
+    struct kz_node_metrics *metrics = &node->metrics;
 
     kz_core_figures(node->core, &metrics->core);
     kz_core_health(node->core, &metrics->health);
@@ -258,7 +258,7 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     metrics->load_failures = node->loader.failures;
     metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
-    metrics->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->checker);
+    metrics->checker_cpu_seconds = kz_signature_pool_cpu_seconds(&node->signature_pool);
     metrics->hasher_cpu_seconds = kz_worker_cpu_seconds(&node->loader.hasher);
     metrics->id = node->directory->identity.id;
     return kz_metrics_write_page(metrics, path, out);
@@ -329,7 +329,7 @@ static enum kz_status create_core(struct node *node)
     enum kz_status status = kz_log_read_members(directory->log, &core.ledger.members,
                                                 &members_index, &members, &node->error);
     if (status != KZ_OK) return status;
-    kz_images_open(options->data, directory->log, &core, node->arena, &node->figures.image);
+    kz_images_open(options->data, directory->log, &core, node->arena, &node->metrics.image);
     status = kz_core_create(&core, &node->core, &node->error);
     if (status != KZ_OK) kz_core_image_close(core.image);
     kz_batch_release(members);
@@ -342,9 +342,9 @@ static void start_workers(struct node *node)
     uint32_t cores = uv_available_parallelism();
     uint32_t spare_cores = cores > 3 ? cores - 2 : 1; /* Two are for the loop and the disk. */
 
-    kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->figures.disk);
+    kz_ledger_writer_start(&node->writer, &node->loop, log, &node->inbox, &node->metrics.disk);
     kz_loader_start(&node->loader, &node->loop, log, &node->inbox);
-    kz_signature_pool_start(&node->checker, &node->loop, &node->inbox,
+    kz_signature_pool_start(&node->signature_pool, &node->loop, &node->inbox,
                             node->directory->identity.cluster, spare_cores);
 }
 
@@ -365,7 +365,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
         .connections_max = connections,
         .connections_per_address_max = (uint32_t)options->connections_per_address,
         .context = node,
-        .on_enough = on_events,
+        .on_inbox_full = on_events,
     });
     node->admin = (struct kz_admin){.context = node, .write_page = write_page};
     node->arena = kz_arena_create();
@@ -379,7 +379,7 @@ static enum kz_status start(struct node *node, uint32_t connections)
         status = kz_sockets_listen(node->sockets, KZ_SOCKET_CLIENT, &options->client, error);
     if (status != KZ_OK) return status;
 
-    node->figures.has_disk_failed = kz_failure_marker_take(options->data);
+    node->metrics.has_disk_failed = kz_failure_marker_take(options->data);
     uv_prepare_init(&node->loop, &node->prepare);
     uv_prepare_start(&node->prepare, on_prepare);
     uv_check_init(&node->loop, &node->check);
@@ -411,7 +411,7 @@ static void finish(struct node *node)
     begin_exit(node, node->status);
     if (!kz_ledger_writer_finish(&node->writer)) kz_failure_marker_create(node->options->data);
     kz_worker_finish(&node->loader.worker);
-    kz_signature_pool_finish(&node->checker);
+    kz_signature_pool_finish(&node->signature_pool);
     kz_worker_finish(&node->loader.hasher);
     uv_walk(&node->loop, close_handle, NULL);
     uv_run(&node->loop, UV_RUN_DEFAULT);
@@ -420,7 +420,7 @@ static void finish(struct node *node)
     /* By now another node is the leader and all connections are closed, so saving the state image
      * delays no client. */
     if (node->status == KZ_OK && node->options->image_every != 0)
-        kz_images_save(node->options->data, node->directory->log, node->core, &node->figures.image);
+        kz_images_save(node->options->data, node->directory->log, node->core, &node->metrics.image);
     if (node->core != NULL) kz_core_destroy(node->core);
     kz_arena_destroy(node->arena);
     kz_sockets_destroy(node->sockets);
@@ -445,9 +445,9 @@ enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory
     struct node node = {.options = options, .directory = directory};
     uint32_t connections;
 
-    node.figures.disk.election_timeout_ms = options->election_timeout_ms;
+    node.metrics.disk.election_timeout_ms = options->election_timeout_ms;
     node.systemd.is_new = kz_log_last_index(directory->log) == 0;
-    node.figures.start_time_seconds = (double)kz_system_real_us() / 1e6;
+    node.metrics.start_time_seconds = (double)kz_system_real_us() / 1e6;
     enum kz_status status = kz_sockets_grant((uint32_t)options->connections, &connections, error);
     if (status != KZ_OK) return status;
     (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);

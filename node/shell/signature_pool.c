@@ -13,7 +13,7 @@ struct check {
     struct kz_job job;
     kz_link link;
     struct kz_frame frame; /* The SUBMIT message. Its body is stored after the results. */
-    STAILQ_ENTRY(check) place;
+    STAILQ_ENTRY(check) queue_entry;
     bool is_done;
     uint8_t verdicts[]; /* The verification results: one enum kz_check for each command. */
 };
@@ -85,12 +85,12 @@ static void on_done(void *context, struct kz_job *job)
     struct check *check = (struct check *)job;
 
     check->is_done = true;
-    while ((check = STAILQ_FIRST(&pool->given)) != NULL && check->is_done) {
-        STAILQ_REMOVE_HEAD(&pool->given, place);
+    while ((check = STAILQ_FIRST(&pool->pending)) != NULL && check->is_done) {
+        STAILQ_REMOVE_HEAD(&pool->pending, queue_entry);
         kz_inbox_add(pool->inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
                                                      .link = check->link,
                                                      .frame = check->frame,
-                                                     .verdicts = check->verdicts});
+                                                     .signature_checks = check->verdicts});
         kz_inbox_keep(pool->inbox, check);
     }
 }
@@ -115,7 +115,7 @@ static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event
     check->frame.body = memcpy(body, frame->body, frame->body_size);
     pool->size += size_of(frame);
     *link_size_of(pool, event->link) += size_of(frame);
-    STAILQ_INSERT_TAIL(&pool->given, check, place);
+    STAILQ_INSERT_TAIL(&pool->pending, check, queue_entry);
     kz_worker_give(&pool->workers[pool->next], &check->job, verify_commands, on_done);
     pool->next = (pool->next + 1) % pool->count;
 }
@@ -131,7 +131,7 @@ static bool take_event(struct kz_signature_pool *pool, const struct kz_core *cor
     if (event->type == KZ_EVENT_CLOSED)
         atomic_store(&pool->closed[event->link % KZ_CHECKERS_PLACES], event->link);
     if (event->type != KZ_EVENT_FRAME) return false;
-    if (event->verdicts != NULL) { /* The SUBMIT has returned from the pool. */
+    if (event->signature_checks != NULL) { /* The SUBMIT has returned from the pool. */
         pool->size -= size_of(&event->frame);
         *size -= size_of(&event->frame);
         return false;
@@ -167,7 +167,7 @@ void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
 {
     *pool = (struct kz_signature_pool){
         .inbox = inbox, .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
-    STAILQ_INIT(&pool->given);
+    STAILQ_INIT(&pool->pending);
     memcpy(pool->cluster, cluster, KZ_ID_SIZE);
     for (uint32_t i = 0; i < pool->count; i++)
         kz_worker_start(&pool->workers[i], loop, "kezekd-check", pool);

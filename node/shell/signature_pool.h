@@ -20,7 +20,7 @@ struct kz_signature_pool {
     uint32_t count;
     uint32_t next; /* The index of the worker that gets the next SUBMIT. */
     /* The SUBMITs that have not returned to the inbox yet, oldest first. */
-    STAILQ_HEAD(checks, check) given;
+    STAILQ_HEAD(checks, check) pending;
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
     uint32_t size; /* The total size in bytes of the SUBMITs in the pool. */

@@ -39,24 +39,24 @@ static uint8_t *map_aligned(size_t size)
 
 void *kz_arena_map(struct kz_arena *arena, size_t size)
 {
-    unsigned count = atomic_load(&arena->piece_count);
+    unsigned count = atomic_load(&arena->chunk_count);
     size_t mapped_size = round_up(size, HUGE_SIZE);
 
     if (count == KZ_ARENA_PIECES_MAX) return NULL;
     uint8_t *bytes = map_aligned(mapped_size);
     if (bytes == NULL) return NULL;
-    arena->pieces[count] = (struct kz_arena_piece){bytes, mapped_size};
-    atomic_store(&arena->piece_count, count + 1);
+    arena->chunks[count] = (struct kz_arena_piece){bytes, mapped_size};
+    atomic_store(&arena->chunk_count, count + 1);
     return bytes;
 }
 
 void kz_arena_reset(struct kz_arena *arena)
 {
-    unsigned count = atomic_load(&arena->piece_count);
+    unsigned count = atomic_load(&arena->chunk_count);
 
     for (unsigned i = 0; i < count; i++)
-        (void)munmap(arena->pieces[i].bytes, arena->pieces[i].size);
-    atomic_store(&arena->piece_count, 0);
+        (void)munmap(arena->chunks[i].bytes, arena->chunks[i].size);
+    atomic_store(&arena->chunk_count, 0);
     arena->next = NULL;
     arena->end = NULL;
     memset(arena->free, 0, sizeof arena->free);
@@ -64,12 +64,12 @@ void kz_arena_reset(struct kz_arena *arena)
 
 bool kz_arena_touch(struct kz_arena *arena, struct kz_arena_touched *touched)
 {
-    if (touched->pieces == atomic_load(&arena->piece_count)) return false;
+    if (touched->chunks == atomic_load(&arena->chunk_count)) return false;
 
-    const struct kz_arena_piece *chunk = &arena->pieces[touched->pieces];
+    const struct kz_arena_piece *chunk = &arena->chunks[touched->chunks];
     (void)madvise(chunk->bytes + touched->size, HUGE_SIZE, MADV_POPULATE_WRITE);
     touched->size += HUGE_SIZE;
-    if (touched->size == chunk->size) *touched = (struct kz_arena_touched){touched->pieces + 1, 0};
+    if (touched->size == chunk->size) *touched = (struct kz_arena_touched){touched->chunks + 1, 0};
     return true;
 }
 

@@ -41,8 +41,8 @@ struct kz_arena_block {
 struct kz_arena {
     /* The allocator of blocks. It aborts the process when memory runs out. */
     struct kz_allocator allocator;
-    struct kz_arena_piece pieces[KZ_ARENA_PIECES_MAX];
-    atomic_uint piece_count;
+    struct kz_arena_piece chunks[KZ_ARENA_PIECES_MAX];
+    atomic_uint chunk_count;
     uint8_t *next; /* The start of the unused part of the current chunk. */
     uint8_t *end;
     struct kz_arena_block *free[KZ_ARENA_CLASSES];
@@ -60,7 +60,7 @@ void kz_arena_reset(struct kz_arena *arena);
 
 /* The progress of kz_arena_touch() through the chunks. Initialize it with zeros. */
 struct kz_arena_touched {
-    unsigned pieces; /* The number of chunks that have been touched completely. */
+    unsigned chunks; /* The number of chunks that have been touched completely. */
     size_t size;     /* The number of bytes touched in the following chunk. */
 };
 

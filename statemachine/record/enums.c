@@ -102,12 +102,12 @@ const struct kz_enum_names kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_
 
 bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number)
 {
-    return number < names->count && names->words[number] != NULL;
+    return number < names->count && names->by_value[number] != NULL;
 }
 
 const char *kz_enum_name(const struct kz_enum_names *names, unsigned number)
 {
-    return kz_enum_name_exists(names, number) ? names->words[number] : "?";
+    return kz_enum_name_exists(names, number) ? names->by_value[number] : "?";
 }
 
 static bool name_equals(const char *name, const char *text, size_t size)
@@ -122,7 +122,7 @@ bool kz_enum_name_find(const struct kz_enum_names *names, const char *text, size
                        uint8_t *out_number)
 {
     for (uint8_t number = 0; number < names->count; number++) {
-        if (names->words[number] != NULL && name_equals(names->words[number], text, size)) {
+        if (names->by_value[number] != NULL && name_equals(names->by_value[number], text, size)) {
             *out_number = number;
             return true;
         }

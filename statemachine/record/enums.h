@@ -101,7 +101,7 @@ enum kz_member_role { KZ_STANDBY = 0, KZ_VOTER = 1, KZ_SPARE = 2, KZ_MEMBER_ROLE
 /* The names of an enumeration's values. The array is indexed by value, and contains NULL for a
  * value that is not in use. */
 struct kz_enum_names {
-    const char *const *words;
+    const char *const *by_value;
     uint8_t count;
 };
 

@@ -56,9 +56,9 @@ static inline bool is_valid(const struct kz_field *field, const struct kz_entry 
                                   1U << KZ_FIELD_TYPE_HASH;
     const void *member = (const uint8_t *)entry + field->offset;
 
-    if ((always_valid >> field->form & 1) != 0) return true;
+    if ((always_valid >> field->type & 1) != 0) return true;
     if (kz_field_is_given(field, entry))
-        return kz_field_type_is_valid(field->form, field->words, member);
+        return kz_field_type_is_valid(field->type, field->names, member);
     return field->since > 0 || *(const int64_t *)member == 0;
 }
 
@@ -125,11 +125,11 @@ static bool encode_signatures(const struct kz_checkpoint_fields *checkpoint, str
 static bool encode_field(const struct kz_field *field, const struct kz_entry *entry,
                          uint8_t version, struct kz_writer *fixed, struct kz_writer *tail)
 {
-    if (field->form == KZ_FIELD_TYPE_MEMBERS)
+    if (field->type == KZ_FIELD_TYPE_MEMBERS)
         return encode_members(&entry->membership, version, tail);
-    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return encode_signatures(&entry->checkpoint, tail);
+    if (field->type == KZ_FIELD_TYPE_SIGNATURES) return encode_signatures(&entry->checkpoint, tail);
     if (version < field->since) return true;
-    kz_field_type_write(field->form, (const uint8_t *)entry + field->offset,
+    kz_field_type_write(field->type, (const uint8_t *)entry + field->offset,
                         kz_field_size(field) > 0 ? fixed : tail);
     return is_valid(field, entry);
 }
@@ -223,11 +223,11 @@ static bool decode_field(const struct kz_field *field, struct kz_reader *fixed,
 {
     uint8_t version = entry->record[VERSION_OFFSET];
 
-    if (field->form == KZ_FIELD_TYPE_MEMBERS)
+    if (field->type == KZ_FIELD_TYPE_MEMBERS)
         return decode_members(tail, version, &entry->membership);
-    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return decode_signatures(tail, &entry->checkpoint);
+    if (field->type == KZ_FIELD_TYPE_SIGNATURES) return decode_signatures(tail, &entry->checkpoint);
     if (version < field->since) return true;
-    kz_field_type_read(field->form, kz_field_size(field) > 0 ? fixed : tail,
+    kz_field_type_read(field->type, kz_field_size(field) > 0 ? fixed : tail,
                        (uint8_t *)entry + field->offset);
     return !tail->failed && is_valid(field, entry);
 }

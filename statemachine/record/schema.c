@@ -16,12 +16,12 @@
 #define RANGE(name, field_type, member, from, to) \
     FIELD_WITH(name, field_type, member, .min = (from), .max = (to))
 #define FIELD(name, field_type, member) RANGE(name, field_type, member, 0, 0)
-#define ENUM_FIELD(name, member, list)  FIELD_WITH(name, ENUM, member, .words = (list))
+#define ENUM_FIELD(name, member, list)  FIELD_WITH(name, ENUM, member, .names = (list))
 #define OPTIONAL(name, field_type, member, from, to) \
     FIELD_WITH(name, field_type, member, .min = (from), .max = (to), .optional = true)
 /* Describes a field that was added in record version VERSION. */
 #define SINCE(version, name, field_type, member, list) \
-    FIELD_WITH(name, field_type, member, .words = (list), .optional = true, .since = (version))
+    FIELD_WITH(name, field_type, member, .names = (list), .optional = true, .since = (version))
 #define APPLICATION(member)  FIELD_WITH("application", U64, member, .is_application = true)
 #define NUMBER(name, member) RANGE(name, U32, member, 1, UINT32_MAX)
 #define NAME(member)         RANGE("name", TEXT, member, 1, KZ_NAME_SIZE_MAX)
@@ -240,7 +240,7 @@ uint64_t kz_record_application(const struct kz_entry *entry)
 
 uint16_t kz_field_size(const struct kz_field *field)
 {
-    return field->since > 0 ? 0 : kz_forms[field->form].size;
+    return field->since > 0 ? 0 : kz_forms[field->type].size;
 }
 
 bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entry)
@@ -248,8 +248,8 @@ bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entr
     static const uint8_t none[KZ_HASH_SIZE];
     const uint8_t *member = (const uint8_t *)entry + field->offset;
 
-    if (field->since > 0) return memcmp(member, none, kz_forms[field->form].size) != 0;
-    return field->form != KZ_FIELD_TYPE_TIME || !field->optional ||
+    if (field->since > 0) return memcmp(member, none, kz_forms[field->type].size) != 0;
+    return field->type != KZ_FIELD_TYPE_TIME || !field->optional ||
            entry->application.has_applied_at;
 }
 
@@ -258,11 +258,11 @@ bool kz_field_in_range(const struct kz_field *field, const struct kz_entry *entr
     const void *member = (const uint8_t *)entry + field->offset;
 
     if (!kz_field_is_given(field, entry)) return true;
-    if (field->form == KZ_FIELD_TYPE_ENUM)
-        return kz_enum_name_exists(field->words, *(const uint8_t *)member);
+    if (field->type == KZ_FIELD_TYPE_ENUM)
+        return kz_enum_name_exists(field->names, *(const uint8_t *)member);
     if (field->max == 0) return true;
-    int64_t value = field->form == KZ_FIELD_TYPE_TEXT ? ((const struct kz_text *)member)->size
-                                                      : kz_field_type_get(field->form, member);
+    int64_t value = field->type == KZ_FIELD_TYPE_TEXT ? ((const struct kz_text *)member)->size
+                                                      : kz_field_type_get(field->type, member);
     return value >= field->min && value <= field->max;
 }
 

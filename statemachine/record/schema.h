@@ -13,9 +13,9 @@
 
 struct kz_field {
     const char *name; /* The field's name, as in docs/reference/rules.md. */
-    enum kz_field_form form;
+    enum kz_field_form type;
     uint16_t offset; /* The offset of the field's member in struct kz_entry. */
-    const struct kz_enum_names *words;
+    const struct kz_enum_names *names;
     /* The lowest value that the rules accept. For a text, the limits apply to its size in bytes. */
     int64_t min;
     int64_t max;   /* The highest value that the rules accept, or 0 if any value is accepted. */

@@ -50,7 +50,7 @@ static void copy_offers(const struct kz_turns *turns)
                                           ? &turns->queue->sought
                                           : &kz_bulletin_at(machine, turns->bulletin)->shares;
     struct kz_offer *offers =
-        kz_work_room(&machine->allocator, &machine->room->offers, sizeof *offers, offered->count);
+        kz_work_room(&machine->allocator, &machine->scratch->offers, sizeof *offers, offered->count);
     struct kz_rank_key keys[BATCH];
     uint32_t count = 0;
     uint32_t copied = 0;
@@ -61,7 +61,7 @@ static void copy_offers(const struct kz_turns *turns)
             copied += offers[copied].free > 0;
         }
     }
-    machine->room->offers.count = copied;
+    machine->scratch->offers.count = copied;
 }
 
 /* Returns an array that holds, for each offer, the first application of SET that wishes it and has
@@ -69,9 +69,9 @@ static void copy_offers(const struct kz_turns *turns)
 static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_machine *machine = turns->machine;
-    const struct kz_offer *offers = machine->room->offers.items;
-    uint32_t count = machine->room->offers.count;
-    struct kz_work *vector = &machine->room->firsts[set];
+    const struct kz_offer *offers = machine->scratch->offers.items;
+    uint32_t count = machine->scratch->offers.count;
+    struct kz_work *vector = &machine->scratch->firsts[set];
     struct kz_rank_key *firsts = kz_work_room(&machine->allocator, vector, sizeof *firsts, count);
     for (uint32_t i = vector->count; i < count; i++)
         firsts[i] =
@@ -127,7 +127,7 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
         first = nth_without_wishes(turns->machine, queue, set, turns->called[set]);
     if (queue->wishing[set].count == 0) return first;
     const struct kz_rank_key *firsts = firsts_of(turns, set);
-    for (uint32_t i = 0; i < turns->machine->room->offers.count; i++) {
+    for (uint32_t i = 0; i < turns->machine->scratch->offers.count; i++) {
         if (is_before(firsts[i], first)) first = firsts[i];
     }
     return first;
@@ -165,7 +165,7 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
 /* Takes one free place from offer I. An offer without free places has no candidates any more. */
 static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
-    struct kz_room *scratch = turns->machine->room;
+    struct kz_room *scratch = turns->machine->scratch;
     if (--offers[i].free > 0) return;
     for (int set = 0; set < KZ_WAITING_SETS; set++) {
         if (i < scratch->firsts[set].count)
@@ -178,12 +178,12 @@ static void take_place(const struct kz_turns *turns, struct kz_offer *offers, ui
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
                    const struct kz_plan *preferences, struct kz_turn *turn)
 {
-    struct kz_offer *offers = turns->machine->room->offers.items;
+    struct kz_offer *offers = turns->machine->scratch->offers.items;
     struct kz_rank_key *firsts = firsts_of(turns, set);
     uint32_t wishes[KZ_WISHES_MAX] = {0}; /* The index of the offer for each wish. */
     uint64_t free[KZ_WISHES_MAX] = {0};
 
-    for (uint32_t i = 0; i < turns->machine->room->offers.count; i++) {
+    for (uint32_t i = 0; i < turns->machine->scratch->offers.count; i++) {
         if (firsts[i].slot != key.slot) continue;
         unsigned wish = 0;
         while (preferences->places[wish] != offers[i].place)
@@ -221,9 +221,9 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
         .cycle = queue->cycle,
         .by_wishes = kz_queue_is_by_wishes(machine, queue),
     };
-    machine->room->offers.count = 0;
+    machine->scratch->offers.count = 0;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
-        machine->room->firsts[set].count = 0;
+        machine->scratch->firsts[set].count = 0;
     /* Open places are granted before any bulletin (R25b). */
     if (kz_queue_is_seeking(machine, queue)) turns->left = UINT32_MAX;
     begin_bulletin(turns);

@@ -110,9 +110,9 @@ static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type
         const struct kz_field *field = &schema->fields[i];
         const uint8_t *member =
             (const uint8_t *)fields + field->offset - offsetof(struct kz_entry, kindergarten);
-        if (field->since == 0 || memcmp(member, none, kz_forms[field->form].size) == 0) continue;
+        if (field->since == 0 || memcmp(member, none, kz_forms[field->type].size) == 0) continue;
         kz_write_u8(writer, i);
-        kz_field_type_write(field->form, member, writer);
+        kz_field_type_write(field->type, member, writer);
     }
 }
 
@@ -347,7 +347,7 @@ void kz_machine_digest(const struct kz_machine *machine, uint8_t out_digest[stat
     if (machine->rules > 1) kz_write_u32(&writer, machine->rules);
     if (machine->rules >= 4) {
         kz_write_bytes(&writer, machine->cluster, sizeof machine->cluster);
-        kz_write_u8(&writer, machine->is_founded_anew);
+        kz_write_u8(&writer, machine->is_newly_bootstrapped);
     }
     struct kz_hash128 hash = encoding_hash(&writer);
 

@@ -353,9 +353,9 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, ui
 struct kz_rule {
     /* Performs the checks that are specific to the entry type, in the order of "Results" in
      * docs/reference/rules.md, without changing the state. NULL if the type has no such checks. */
-    enum kz_result (*judge)(const struct kz_machine *machine, struct kz_case *context);
+    enum kz_result (*validate)(const struct kz_machine *machine, struct kz_case *context);
     /* Applies an entry that has passed all checks. It cannot fail. */
-    void (*carry_out)(struct kz_machine *machine, const struct kz_case *context);
+    void (*execute)(struct kz_machine *machine, const struct kz_case *context);
     /* The offset in struct kz_entry of the number of a territory that must exist, or 0 if the type
      * does not refer to one. */
     uint16_t territory;

@@ -54,7 +54,7 @@ uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number)
 uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application)
 {
     if ((kz_application_at(machine, application)->flags & KZ_FLAG_PLANNED) == 0) return KZ_NO_SLOT;
-    return find(machine, &machine->plans, &machine->plan_index, &application, sizeof application);
+    return find(machine, &machine->preferences, &machine->preferences_index, &application, sizeof application);
 }
 
 const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application)

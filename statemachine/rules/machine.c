@@ -21,8 +21,8 @@
 #define FAMILY        (STAFF | 1U << KZ_PORTAL)
 #define KINDERGARTEN  (ADMINISTRATOR | 1U << KZ_ROLE_KINDERGARTEN)
 
-#define EXECUTE(type) .carry_out = kz_execute_##type
-#define RULE(type)    .judge = kz_validate_##type, EXECUTE(type)
+#define EXECUTE(type) .execute = kz_execute_##type
+#define RULE(type)    .validate = kz_validate_##type, EXECUTE(type)
 #define AT(member)    offsetof(struct kz_entry, member)
 
 static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
@@ -47,8 +47,8 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
     [KZ_VACANCY] = {RULE(vacancy), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_RETRACT] = {RULE(retract), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_ENROL] = {EXECUTE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
-    [KZ_PUBLISH] = {.judge = kz_validate_clock, EXECUTE(publish), .territory = AT(clock.territory)},
-    [KZ_MORNING] = {.judge = kz_validate_clock, EXECUTE(morning), .territory = AT(clock.territory)},
+    [KZ_PUBLISH] = {.validate = kz_validate_clock, EXECUTE(publish), .territory = AT(clock.territory)},
+    [KZ_MORNING] = {.validate = kz_validate_clock, EXECUTE(morning), .territory = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
     [KZ_SECRET] = {EXECUTE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
     [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
@@ -75,7 +75,7 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
 {
     const struct kz_rule *rule = &rules[entry->type];
     if (machine->rules < rule->since || is_policy_too_new(machine, entry)) return KZ_RESULT_INVALID;
-    KZ_ASSERT(rule->carry_out != NULL);
+    KZ_ASSERT(rule->execute != NULL);
 
     enum kz_result refusal = kz_permission_judge(machine, rule, entry, out_context);
     if (refusal != KZ_RESULT_OK) return refusal;
@@ -83,13 +83,13 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
     if (rule->states != 0 &&
         !kz_is_in(kz_application_at(machine, out_context->application), rule->states))
         return KZ_RESULT_WRONG_STATE;
-    return rule->judge == NULL ? KZ_RESULT_OK : rule->judge(machine, out_context);
+    return rule->validate == NULL ? KZ_RESULT_OK : rule->validate(machine, out_context);
 }
 
 /* Executes an accepted entry, and then updates the bulletins and the digest (step 5 above). */
 static void execute(struct kz_machine *machine, const struct kz_case *context)
 {
-    rules[context->entry->type].carry_out(machine, context);
+    rules[context->entry->type].execute(machine, context);
     kz_bulletin_settle(machine);
     kz_digest_settle(machine);
     kz_bulletin_bury(machine);
@@ -141,7 +141,7 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
         if (kz_request_counts(entry))
             kz_request_remember(machine, &search, (uint32_t)index, entry, outcome.result);
     }
-    machine->is_founded_anew = entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
+    machine->is_newly_bootstrapped = entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
     *out_outcome = outcome;
     return KZ_OK;
 }

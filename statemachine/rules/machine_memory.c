@@ -36,7 +36,7 @@ static const struct {
     TABLE(actors, actor, FEW_SHIFT),          TABLE(queues, queue, MANY_SHIFT),
     TABLE(places, place, MANY_SHIFT),         TABLE(bulletins, bulletin, MANY_SHIFT),
     TABLE(shares, share, MANY_SHIFT),         TABLE(applications, application, MOST_SHIFT),
-    TABLE(plans, plan, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
+    TABLE(preferences, plan, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
     TABLE(numbers, number_word, MOST_SHIFT),
 };
 
@@ -44,7 +44,7 @@ static const size_t indexes[] = {
     offsetof(struct kz_machine, territory_index), offsetof(struct kz_machine, kindergarten_index),
     offsetof(struct kz_machine, actor_index),     offsetof(struct kz_machine, queue_index),
     offsetof(struct kz_machine, place_index),     offsetof(struct kz_machine, child_index),
-    offsetof(struct kz_machine, plan_index),      offsetof(struct kz_machine, request_index),
+    offsetof(struct kz_machine, preferences_index),      offsetof(struct kz_machine, request_index),
 };
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
@@ -101,7 +101,7 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     for (size_t i = 0; i < COUNT(indexes); i++)
         kz_index_init(index_at(machine, i), &machine->allocator);
     machine->ranks = kz_ranked_pool_create(&machine->allocator);
-    machine->room = allocate(machine, sizeof *machine->room);
+    machine->scratch = allocate(machine, sizeof *machine->scratch);
     return machine;
 }
 
@@ -132,10 +132,10 @@ void kz_machine_destroy(struct kz_machine *machine)
     release(machine, machine->touched.items, machine->touched.size);
     release(machine, machine->unsettled.items, machine->unsettled.size);
     release(machine, machine->ended.items, machine->ended.size);
-    release(machine, machine->room->offers.items, machine->room->offers.size);
+    release(machine, machine->scratch->offers.items, machine->scratch->offers.size);
     for (int set = 0; set < KZ_WAITING_SETS; set++)
-        release(machine, machine->room->firsts[set].items, machine->room->firsts[set].size);
-    release(machine, machine->room, sizeof *machine->room);
+        release(machine, machine->scratch->firsts[set].items, machine->scratch->firsts[set].size);
+    release(machine, machine->scratch, sizeof *machine->scratch);
     kz_ranked_pool_destroy(machine->ranks);
     for (size_t i = 0; i < COUNT(indexes); i++)
         kz_index_finish(index_at(machine, i));

@@ -30,7 +30,7 @@ static bool is_bootstrap_administrator(const struct kz_machine *machine,
                                        const struct kz_entry *entry)
 {
     const struct kz_actor_fields *fields = &entry->actor_entry;
-    return machine->rules >= 4 && machine->is_founded_anew && entry->actor == 0 &&
+    return machine->rules >= 4 && machine->is_newly_bootstrapped && entry->actor == 0 &&
            entry->type == KZ_ACTOR && fields->role == KZ_ADMINISTRATOR && fields->territory == 0;
 }
 

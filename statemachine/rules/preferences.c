@@ -38,12 +38,12 @@ void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_pla
 
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application, &owner->marks);
     if (has_preferences && slot == KZ_NO_SLOT) {
-        slot = kz_table_add(&machine->plans);
-        kz_index_add(&machine->plan_index, kz_directory_hash(machine, application), slot);
+        slot = kz_table_add(&machine->preferences);
+        kz_index_add(&machine->preferences_index, kz_directory_hash(machine, application), slot);
         owner->flags |= KZ_FLAG_PLANNED;
     } else if (!has_preferences && slot != KZ_NO_SLOT) {
-        kz_index_remove(&machine->plan_index, kz_directory_hash(machine, application), slot);
-        kz_table_remove(&machine->plans, slot);
+        kz_index_remove(&machine->preferences_index, kz_directory_hash(machine, application), slot);
+        kz_table_remove(&machine->preferences, slot);
         owner->flags &= (uint8_t)~KZ_FLAG_PLANNED;
     }
     preferences.application = application;

@@ -267,8 +267,8 @@ void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figu
         .bytes = machine->allocated,
         .application_bytes =
             kz_table_bytes(&machine->applications) + kz_index_bytes(&machine->child_index) +
-            kz_table_bytes(&machine->numbers) + kz_table_bytes(&machine->plans) +
-            kz_index_bytes(&machine->plan_index) + kz_ranked_pool_bytes(machine->ranks),
+            kz_table_bytes(&machine->numbers) + kz_table_bytes(&machine->preferences) +
+            kz_index_bytes(&machine->preferences_index) + kz_ranked_pool_bytes(machine->ranks),
         .request_bytes =
             kz_table_bytes(&machine->requests) + kz_index_bytes(&machine->request_index),
     };

@@ -245,7 +245,7 @@ struct kz_machine {
     struct kz_table bulletins;
     struct kz_table shares;
     struct kz_table applications;
-    struct kz_table plans;
+    struct kz_table preferences;
     struct kz_table requests;
     struct kz_table numbers;
 
@@ -255,7 +255,7 @@ struct kz_machine {
     struct kz_index queue_index; /* Keyed by struct kz_queue_id. */
     struct kz_index place_index; /* Keyed by the slots of the kindergarten and the queue. */
     struct kz_index child_index;
-    struct kz_index plan_index; /* Keyed by the application's slot. */
+    struct kz_index preferences_index; /* Keyed by the application's slot. */
     struct kz_index request_index;
 
     struct kz_ranked_pool *ranks; /* The node pool that all ranked sets share. */
@@ -266,7 +266,7 @@ struct kz_machine {
     struct kz_work
         unsettled; /* The u32 slots of the queues whose bulletins must be rechecked (R25a). */
     struct kz_work ended; /* The u32 slots of the bulletins that ended during this entry. */
-    struct kz_room *room;
+    struct kz_room *scratch;
 
     /* The members from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
@@ -291,7 +291,7 @@ struct kz_machine {
     bool has_members;            /* True if a `membership` entry has been applied. */
     /* True if the last entry was a `membership` that named a different cluster than the previous
      * one (R41). */
-    bool is_founded_anew;
+    bool is_newly_bootstrapped;
     uint8_t calendar[KZ_DATE_MAX - KZ_DATE_MIN + 1]; /* An enum kz_day for each date (R12). */
 };
 
@@ -311,7 +311,7 @@ KZ_AT(place, places)
 KZ_AT(bulletin, bulletins)
 KZ_AT(share, shares)
 KZ_AT(application, applications)
-KZ_AT(plan, plans)
+KZ_AT(plan, preferences)
 KZ_AT(request, requests)
 #undef KZ_AT
 

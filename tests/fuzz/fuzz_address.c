@@ -15,6 +15,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     if (!kz_subscription_decode(data, size, &address)) return 0;
     KZ_ASSERT(kz_subscription_encode(&address, bytes) == size && memcmp(bytes, data, size) == 0);
-    free(address.text);
+    free(address.address);
     return 0;
 }

@@ -117,7 +117,7 @@ static void an_interrupted_record_is_the_end(void **state)
     append(log, 1, 1);
     /* The last record was never acknowledged. */
     const struct kz_reached reached = {log->transaction, 1};
-    assert_int_equal(kz_reached_note(&log->reached, reached, NULL), KZ_OK);
+    assert_int_equal(kz_reached_note(&log->mark_file, reached, NULL), KZ_OK);
     const char *copy = crash();
     damage(copy, STEP + 40);
     expect_entries(copy, 2);
@@ -155,13 +155,13 @@ static void a_closed_ledger_needs_no_journal(void **state)
     struct kz_log *log = open_with_journal(directory);
     append(log, 5, 1);
     append(log, 5, 1);
-    assert_true(log->head.is_journaled);
+    assert_true(log->head.has_wal);
     kz_log_close(log);
     char path[PATH_SIZE + 32];
     snprintf(path, sizeof path, "%s/journal", directory);
     assert_int_equal(unlink(path), 0);
     log = open_log(directory);
-    assert_false(log->head.is_journaled);
+    assert_false(log->head.has_wal);
     assert_entries(log, 10);
     kz_log_close(log);
 }
@@ -240,10 +240,10 @@ static const char *crash_with_stale_mark(void)
     append(log, 1, 1);
     append(log, 100, 1);
     append(log, 1, 1);
-    assert_int_equal(log->journal.count, 3);
-    assert_true(log->journal.end > 3 * STEP);
+    assert_int_equal(log->wal.count, 3);
+    assert_true(log->wal.end > 3 * STEP);
     const struct kz_reached stale = {log->transaction, 0};
-    assert_int_equal(kz_reached_note(&log->reached, stale, NULL), KZ_OK);
+    assert_int_equal(kz_reached_note(&log->mark_file, stale, NULL), KZ_OK);
     const char *copy = crash();
     kz_log_close(log);
     snprintf(path, sizeof path, "%s/journal", copy);

@@ -211,8 +211,8 @@ tell(struct kz_sim *sim, const struct kz_sim_node *node, const char *format, ...
 
 static void note(struct kz_sim *sim, struct kz_sim_node *node, const struct kz_update *update)
 {
-    for (uint32_t i = 0; i < update->notice_count; i++) {
-        const struct kz_log_event *notice = &update->notices[i];
+    for (uint32_t i = 0; i < update->log_event_count; i++) {
+        const struct kz_log_event *notice = &update->log_events[i];
         if (notice->level == KZ_LEVEL_ERROR)
             snprintf(node->last_error, sizeof(node->last_error), "%s", notice->text);
         tell(sim, node, "%s", notice->text);

@@ -228,7 +228,7 @@ void kz_sim_network_send(struct kz_sim *sim, uint64_t node, const struct kz_outg
     struct kz_sim_connection *connection = find(sim, node, outgoing->link, &end);
     if (connection != NULL && !connection->closing && connection->dead_ms == 0) {
         kz_sim_network_post(sim, connection, 1 - end, outgoing->bytes, outgoing->size,
-                            outgoing->tell_drained);
+                            outgoing->report_drained);
         if (sim->options.late_one_in > 0 && connection->client == NULL) disturb(sim, connection);
     }
     free(outgoing->bytes);
@@ -258,7 +258,7 @@ static uint8_t *check(const struct kz_sim *sim, const struct kz_sim_node *node,
         return body;
     body = kz_memory_resize(body, size + commands.count);
     uint8_t *verdict = body + size;
-    event->verdicts = verdict;
+    event->signature_checks = verdict;
     event->frame.body = body;
     (void)kz_submit_decode(&event->frame, &commands);
     while (kz_command_next(&commands, &command))

@@ -63,7 +63,7 @@ static void take(struct kz_sim_steward *steward, const struct kz_changed *change
     } else if (changed->code == KZ_ANSWER_REFUSED && !is_full &&
                changed->result != KZ_RESULT_NOT_ALLOWED) {
         kz_broken("step %u of the steward is refused: %.*s", steward->step,
-                  (int)changed->sentence.size, changed->sentence.bytes);
+                  (int)changed->message.size, changed->message.bytes);
     }
 }
 

@@ -17,7 +17,7 @@
 /* The origin of each application: who entered it, and whether a document was shown for its current
  * category. */
 struct origins {
-    struct kz_actions deeds;
+    struct kz_actions actions;
     /* The actions that created the applications, sorted by application number. */
     struct kz_action *list;
     size_t count;
@@ -58,13 +58,13 @@ static enum kz_status record_origin(void *context, const struct kz_replay_step *
 {
     struct kz_action action;
     struct origins *origins = context;
-    bool has_memory = grow(origins) && kz_actions_read(&origins->deeds, step->machine, step->entry,
+    bool has_memory = grow(origins) && kz_actions_read(&origins->actions, step->machine, step->entry,
                                                        step->result, step->writer, &action);
     if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
     if (action.type == KZ_APPLICATION) origins->list[origins->count++] = action;
     struct kz_action *origin = find(origins, action.application);
-    if (action.type == KZ_RECLASSIFY && origin != NULL) origin->paper = action.paper;
+    if (action.type == KZ_RECLASSIFY && origin != NULL) origin->evidence = action.evidence;
     return KZ_OK;
 }
 
@@ -177,7 +177,7 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
         write_table(&csv, machine, &origins, territory);
         kz_machine_destroy(machine);
     }
-    kz_actions_finish(&origins.deeds);
+    kz_actions_finish(&origins.actions);
     free(origins.list);
     kz_catalogue_close(catalogue);
     return exit_code;

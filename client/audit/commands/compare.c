@@ -13,8 +13,8 @@
 struct side {
     const char *path;
     struct kz_source source;
-    struct kz_read_ahead *feed;
-    struct kz_read_ahead_chunk piece; /* The chunk that was read last. */
+    struct kz_read_ahead *reader;
+    struct kz_read_ahead_chunk chunk; /* The chunk that was read last. */
     uint32_t used;                    /* The number of entries already taken from that chunk. */
 };
 
@@ -22,7 +22,7 @@ struct side {
 static int start(struct side *side, uint64_t last)
 {
     struct kz_error error = {.text = ""};
-    if (kz_read_ahead_start(side->source.log, 1, last, KZ_FEED_RESULTS, &side->feed, &error) ==
+    if (kz_read_ahead_start(side->source.log, 1, last, KZ_FEED_RESULTS, &side->reader, &error) ==
         KZ_OK)
         return KZ_EXIT_OK;
     return kz_report_error(&error);
@@ -40,14 +40,14 @@ struct stored_entry {
 static enum kz_status next(struct side *side, struct stored_entry *out_entry,
                            struct kz_error *error)
 {
-    if (side->piece.batch == NULL || side->used == side->piece.batch->count) {
-        kz_read_ahead_chunk_finish(&side->piece);
+    if (side->chunk.batch == NULL || side->used == side->chunk.batch->count) {
+        kz_read_ahead_chunk_finish(&side->chunk);
         side->used = 0;
-        enum kz_status status = kz_read_ahead_next(side->feed, &side->piece, error);
+        enum kz_status status = kz_read_ahead_next(side->reader, &side->chunk, error);
         if (status != KZ_OK) return status;
     }
-    out_entry->result = side->piece.results[side->used];
-    out_entry->record = kz_batch_record(side->piece.batch, side->used++, &out_entry->size);
+    out_entry->result = side->chunk.results[side->used];
+    out_entry->record = kz_batch_record(side->chunk.batch, side->used++, &out_entry->size);
     return KZ_OK;
 }
 
@@ -121,8 +121,8 @@ static int compare(struct side *a, struct side *b)
 
 static void close_side(struct side *side)
 {
-    kz_read_ahead_chunk_finish(&side->piece);
-    if (side->feed != NULL) kz_read_ahead_stop(side->feed);
+    kz_read_ahead_chunk_finish(&side->chunk);
+    if (side->reader != NULL) kz_read_ahead_stop(side->reader);
     kz_source_close(&side->source);
 }
 

@@ -22,8 +22,8 @@ struct request {
 };
 
 struct entry_listing {
-    struct kz_csv sheet;
-    struct kz_findings notices;
+    struct kz_csv csv;
+    struct kz_findings findings;
     uint64_t from;
     uint64_t territory;
     uint64_t rows;
@@ -35,12 +35,12 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
     struct entry_listing *entry_listing = context;
     struct kz_action action;
     uint32_t kinds = 0;
-    if (!kz_findings_take(&entry_listing->notices, step->machine, step->entry, step->result,
+    if (!kz_findings_take(&entry_listing->findings, step->machine, step->entry, step->result,
                           step->writer, &action, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the entry listing");
     if (step->index < entry_listing->from) return KZ_OK;
     if (entry_listing->territory != 0 && entry_listing->territory != action.territory) return KZ_OK;
-    kz_describe_row(&entry_listing->sheet, step->machine, &action, kinds);
+    kz_describe_row(&entry_listing->csv, step->machine, &action, kinds);
     entry_listing->rows++;
     return KZ_OK;
 }
@@ -57,7 +57,7 @@ static int write(const struct kz_source *source, const struct request *request,
         exit_code = kz_point_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
-    kz_describe_columns(&entry_listing->sheet);
+    kz_describe_columns(&entry_listing->csv);
     const struct kz_replay replay = {.log = source->log,
                                      .to = to,
                                      .verb = "read",
@@ -93,9 +93,9 @@ int kz_audit_journal(const struct kz_audit_command *self, int count, char **argu
     exit_code = kz_audit_open(request.data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
         struct entry_listing entry_listing = {.territory = request.territory};
-        kz_csv_begin(&entry_listing.sheet, stdout, catalogue);
+        kz_csv_begin(&entry_listing.csv, stdout, catalogue);
         exit_code = write(&source, &request, &entry_listing);
-        kz_findings_finish(&entry_listing.notices);
+        kz_findings_finish(&entry_listing.findings);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

@@ -13,7 +13,7 @@
 #define HEADING_SIZE 200
 
 struct collector {
-    struct kz_findings notices;
+    struct kz_findings findings;
     uint64_t from;
 };
 
@@ -23,8 +23,8 @@ static enum kz_status take_step(void *context, const struct kz_replay_step *step
     struct collector *collector = context;
     struct kz_action action;
     uint32_t kinds = 0;
-    if (step->index == collector->from) kz_findings_begin(&collector->notices);
-    if (kz_findings_take(&collector->notices, step->machine, step->entry, step->result,
+    if (step->index == collector->from) kz_findings_begin(&collector->findings);
+    if (kz_findings_take(&collector->findings, step->machine, step->entry, step->result,
                          step->writer, &action, &kinds))
         return KZ_OK;
     return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the findings");
@@ -35,7 +35,7 @@ static void print_finding(const struct kz_catalogue *catalogue, const struct kz_
 {
     char text[HEADING_SIZE];
     for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
-        kz_describe_line(catalogue, machine, &finding->deeds[i], stdout);
+        kz_describe_line(catalogue, machine, &finding->actions[i], stdout);
     if (finding->count <= KZ_FINDING_DEEDS) return;
 
     char number[24];
@@ -66,7 +66,7 @@ static int find(const struct kz_source *source, const struct kz_catalogue *catal
                 const struct kz_point *from, const struct kz_point *to, struct collector *collector)
 {
     uint64_t last = 0;
-    uint32_t territory = collector->notices.territory;
+    uint32_t territory = collector->findings.territory;
     char text[HEADING_SIZE];
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
@@ -77,9 +77,9 @@ static int find(const struct kz_source *source, const struct kz_catalogue *catal
         .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = collector};
     if (kz_replay_run(&replay, &machine, &error) != KZ_OK) return kz_report_error(&error);
 
-    const char *end = collector->notices.count == 0 ? "nothing" : "note";
+    const char *end = collector->findings.count == 0 ? "nothing" : "note";
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
-        print_kind(catalogue, machine, &collector->notices, kind);
+        print_kind(catalogue, machine, &collector->findings, kind);
     kz_catalogue_say(catalogue, "notice", end, NULL, 0, text, sizeof text);
     (void)puts(text);
     kz_machine_destroy(machine);
@@ -110,9 +110,9 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
     struct kz_source source;
     exit_code = kz_audit_open(data, KZ_LOG_READ_ONLY, &source);
     if (exit_code == KZ_EXIT_OK) {
-        struct collector collector = {.notices.territory = (uint32_t)territory};
+        struct collector collector = {.findings.territory = (uint32_t)territory};
         exit_code = find(&source, catalogue, &from, &to, &collector);
-        kz_findings_finish(&collector.notices);
+        kz_findings_finish(&collector.findings);
         kz_source_close(&source);
     }
     kz_catalogue_close(catalogue);

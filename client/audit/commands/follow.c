@@ -18,7 +18,7 @@
     30000 /* The interval between progress messages while catching up, if there is no terminal. */
 
 struct session {
-    struct kz_mirror *follower;
+    struct kz_mirror *mirror;
     uv_signal_t signals[2];
     uv_timer_t timer;
     uint64_t entries_before; /* The applied index at the last progress message. */
@@ -46,7 +46,7 @@ static void stop(struct session *session)
     for (size_t i = 0; i < 2; i++)
         uv_close((uv_handle_t *)&session->signals[i], NULL);
     uv_close((uv_handle_t *)&session->timer, NULL);
-    kz_mirror_close(session->follower, NULL, NULL);
+    kz_mirror_close(session->mirror, NULL, NULL);
 }
 
 static void on_signal(uv_signal_t *signal, int number)
@@ -68,9 +68,9 @@ static void write_time(int64_t time_ms, char out[static 32])
 static void show_progress(struct session *session)
 {
     char time[32];
-    const struct kz_machine *machine = kz_mirror_machine(session->follower);
+    const struct kz_machine *machine = kz_mirror_machine(session->mirror);
     uint64_t applied = kz_machine_applied(machine);
-    bool is_current = kz_mirror_is_current(session->follower);
+    bool is_current = kz_mirror_is_current(session->mirror);
     write_time(kz_machine_time(machine), time);
     if (is_current && !session->was_current) {
         session->was_current = true;
@@ -90,8 +90,8 @@ static void show_progress(struct session *session)
 static void on_timer(uv_timer_t *timer)
 {
     struct session *session = timer->data;
-    enum kz_status status = kz_mirror_stopped(session->follower, NULL);
-    enum kz_status apart = kz_mirror_apart(session->follower, NULL);
+    enum kz_status status = kz_mirror_stopped(session->mirror, NULL);
+    enum kz_status apart = kz_mirror_apart(session->mirror, NULL);
     if (status == KZ_OK && apart == KZ_MISMATCH) status = apart;
     if (status == KZ_OK && !session->is_reached) {
         if (apart == KZ_OK) show_progress(session);
@@ -120,11 +120,11 @@ static int follow(const struct kz_mirror_options *given, uint64_t to)
 
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&loop, &error) != KZ_OK) return kz_report_error(&error);
-    if (kz_mirror_open(&loop, &options, &session.follower, &error) != KZ_OK) {
+    if (kz_mirror_open(&loop, &options, &session.mirror, &error) != KZ_OK) {
         (void)uv_loop_close(&loop);
         return kz_report_error(&error);
     }
-    if (to > 0) kz_mirror_wait(session.follower, to, on_reached, &session);
+    if (to > 0) kz_mirror_wait(session.mirror, to, on_reached, &session);
     static const int numbers[] = {SIGINT, SIGTERM};
     for (size_t i = 0; i < 2; i++) {
         (void)uv_signal_init(&loop, &session.signals[i]);

@@ -200,7 +200,7 @@ static int import_file(struct import *import, const char *data)
     if (status != KZ_OK) return kz_report_error(&error);
     status = kz_staging_open(data, false, &staging, &error);
     if (status == KZ_OK) {
-        status = build(import, reader, staging.place, &error);
+        status = build(import, reader, staging.draft_path, &error);
         if (status == KZ_OK) status = kz_staging_keep(&staging, &error);
         kz_staging_close(&staging);
     }

@@ -66,7 +66,7 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_source *sour
     struct kz_error error;
     const char *named = kz_cli_value(cli, "territory");
     const char *application = kz_cli_value(cli, "application");
-    if (application == NULL && cli->word_count > 0) application = cli->words[0];
+    if (application == NULL && cli->argument_count > 0) application = cli->arguments[0];
     if (named != NULL) return (uint32_t)strtoul(named, NULL, 10);
     if (application != NULL)
         (void)kz_point_territory_of(source->log, strtoull(application, NULL, 10), &territory,
@@ -100,7 +100,7 @@ static int run_query(const struct cli *given, const struct subcommand *query,
 
     kz_state_query_init(&state_query, state.machine);
     cli.connect = connect_to_state;
-    cli.data_of_connect = &state_query;
+    cli.connect_data = &state_query;
     exit_code = query->run(&cli, query);
     kz_state_query_finish(&state_query);
     kz_history_state_close(&state);
@@ -114,7 +114,7 @@ int kz_audit_question(int count, char **arguments)
     char usage[USAGE_SIZE];
     if (!kz_cli_read(&cli, count, arguments)) return KZ_EXIT_USAGE;
 
-    struct subcommand query = *find(cli.word_count, cli.words, &used);
+    struct subcommand query = *find(cli.argument_count, cli.arguments, &used);
     (void)snprintf(usage, sizeof usage, "%s%s--data DIR [--at WHEN]", query.usage,
                    query.usage[0] == '\0' ? "" : " ");
     query.usage = usage;

@@ -33,9 +33,9 @@ struct request {
 struct report_collector {
     uint64_t from;
     uint64_t signed_up_to; /* The last index that the nodes of the cluster file signed, or 0. */
-    struct kz_statistics figures;
-    struct kz_findings notices;
-    struct kz_checkpoint_checks *examination;
+    struct kz_statistics statistics;
+    struct kz_findings findings;
+    struct kz_checkpoint_checks *checks;
     uint64_t agreed;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root up to the last entry. */
 };
@@ -44,18 +44,18 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
                                 struct kz_error *error)
 {
     struct report_collector *collector = context;
-    enum kz_status status = kz_checkpoint_checks_take(collector->examination, step, error);
+    enum kz_status status = kz_checkpoint_checks_take(collector->checks, step, error);
     if (status != KZ_OK) return status;
     if (step->entry->type == KZ_DIGEST || step->entry->type == KZ_CHECKPOINT) collector->agreed++;
     if (step->root != NULL) memcpy(collector->root, step->root, sizeof collector->root);
     if (step->index == collector->from) {
-        kz_statistics_begin(&collector->figures);
-        kz_findings_begin(&collector->notices);
+        kz_statistics_begin(&collector->statistics);
+        kz_findings_begin(&collector->findings);
     }
     struct kz_action action;
     uint32_t kinds = 0;
-    if (!kz_statistics_take(&collector->figures, step->machine, step->entry, step->result) ||
-        !kz_findings_take(&collector->notices, step->machine, step->entry, step->result,
+    if (!kz_statistics_take(&collector->statistics, step->machine, step->entry, step->result) ||
+        !kz_findings_take(&collector->findings, step->machine, step->entry, step->result,
                           step->writer, &action, &kinds))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the statistics");
     return KZ_OK;
@@ -106,18 +106,18 @@ static int read_and_write(struct kz_log *log, uint64_t to, struct report_collect
                                      .on_step = read_step,
                                      .context = collector};
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
-    if (status == KZ_OK) status = kz_checkpoint_checks_finish(collector->examination, &error);
+    if (status == KZ_OK) status = kz_checkpoint_checks_finish(collector->checks, &error);
     if (status != KZ_OK) {
         kz_machine_destroy(machine);
         return fail_report(&error);
     }
     char root[2 * KZ_HASH_SIZE + 1];
     kz_hex_write(collector->root, sizeof collector->root, root);
-    const struct kz_report_data report_data = {.figures = &collector->figures,
+    const struct kz_report_data report_data = {.statistics = &collector->statistics,
                                                .machine = machine,
                                                .agreed = collector->agreed,
                                                .signed_up_to = collector->signed_up_to,
-                                               .notices = &collector->notices,
+                                               .findings = &collector->findings,
                                                .root = root};
     int exit_code = write_file(request->out, false, &report_data, catalogue, request);
     if (exit_code == KZ_EXIT_OK && request->csv != NULL)
@@ -190,18 +190,18 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
     if (collector != NULL) {
         collector->from = from;
         collector->signed_up_to = signed_up_to;
-        collector->examination = kz_checkpoint_checks_create(NULL);
+        collector->checks = kz_checkpoint_checks_create(NULL);
     }
-    if (collector == NULL || collector->examination == NULL) {
+    if (collector == NULL || collector->checks == NULL) {
         kz_report("not enough memory for the statistics");
         exit_code = KZ_EXIT_FAILED;
     } else {
         exit_code = read_and_write(source->log, to, collector, catalogue, request);
     }
     if (collector != NULL) {
-        kz_checkpoint_checks_destroy(collector->examination);
-        kz_statistics_finish(&collector->figures);
-        kz_findings_finish(&collector->notices);
+        kz_checkpoint_checks_destroy(collector->checks);
+        kz_statistics_finish(&collector->statistics);
+        kz_findings_finish(&collector->findings);
     }
     free(collector);
     return exit_code;

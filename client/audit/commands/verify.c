@@ -34,10 +34,10 @@ struct request {
 };
 
 struct verification {
-    struct kz_checkpoint_checks *examination;
+    struct kz_checkpoint_checks *checks;
     /* The verifier that belongs to the checkpoint checks. */
-    const struct kz_checkpoint_verifier *examiner;
-    struct kz_saved_proof kept;
+    const struct kz_checkpoint_verifier *verifier;
+    struct kz_saved_proof saved;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root of all entries. */
     const uint64_t *memberships;
     uint32_t memberships_left;
@@ -62,16 +62,16 @@ static enum kz_status check_signature(struct verification *verification,
     if (step->writer != NULL && memcmp(hash, step->writer->key_hash, KZ_SHA256_SIZE) != 0)
         return bad(error, step->index, "it is not signed with the key that its actor had");
     return kz_signatures_add(verification->signatures, step->index, step->entry,
-                             kz_checkpoint_verifier_cluster(verification->examiner), error);
+                             kz_checkpoint_verifier_cluster(verification->verifier), error);
 }
 
 static enum kz_status check_checkpoints(struct verification *verification,
                                         const struct kz_replay_step *step, struct kz_error *error)
 {
-    kz_saved_proof_take(&verification->kept, step,
-                        kz_checkpoint_verifier_vouched(verification->examiner));
+    kz_saved_proof_take(&verification->saved, step,
+                        kz_checkpoint_verifier_vouched(verification->verifier));
     if (step->root != NULL) memcpy(verification->root, step->root, KZ_HASH_SIZE);
-    return kz_checkpoint_checks_take(verification->examination, step, error);
+    return kz_checkpoint_checks_take(verification->checks, step, error);
 }
 
 static enum kz_status check_step(void *context, const struct kz_replay_step *step,
@@ -111,7 +111,7 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
                                .context = verification};
     enum kz_status status = kz_replay_run(&replay, &machine, error);
     kz_machine_destroy(machine);
-    enum kz_status of_positions = kz_checkpoint_checks_finish(verification->examination, error);
+    enum kz_status of_positions = kz_checkpoint_checks_finish(verification->checks, error);
     enum kz_status of_signatures = kz_signatures_finish(verification->signatures, error);
     if (of_signatures != KZ_OK) return of_signatures;
     return of_positions == KZ_OK ? status : of_positions;
@@ -137,12 +137,12 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
 {
     verification->memberships = kz_log_memberships(log, &verification->memberships_left);
     enum kz_status status = replay_all(log, verification, error);
-    status = compare_saved_proof(log, &verification->kept, status, error);
+    status = compare_saved_proof(log, &verification->saved, status, error);
     if (status != KZ_OK) return status;
 
-    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(verification->examiner);
-    status = kz_saved_proof_judge(&verification->kept, kz_log_last_index(log), vouched, error);
-    return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->examination,
+    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(verification->verifier);
+    status = kz_saved_proof_judge(&verification->saved, kz_log_last_index(log), vouched, error);
+    return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->checks,
                                                            request->cluster_file, error)
                            : status;
 }
@@ -175,10 +175,10 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
     const struct kz_statement statement = {
         .log = log,
         .finding = finding,
-        .cluster = kz_checkpoint_verifier_cluster(verification->examiner),
+        .cluster = kz_checkpoint_verifier_cluster(verification->verifier),
         .root = verification->root,
         .cluster_file = request->cluster_file,
-        .vouched = kz_checkpoint_verifier_vouched(verification->examiner)};
+        .vouched = kz_checkpoint_verifier_vouched(verification->verifier)};
     if (finding == NULL)
         print_counts(log, verification, request);
     else
@@ -211,18 +211,18 @@ static int run(const struct request *request, const struct kz_trusted_cluster *k
                const struct kz_saved_proof *saved)
 {
     int exit_code = KZ_EXIT_FAILED;
-    struct verification verification = {.examination = kz_checkpoint_checks_create(known),
+    struct verification verification = {.checks = kz_checkpoint_checks_create(known),
                                         .signatures = kz_signatures_create(),
-                                        .kept = *saved};
-    if (verification.examination != NULL && verification.signatures != NULL) {
-        verification.examiner = kz_checkpoint_checks_verifier(verification.examination);
+                                        .saved = *saved};
+    if (verification.checks != NULL && verification.signatures != NULL) {
+        verification.verifier = kz_checkpoint_checks_verifier(verification.checks);
         exit_code = verify(request, &verification);
     } else {
         kz_report("out of memory");
     }
     kz_authors_finish(&verification.authors);
     kz_signatures_destroy(verification.signatures);
-    kz_checkpoint_checks_destroy(verification.examination);
+    kz_checkpoint_checks_destroy(verification.checks);
     return exit_code;
 }
 

@@ -98,7 +98,7 @@ static void offer_commands(const char *first, const char *prefix)
 static void offer_positional(const struct subcommand *subcommand, int index, const char *prefix)
 {
     struct parameter_description parameter;
-    const char *names = subcommand->words;
+    const char *names = subcommand->positional;
     char name[NAME_SIZE];
 
     for (int i = 0; kz_cli_next_name(&names, name); i++) {

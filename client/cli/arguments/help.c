@@ -95,7 +95,7 @@ void kz_cli_print_subcommand_help(const struct subcommand *subcommand)
     if (strcmp(subcommand->name, "load") == 0) (void)fputs(load_help, stdout);
     for (int i = 0; kz_cli_describe(subcommand, i, &parameter); i++) {
         if (i == 0) {
-            (void)fputs(subcommand->words == NULL
+            (void)fputs(subcommand->positional == NULL
                             ? "\noptions:\n"
                             : "\noptions (positional arguments set the first ones):\n",
                         stdout);

@@ -55,14 +55,14 @@ static bool is_among(const char *names, const char *wanted)
 static bool find_name(const struct subcommand *subcommand, int number, char out[static NAME_SIZE])
 {
     const struct kz_schema *schema = kz_cli_schema(subcommand);
-    const char *positional = subcommand->words;
+    const char *positional = subcommand->positional;
     const char *options = subcommand->options;
 
     while (kz_cli_next_name(&positional, out)) {
         if (number-- == 0) return true;
     }
     for (unsigned i = 0; schema != NULL && i < schema->count; i++) {
-        if (is_among(subcommand->words, schema->fields[i].name)) continue;
+        if (is_among(subcommand->positional, schema->fields[i].name)) continue;
         if (number-- > 0) continue;
         (void)snprintf(out, NAME_SIZE, "%s", schema->fields[i].name);
         return true;

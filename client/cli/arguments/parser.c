@@ -85,14 +85,14 @@ bool kz_cli_read(struct cli *cli, int count, char **arguments)
 {
     *cli = (struct cli){
         .format = isatty(STDOUT_FILENO) ? FORMAT_TABLE : FORMAT_SIMPLE,
-        .words = (const char *const *)arguments,
+        .arguments = (const char *const *)arguments,
     };
     bool options_ended = false;
 
     for (int i = 0; i < count; i++) {
         char *argument = arguments[i];
         if (options_ended || argument[0] != '-' || argument[1] == '\0') {
-            arguments[cli->word_count++] = argument;
+            arguments[cli->argument_count++] = argument;
         } else if (strcmp(argument, "--") == 0) {
             options_ended = true;
         } else if (!read_option(cli, count, arguments, &i)) {
@@ -148,21 +148,21 @@ bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used)
             return fail_unknown_option(subcommand, cli->parameters[i].name);
         }
     }
-    const char *names = subcommand->words;
+    const char *names = subcommand->positional;
     char name[NAME_SIZE];
     bool takes_more = names != NULL && strstr(names, "…") != NULL;
 
-    cli->words += used;
-    cli->word_count -= used;
-    while (!takes_more && cli->word_count > 0 && kz_cli_next_name(&names, name)) {
+    cli->arguments += used;
+    cli->argument_count -= used;
+    while (!takes_more && cli->argument_count > 0 && kz_cli_next_name(&names, name)) {
         if (kz_cli_value(cli, name) != NULL) continue;
-        if (!add_parameter(cli, name, strlen(name), cli->words[0])) return false;
-        cli->words++;
-        cli->word_count--;
+        if (!add_parameter(cli, name, strlen(name), cli->arguments[0])) return false;
+        cli->arguments++;
+        cli->argument_count--;
     }
-    if (takes_more || cli->word_count == 0) return true;
+    if (takes_more || cli->argument_count == 0) return true;
 
-    (void)kz_cli_fail(EXIT_USAGE, "unexpected argument \"%s\"; usage: %s %s %s", cli->words[0],
+    (void)kz_cli_fail(EXIT_USAGE, "unexpected argument \"%s\"; usage: %s %s %s", cli->arguments[0],
                       program_invocation_short_name, subcommand->name, subcommand->usage);
     return false;
 }

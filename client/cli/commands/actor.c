@@ -42,7 +42,7 @@ int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_c
 int kz_cli_actor_list(const struct cli *cli, const struct subcommand *self)
 {
     struct row_builder builder = {.by_number = true,
-                                  .none =
+                                  .empty_message =
                                       "there are no actors yet; until the first administrator is "
                                       "registered, any client on the leader's machine may write"};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_ACTORS, .first = 1,

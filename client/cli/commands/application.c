@@ -102,12 +102,12 @@ int kz_cli_position(const struct cli *cli, const struct subcommand *self)
         if (!kz_cli_number(option, "application", 1, UINT32_MAX, &numbers[0])) return EXIT_USAGE;
         question.count = 1;
     }
-    if ((uint32_t)cli->word_count + question.count > POSITIONS_MAX) {
+    if ((uint32_t)cli->argument_count + question.count > POSITIONS_MAX) {
         return kz_cli_fail(EXIT_USAGE, "at most %d applications can be queried at a time",
                            POSITIONS_MAX);
     }
-    for (int i = 0; i < cli->word_count; i++) {
-        if (!kz_cli_number(cli->words[i], "application", 1, UINT32_MAX,
+    for (int i = 0; i < cli->argument_count; i++) {
+        if (!kz_cli_number(cli->arguments[i], "application", 1, UINT32_MAX,
                            &numbers[question.count++])) {
             return EXIT_USAGE;
         }

@@ -137,7 +137,7 @@ static int set_current_value(struct command_builder *builder, const struct kz_fi
 {
     const char *field = schema_field->name;
     char value[KZ_TEXT_SIZE_MAX];
-    const char *changed = builder->self->words; /* Either "territory" or "kindergarten". */
+    const char *changed = builder->self->positional; /* Either "territory" or "kindergarten". */
     bool is_kindergarten = strcmp(changed, "kindergarten") == 0;
 
     if (strcmp(field, changed) == 0) return add_missing(builder, field);
@@ -163,7 +163,7 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    if (field->form == KZ_FIELD_TYPE_SETTING) return EXIT_OK; /* An omitted setting is kept. */
+    if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK; /* An omitted setting is kept. */
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
         return set_current_value(builder, field);
@@ -271,9 +271,9 @@ static int fill(struct command_builder *builder)
         const struct kz_field *field = &schema->fields[i];
         const char *value = kz_cli_value(builder->cli, field->name);
         bool is_coded = builder->command.code != NULL && strcmp(field->name, "secret_hash") == 0;
-        if (value != NULL && field->form == KZ_FIELD_TYPE_TIME) {
+        if (value != NULL && field->type == KZ_FIELD_TYPE_TIME) {
             code = set_time(builder, field->name, value);
-        } else if (value != NULL && field->form == KZ_FIELD_TYPE_DATE) {
+        } else if (value != NULL && field->type == KZ_FIELD_TYPE_DATE) {
             code = set_date(builder, field->name, value);
         } else if (value != NULL) {
             code = set(builder, field->name, value);

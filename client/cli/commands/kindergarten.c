@@ -73,7 +73,7 @@ static void add_kindergartens(struct row_builder *builder, const struct kezek_an
 int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *self)
 {
     struct row_builder builder = {.by_number = true,
-                                  .none = "this territory has no kindergartens yet"};
+                                  .empty_message = "this territory has no kindergartens yet"};
     return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &builder,
                                    false);
 }

@@ -55,7 +55,7 @@ void kz_cli_warn_of_one_administrator(const struct cli *cli)
     struct cli query_cli = *cli;
     if (cli->connect != NULL) return; /* The warning does not apply to point-in-time queries. */
     query_cli.on_state = note_role;
-    query_cli.data_of_state = &is_other;
+    query_cli.on_state_data = &is_other;
     struct kezek_connection *connection = kz_cli_connect(&query_cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return;
 

@@ -216,7 +216,7 @@ int kz_cli_load(const struct cli *cli, const struct subcommand *self)
 
     if (is_stdin) load.path = "<stdin>";
     if (S_ISREG(status.st_mode)) {
-        load.bytes_in_all = (uint64_t)status.st_size;
+        load.bytes_total = (uint64_t)status.st_size;
         if (!check_file(&load, &input)) {
             (void)close(input.file);
             return EXIT_REFUSED;

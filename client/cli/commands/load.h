@@ -12,14 +12,14 @@ struct load {
     struct kezek_connection *connection;
     uint64_t lines; /* The number of lines read so far. */
     uint64_t bytes;
-    uint64_t bytes_in_all; /* The size of the input, or 0 if it is unknown. */
+    uint64_t bytes_total; /* The size of the input, or 0 if it is unknown. */
     uint64_t answered;
     uint64_t refused;
     uint64_t repeated;
     uint64_t unanswered; /* The number of commands that completed without a result. */
     /* The number of commands with a generated request id that are, or may be, in the ledger.
      * Loading the file again would apply them twice. */
-    uint64_t twice;
+    uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
     void *children; /* The search tree of imported children (see load_duplicates.c). */
@@ -35,7 +35,7 @@ struct load {
 struct loaded_line {
     struct load *load;
     uint64_t number;
-    bool drawn; /* True if the request id was generated because the line had none. */
+    bool is_request_generated; /* True if the request id was generated because the line had none. */
 };
 
 /* Counts the outcome of a line's command, and prints it if it failed or if the output is JSON. */

@@ -44,7 +44,7 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
     struct load *load = line->load;
 
     load->answered++;
-    load->twice += line->drawn && (outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN);
+    load->unsafe_to_repeat += line->is_request_generated && (outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN);
     if (outcome->result != NULL) note_result(line, outcome);
     if (outcome->code == KEZEK_OK) {
         kz_load_note_child(load, line->number, outcome);
@@ -82,9 +82,9 @@ void kz_load_report_progress(struct load *load, bool last)
     if (!load->progress || (!last && now < load->shown_ms + PROGRESS_MS)) return;
 
     load->shown_ms = now;
-    if (load->bytes_in_all > 0) {
+    if (load->bytes_total > 0) {
         char bar[BAR_WIDTH + 1];
-        unsigned percent = (unsigned)(100 * load->bytes / load->bytes_in_all);
+        unsigned percent = (unsigned)(100 * load->bytes / load->bytes_total);
         unsigned filled = BAR_WIDTH * percent / 100;
         for (unsigned i = 0; i < BAR_WIDTH; i++)
             bar[i] = i < filled ? '#' : '.';
@@ -101,13 +101,13 @@ void kz_load_report_progress(struct load *load, bool last)
 /* Explains how to resume a load that stopped early. */
 static void print_resume_hint(const struct load *load)
 {
-    if (load->twice > 0) {
+    if (load->unsafe_to_repeat > 0) {
         (void)fprintf(stderr,
                       "do not load this file again unchanged: %" PRIu64
                       " lines without a \"request\" are or may be in the ledger, and would be "
                       "applied twice. Remove the lines that were answered (-o jsonl prints them), "
                       "and give each line a request id\n",
-                      load->twice);
+                      load->unsafe_to_repeat);
     } else if (load->unanswered > 0) {
         (void)fputs("load the file again; lines that are already in the ledger have no effect\n",
                     stderr);

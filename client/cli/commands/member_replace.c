@@ -31,7 +31,7 @@ struct replacement {
     const struct cli *cli;
     struct kezek_change added;
     uint64_t old;
-    uint64_t told_ms;
+    uint64_t progress_printed_ms;
     bool on_terminal;
 };
 
@@ -75,10 +75,10 @@ static void print_progress(struct replacement *job, const struct kezek_member *m
                            uint64_t last_index)
 {
     uint64_t now_ms = kezek_now_ms();
-    if (!job->on_terminal && job->told_ms != 0 && now_ms < job->told_ms + PROGRESS_INTERVAL_MS)
+    if (!job->on_terminal && job->progress_printed_ms != 0 && now_ms < job->progress_printed_ms + PROGRESS_INTERVAL_MS)
         return;
 
-    job->told_ms = now_ms;
+    job->progress_printed_ms = now_ms;
     (void)fprintf(stderr, "%snode %" PRIu64 " has %" PRIu64 " of %" PRIu64 " entries%s",
                   job->on_terminal ? "\r\033[K" : "", member->id, member->match, last_index,
                   job->on_terminal ? "" : "\n");

@@ -46,12 +46,12 @@ static void print_notes(const struct kz_restore *operation)
             "the previous contents of %s were moved to %s; delete them once the cluster works",
             operation->data, operation->moved_to);
     }
-    if (operation->open_count > 0) {
+    if (operation->unapplied_count > 0) {
         (void)kz_cli_fail(EXIT_OK,
                           "entries from %" PRIu64
                           " on are kept, although it is not known whether they were committed, "
                           "because they may have been acknowledged",
-                          operation->end.index - operation->open_count + 1);
+                          operation->end.index - operation->unapplied_count + 1);
     }
     list_nodes(&operation->former, nodes);
     (void)kz_cli_fail(EXIT_OK,
@@ -63,7 +63,7 @@ static void print_notes(const struct kz_restore *operation)
 
 static int print(const struct cli *cli, const struct kz_restore *operation)
 {
-    const struct kz_cluster_bootstrap *bootstrap = &operation->founding;
+    const struct kz_cluster_bootstrap *bootstrap = &operation->bootstrap;
     json_t *row = json_object();
     kz_cli_add(row, "directory", json_string(operation->data));
     kz_cli_add(row, "founded_at", json_integer((json_int_t)bootstrap->index));
@@ -84,7 +84,7 @@ static enum kz_status restore(struct kz_restore *operation, struct kz_node_confi
     enum kz_status status = kz_restore_begin(operation, &source, error);
     if (status != KZ_OK) return status;
     if (configuration != NULL) {
-        status = kz_node_config_check(configuration, &operation->founding.members, error);
+        status = kz_node_config_check(configuration, &operation->bootstrap.members, error);
         if (status != KZ_OK) {
             kz_source_close(&source);
             return status;
@@ -92,7 +92,7 @@ static enum kz_status restore(struct kz_restore *operation, struct kz_node_confi
     }
     status = kz_restore_run(operation, &source, error);
     if (status != KZ_OK || configuration == NULL) return status;
-    return kz_node_config_set_cluster(configuration, operation->founding.cluster, error);
+    return kz_node_config_set_cluster(configuration, operation->bootstrap.cluster, error);
 }
 
 /* Parses the options that describe the new cluster. OUT_KEY_HASH is the buffer for the key hash of
@@ -128,7 +128,7 @@ int kz_cli_snapshot_restore(const struct cli *cli, const struct subcommand *self
     uint8_t key_hash[KZ_HASH_SIZE];
 
     if (operation.source == NULL) return kz_cli_fail_usage(self);
-    enum kz_status status = parse_bootstrap(cli, &operation.founding, key_hash, &error);
+    enum kz_status status = parse_bootstrap(cli, &operation.bootstrap, key_hash, &error);
     if (status == KZ_OK && has_file)
         status = kz_node_config_read(file != NULL ? file : CONFIGURATION, &configuration, &error);
     if (status == KZ_NOT_FOUND && file == NULL) {

@@ -154,7 +154,7 @@ static enum kz_status save_to(const struct cli *cli, struct kezek_connection *co
                               const struct kz_staging *staging, struct save *save)
 {
     struct kz_ledger_end end = {.index = 0};
-    enum kz_status status = kz_ledger_copy_create(staging->place, &save->copy, &save->error);
+    enum kz_status status = kz_ledger_copy_create(staging->draft_path, &save->copy, &save->error);
     if (status == KZ_OK) status = receive(cli, connection, save);
     if (status == KZ_OK) {
         status = kz_integrity_check_run(kz_ledger_copy_log(save->copy), "checked", NULL, &end,
@@ -199,7 +199,7 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
 {
     struct kz_ledger_end end = {.index = 0};
     struct kz_ledger_copy *copy = NULL;
-    enum kz_status status = kz_ledger_copy_create(staging->place, &copy, error);
+    enum kz_status status = kz_ledger_copy_create(staging->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "saved", copy, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
     if (status == KZ_OK) status = kz_staging_keep(staging, error);

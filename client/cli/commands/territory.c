@@ -55,7 +55,7 @@ static void add_shown(struct row_builder *builder, const struct kezek_answer *an
 
 int kz_cli_territory_show(const struct cli *cli, const struct subcommand *self)
 {
-    struct row_builder builder = {.none = NULL};
+    struct row_builder builder = {.empty_message = NULL};
     return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_TERRITORY, add_shown, &builder, true);
 }
 
@@ -76,7 +76,7 @@ static void add_territories(struct row_builder *builder, const struct kezek_answ
 
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self)
 {
-    struct row_builder builder = {.by_number = true, .none = "there are no territories yet"};
+    struct row_builder builder = {.by_number = true, .empty_message = "there are no territories yet"};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;

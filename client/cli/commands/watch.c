@@ -180,7 +180,7 @@ int kz_cli_watch(const struct cli *cli, const struct subcommand *self)
         return EXIT_USAGE;
     }
     own.on_state = on_state;
-    own.data_of_state = &watch_state;
+    own.on_state_data = &watch_state;
     struct kezek_connection *connection = kz_cli_connect(&own, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
     int code = watch(cli, connection, from, &watch_state);

@@ -108,7 +108,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
 static enum kz_status create_file(const char *path, const struct kz_pair_kind *kind,
                                   struct kz_error *error)
 {
-    EVP_PKEY *pair = kz_crypto_is_there() ? kind->draw() : NULL;
+    EVP_PKEY *pair = kz_crypto_is_there() ? kind->generate() : NULL;
     BIO *memory = pair == NULL ? NULL : BIO_new(BIO_s_secmem());
     enum kz_status status = KZ_OK;
 

@@ -16,7 +16,7 @@ struct kz_key {
 struct kz_pair_kind {
     const char *name;        /* The algorithm's name in error messages. */
     int type;                /* The OpenSSL key type, such as EVP_PKEY_ED25519. */
-    EVP_PKEY *(*draw)(void); /* Generates a key, or returns NULL if memory runs out. */
+    EVP_PKEY *(*generate)(void); /* Generates a key, or returns NULL if memory runs out. */
 };
 
 /* These functions read a private key from the PEM file PATH. kz_pair_open() first creates the file

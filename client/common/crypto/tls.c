@@ -43,7 +43,7 @@ struct kz_tls {
     struct kz_tls_output *output;
     bool is_ready;
     /* True if the peer has exceeded the handshake size limit or its work budget. */
-    bool is_noisy;
+    bool is_over_limit;
     uint8_t header[RECORD_HEADER_SIZE]; /* The header of the record that is being received. */
     uint8_t header_size;
     uint16_t record_left;
@@ -52,7 +52,7 @@ struct kz_tls {
     /* The work that the peer has caused since the handshake, in records. */
     uint64_t work;
     uint32_t written_records; /* The number of records written since the last key update. */
-    uint8_t other_key[KZ_KEY_SIZE];
+    uint8_t peer_key[KZ_KEY_SIZE];
 };
 
 /* ---- The BIO ---- */
@@ -86,9 +86,9 @@ static int on_bio_read(BIO *bio, char *out, int capacity)
     size_t size = input->size < (size_t)capacity ? input->size : (size_t)capacity;
 
     BIO_clear_retry_flags(bio);
-    if (!tls->is_ready && tls->received_size > HANDSHAKE_SIZE_MAX) tls->is_noisy = true;
-    if (tls->work > WORK_BURST + tls->plain_size / BYTES_PER_WORK) tls->is_noisy = true;
-    if (tls->is_noisy) return -1;
+    if (!tls->is_ready && tls->received_size > HANDSHAKE_SIZE_MAX) tls->is_over_limit = true;
+    if (tls->work > WORK_BURST + tls->plain_size / BYTES_PER_WORK) tls->is_over_limit = true;
+    if (tls->is_over_limit) return -1;
     if (size == 0) {
         BIO_set_retry_read(bio);
         return -1;
@@ -283,7 +283,7 @@ static enum kz_status fail(const struct kz_tls *tls, struct kz_error *error)
 
     ERR_clear_error();
     if (reason == NULL) reason = "no reason given";
-    if (tls->is_noisy) {
+    if (tls->is_over_limit) {
         return kz_error_set(error, KZ_MALFORMED,
                             "the other side sent too much TLS overhead for its data");
     }
@@ -306,7 +306,7 @@ static void store_peer_key(struct kz_tls *tls)
     size_t size = KZ_KEY_SIZE;
 
     KZ_ASSERT(certificate != NULL);
-    KZ_ASSERT(EVP_PKEY_get_raw_public_key(X509_get0_pubkey(certificate), tls->other_key, &size));
+    KZ_ASSERT(EVP_PKEY_get_raw_public_key(X509_get0_pubkey(certificate), tls->peer_key, &size));
     KZ_ASSERT(size == KZ_KEY_SIZE);
 }
 
@@ -332,7 +332,7 @@ bool kz_tls_is_ready(const struct kz_tls *tls)
 const uint8_t *kz_tls_other_key(const struct kz_tls *tls)
 {
     KZ_ASSERT(tls->is_ready);
-    return tls->other_key;
+    return tls->peer_key;
 }
 
 enum kz_status kz_tls_read(struct kz_tls *tls, struct kz_tls_input *input,

@@ -84,8 +84,8 @@ static char *put_signatures(char *out, const struct kz_checkpoint_fields *checkp
 
 static char *put_value(char *out, const struct kz_entry *entry, const struct kz_field *field)
 {
-    if (field->form == KZ_FIELD_TYPE_MEMBERS) return put_members(out, &entry->membership);
-    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return put_signatures(out, &entry->checkpoint);
+    if (field->type == KZ_FIELD_TYPE_MEMBERS) return put_members(out, &entry->membership);
+    if (field->type == KZ_FIELD_TYPE_SIGNATURES) return put_signatures(out, &entry->checkpoint);
     return kz_field_put(out, field, (const uint8_t *)entry + field->offset);
 }
 

@@ -158,10 +158,10 @@ static enum kz_status read_field(struct parser *parser, const struct kz_field *f
 {
     struct kz_entry *entry = &parser->line->entry;
 
-    if (field->form == KZ_FIELD_TYPE_MEMBERS) return read_members(parser, field->name, value);
-    if (field->form == KZ_FIELD_TYPE_SIGNATURES) return read_signatures(parser, field->name, value);
+    if (field->type == KZ_FIELD_TYPE_MEMBERS) return read_members(parser, field->name, value);
+    if (field->type == KZ_FIELD_TYPE_SIGNATURES) return read_signatures(parser, field->name, value);
     enum kz_status status = kz_value_field(field, value, entry, parser->error);
-    if (status == KZ_OK && field->form == KZ_FIELD_TYPE_TEXT)
+    if (status == KZ_OK && field->type == KZ_FIELD_TYPE_TEXT)
         copy_text(parser, (struct kz_text *)((uint8_t *)entry + field->offset));
     return status;
 }
@@ -169,8 +169,8 @@ static enum kz_status read_field(struct parser *parser, const struct kz_field *f
 static bool may_be_missing(const struct kz_field *field, enum kz_line_mode mode)
 {
     if (mode == KZ_LINE_COMMAND && field->optional) return true;
-    return (field->form == KZ_FIELD_TYPE_TIME && field->optional) || field->since > 0 ||
-           field->form == KZ_FIELD_TYPE_MEMBERS;
+    return (field->type == KZ_FIELD_TYPE_TIME && field->optional) || field->since > 0 ||
+           field->type == KZ_FIELD_TYPE_MEMBERS;
 }
 
 static enum kz_status read_fields(struct parser *parser, enum kz_line_mode mode)

@@ -45,25 +45,25 @@ static bool parse_bool(const char *text, size_t size, bool *out)
 bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
                     struct kz_entry *entry)
 {
-    const struct kz_field_type *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->type];
     void *member = (uint8_t *)entry + field->offset;
     int64_t number;
     bool is_on;
 
     if (form->is_number) {
         if (!parse_number(text, size, form->min, form->max, &number)) return false;
-        kz_field_type_set(field->form, member, number);
-        if (field->form == KZ_FIELD_TYPE_TIME && field->optional)
+        kz_field_type_set(field->type, member, number);
+        if (field->type == KZ_FIELD_TYPE_TIME && field->optional)
             entry->application.has_applied_at = true;
         return true;
     }
-    switch (field->form) {
+    switch (field->type) {
     case KZ_FIELD_TYPE_BOOL: return parse_bool(text, size, member);
     case KZ_FIELD_TYPE_SETTING:
         if (!parse_bool(text, size, &is_on)) return false;
         *(uint8_t *)member = is_on ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
-    case KZ_FIELD_TYPE_ENUM: return kz_enum_name_find(field->words, text, size, member);
+    case KZ_FIELD_TYPE_ENUM: return kz_enum_name_find(field->names, text, size, member);
     case KZ_FIELD_TYPE_DATE: return kz_date_parse(text, size, member);
     case KZ_FIELD_TYPE_HOUR: return kz_hour_parse(text, size, member);
     case KZ_FIELD_TYPE_ID:
@@ -82,16 +82,16 @@ char *kz_field_put(char *out, const struct kz_field *field, const void *member)
 {
     static_assert(KZ_DATE_TEXT_SIZE >= KZ_HOUR_TEXT_SIZE,
                   "the buffer for a date must also fit a time of day");
-    const struct kz_field_type *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->type];
     char text[KZ_DATE_TEXT_SIZE];
 
-    if (form->is_number) return kz_put_signed(out, kz_field_type_get(field->form, member));
-    switch (field->form) {
+    if (form->is_number) return kz_put_signed(out, kz_field_type_get(field->type, member));
+    switch (field->type) {
     case KZ_FIELD_TYPE_BOOL: return stpcpy(out, *(const bool *)member ? "true" : "false");
     case KZ_FIELD_TYPE_SETTING:
         return stpcpy(out, *(const uint8_t *)member == KZ_SETTING_ON ? "true" : "false");
     case KZ_FIELD_TYPE_ENUM:
-        return kz_put_quoted(out, kz_enum_name(field->words, *(const uint8_t *)member));
+        return kz_put_quoted(out, kz_enum_name(field->names, *(const uint8_t *)member));
     case KZ_FIELD_TYPE_DATE: kz_date_format(*(const int32_t *)member, text); break;
     case KZ_FIELD_TYPE_HOUR: kz_hour_format(*(const int32_t *)member, text); break;
     case KZ_FIELD_TYPE_ID:
@@ -116,15 +116,15 @@ char *kz_enum_names_join(char *out, const struct kz_enum_names *words, const cha
 
 void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE])
 {
-    const struct kz_field_type *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->type];
     char min[KZ_DATE_TEXT_SIZE];
     char max[KZ_DATE_TEXT_SIZE];
 
-    switch (field->form) {
+    switch (field->type) {
     case KZ_FIELD_TYPE_BOOL:
     case KZ_FIELD_TYPE_SETTING: (void)stpcpy(out, "true or false"); break;
     case KZ_FIELD_TYPE_ENUM:
-        (void)kz_enum_names_join(stpcpy(out, "one of "), field->words, ", ");
+        (void)kz_enum_names_join(stpcpy(out, "one of "), field->names, ", ");
         break;
     case KZ_FIELD_TYPE_DATE:
         kz_date_format((int32_t)field->min, min);
@@ -160,9 +160,9 @@ void kz_field_usage(const struct kz_field *field, char out[static KZ_ALLOWED_SIZ
         [KZ_FIELD_TYPE_ID] = "HEX",          [KZ_FIELD_TYPE_HASH] = "HEX",
         [KZ_FIELD_TYPE_TEXT] = "TEXT",
     };
-    const char *usage = usages[field->form];
-    if (field->form == KZ_FIELD_TYPE_ENUM)
-        (void)kz_enum_names_join(out, field->words, "|");
+    const char *usage = usages[field->type];
+    if (field->type == KZ_FIELD_TYPE_ENUM)
+        (void)kz_enum_names_join(out, field->names, "|");
     else
         (void)stpcpy(out, usage == NULL ? "NUMBER" : usage);
 }

@@ -170,14 +170,14 @@ enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
     const char *text = json_string_value(value); /* NULL if VALUE is not a string. */
     size_t size = json_string_length(value);
 
-    if (kz_forms[field->form].is_number && read_number(value, &number)) {
+    if (kz_forms[field->type].is_number && read_number(value, &number)) {
         size = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
         text = digits;
     } else if (json_is_boolean(value)) {
         text = json_is_true(value) ? "true" : "false";
         size = strlen(text);
     }
-    bool is_text = field->form != KZ_FIELD_TYPE_TEXT || json_is_string(value);
+    bool is_text = field->type != KZ_FIELD_TYPE_TEXT || json_is_string(value);
     if (text != NULL && is_text && kz_field_parse(field, text, size, entry)) return KZ_OK;
     kz_field_describe(field, allowed);
     return kz_value_fail(field->name, value, allowed, error);

@@ -58,7 +58,7 @@ enum kz_status kz_change_decode(const struct kz_frame *frame, struct kz_change *
 
 void kz_changed_encode(struct kz_writer *writer, uint64_t tag, const struct kz_changed *changed)
 {
-    KZ_ASSERT(changed->sentence.size <= KZ_CHANGE_SENTENCE_SIZE_MAX);
+    KZ_ASSERT(changed->message.size <= KZ_CHANGE_SENTENCE_SIZE_MAX);
 
     uint8_t *frame = kz_parts_begin(writer);
     kz_write_u8(writer, changed->code);
@@ -68,8 +68,8 @@ void kz_changed_encode(struct kz_writer *writer, uint64_t tag, const struct kz_c
     kz_write_u32(writer, changed->retry_ms);
     kz_write_u64(writer, changed->index);
     kz_write_u64(writer, changed->leader);
-    kz_write_u16(writer, changed->sentence.size);
-    kz_write_bytes(writer, changed->sentence.bytes, changed->sentence.size);
+    kz_write_u16(writer, changed->message.size);
+    kz_write_bytes(writer, changed->message.bytes, changed->message.size);
     kz_parts_seal(writer, frame, KZ_MESSAGE_CHANGED, tag);
 }
 
@@ -84,7 +84,7 @@ enum kz_status kz_changed_decode(const struct kz_frame *frame, struct kz_changed
     changed.retry_ms = kz_read_u32(&reader);
     changed.index = kz_read_u64(&reader);
     changed.leader = kz_read_u64(&reader);
-    changed.sentence =
+    changed.message =
         kz_parts_read_text(&reader, kz_read_u16(&reader), KZ_CHANGE_SENTENCE_SIZE_MAX);
     if (!kz_reader_done(&reader) || zero != 0) return KZ_MALFORMED;
     if (changed.code == KZ_ANSWER_REPEATED || changed.code == KZ_ANSWER_MALFORMED)

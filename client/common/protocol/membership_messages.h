@@ -47,7 +47,7 @@ struct kz_changed {
     /* For APPLIED, the index of the entry that made the change, or 0 if no entry was needed. */
     uint64_t index;
     uint64_t leader;         /* The leader according to the responding node, or 0 if unknown. */
-    struct kz_text sentence; /* A message that says what prevents the change. It may be empty. */
+    struct kz_text message; /* A message that says what prevents the change. It may be empty. */
 };
 
 /* The maximum size of the message in CHANGED, and of a whole CHANGE or CHANGED frame. */

@@ -26,7 +26,7 @@ static const struct kz_enum_names place_state_words = {place_states, 2};
 #define ITEM(node, exported, shape, from, to, ...)                                          \
     {                                                                                       \
         .field = {.name = #to,                                                              \
-                  .form = KZ_FIELD_TYPE_##shape,                                            \
+                  .type = KZ_FIELD_TYPE_##shape,                                            \
                   .offset = offsetof(struct node, from),                                    \
                   .since = __VA_ARGS__},                                                    \
         .offset = offsetof(struct exported, to), .size = sizeof(((struct exported *)0)->to) \
@@ -36,7 +36,7 @@ static const struct kz_enum_names place_state_words = {place_states, 2};
     {                                              \
         .field = {                                 \
             .name = #from,                         \
-            .form = KZ_FIELD_TYPE_##shape,         \
+            .type = KZ_FIELD_TYPE_##shape,         \
             .offset = offsetof(struct node, from), \
             .since = __VA_ARGS__                   \
         }                                          \
@@ -53,7 +53,7 @@ static const struct kz_item_field status_fields[] = {
     STATUS(U64, applied_index, 1),
     STATUS(U64, used_bytes, 1),
     STATUS(U64, waiting, 1),
-    STATUS(ENUM, role, 1, .words = &node_role_words),
+    STATUS(ENUM, role, 1, .names = &node_role_words),
     STATUS(ID, digest, 1),
     STATUS(ID, cluster, 1),
     STATUS(BOOL, ready, 2),
@@ -66,9 +66,9 @@ static const struct kz_item_field application_fields[] = {
     APPLICATION(U64, number, number, 1),
     APPLICATION(U32, queue.territory, territory, 1),
     APPLICATION(U16, queue.birth_year, birth_year, 1),
-    APPLICATION(ENUM, queue.kind, kind, 1, .words = &kz_kind_words),
-    APPLICATION(ENUM, category, category, 1, .words = &kz_category_words),
-    APPLICATION(ENUM, state, state, 1, .words = &kz_application_state_words),
+    APPLICATION(ENUM, queue.kind, kind, 1, .names = &kz_kind_words),
+    APPLICATION(ENUM, category, category, 1, .names = &kz_category_words),
+    APPLICATION(ENUM, state, state, 1, .names = &kz_application_state_words),
     APPLICATION(BOOL, owed, owed, 1),
     APPLICATION(BOOL, by_grant, by_grant, 1),
     APPLICATION(U8, unused, unused, 1),
@@ -88,7 +88,7 @@ static const struct kz_item_field application_fields[] = {
     ITEM(kz_position_view, kezek_position, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field position_fields[] = {
     POSITION(U32, position, 1),
-    POSITION(ENUM, state, 1, .words = &kz_application_state_words, .optional = true),
+    POSITION(ENUM, state, 1, .names = &kz_application_state_words, .optional = true),
 };
 
 #define QUEUE(shape, member, ...) \
@@ -104,7 +104,7 @@ static const struct kz_item_field queue_fields[] = {
 static const struct kz_item_field bulletin_fields[] = {
     BULLETIN(U64, index, index, 1),
     BULLETIN(U16, queue.birth_year, birth_year, 1),
-    BULLETIN(ENUM, queue.kind, kind, 1, .words = &kz_kind_words),
+    BULLETIN(ENUM, queue.kind, kind, 1, .names = &kz_kind_words),
     BULLETIN(BOOL, in_priority, in_priority, 1),
     BULLETIN(DATE, last_day, last_day, 1, .optional = true),
     BULLETIN(U32, free_places, free_places, 1),
@@ -117,8 +117,8 @@ static const struct kz_item_field bulletin_fields[] = {
 static const struct kz_item_field places_fields[] = {
     PLACES(U32, kindergarten, kindergarten, 1),
     PLACES(U16, birth_year, birth_year, 1),
-    PLACES(ENUM, kind, kind, 1, .words = &kz_kind_words),
-    PLACES(ENUM, reported, state, 1, .words = &place_state_words),
+    PLACES(ENUM, kind, kind, 1, .names = &kz_kind_words),
+    PLACES(ENUM, reported, state, 1, .names = &place_state_words),
     PLACES(U64, bulletin, bulletin, 1, .optional = true),
     PLACES(U32, free_places, free_places, 1),
 };
@@ -127,7 +127,7 @@ static const struct kz_item_field places_fields[] = {
     ITEM(kz_request_view, kezek_outcome, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field request_fields[] = {
     REQUEST(U64, index, 1),
-    REQUEST(ENUM, result, 1, .words = &kz_result_words),
+    REQUEST(ENUM, result, 1, .names = &kz_result_words),
 };
 
 #define TERRITORY(shape, from, to, ...) \
@@ -141,7 +141,7 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(I32, first_priority, 1),
     POLICY(I32, general, 1),
     POLICY(I32, access_days, 1),
-    POLICY(ENUM, access_unit, 1, .words = &kz_access_unit_words),
+    POLICY(ENUM, access_unit, 1, .names = &kz_access_unit_words),
     POLICY(I32, referral_days, 1),
     POLICY(I32, stop_list_days, 1),
     POLICY(I32, unused_limit, 1),
@@ -163,7 +163,7 @@ static const struct kz_item_field kindergarten_fields[] = {
 #define ACTOR(shape, member, ...) \
     ITEM(kz_actor_fields, kezek_actor, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field actor_fields[] = {
-    ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .words = &kz_role_words),
+    ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .names = &kz_role_words),
     ACTOR(U32, territory, 1), ACTOR(U32, kindergarten, 1),
     ACTOR(HASH, key_hash, 1),
 };
@@ -183,7 +183,7 @@ static const struct kz_item_field members_fields[] = {
 static const struct kz_item_field member_fields[] = {
     MEMBER(U64, member.id, id, 1),
     MEMBER(U64, match, match, 1),
-    MEMBER(ENUM, member.role, role, 1, .words = &kz_member_role_words),
+    MEMBER(ENUM, member.role, role, 1, .names = &kz_member_role_words),
     MEMBER(BOOL, connected, connected, 1),
     MEMBER(TIME, clock_ms, clock_ms, 1, .optional = true),
     MEMBER(BOOL, synchronized, synchronized, 1),
@@ -220,7 +220,7 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
  * numbers. */
 static unsigned count_of(const struct kz_item_field *row)
 {
-    const struct kz_field_type *form = &kz_forms[row->field.form];
+    const struct kz_field_type *form = &kz_forms[row->field.type];
     return form->is_number && row->size > form->size ? row->size / form->size : 1;
 }
 
@@ -247,8 +247,8 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
         const uint8_t *member = (const uint8_t *)view + row->field.offset;
         if (!is_encoded(row, version)) continue;
         for (unsigned left = count_of(row); left > 0; left--) {
-            kz_field_type_write(row->field.form, member, writer);
-            member += kz_forms[row->field.form].size;
+            kz_field_type_write(row->field.type, member, writer);
+            member += kz_forms[row->field.type].size;
         }
     }
     if (size != NULL && !writer->failed) kz_put_u16(size, (uint16_t)(writer->next - begin));
@@ -257,9 +257,9 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
 static bool is_valid(const struct kz_field *field, const void *value)
 {
     uint8_t enum_value = *(const uint8_t *)value;
-    bool is_none = field->form == KZ_FIELD_TYPE_ENUM && field->optional &&
+    bool is_none = field->type == KZ_FIELD_TYPE_ENUM && field->optional &&
                    (enum_value == 0 || enum_value == UINT8_MAX);
-    return is_none || kz_field_type_is_valid(field->form, field->words, value);
+    return is_none || kz_field_type_is_valid(field->type, field->names, value);
 }
 
 static void read_fields(struct kz_reader *reader, const struct kz_item_table *table,
@@ -271,9 +271,9 @@ static void read_fields(struct kz_reader *reader, const struct kz_item_table *ta
         if (!is_encoded(row, version)) continue;
         if (row->field.since > 1 && kz_reader_left(reader) == 0) return; /* An older node. */
         for (unsigned left = count_of(row); left > 0; left--) {
-            kz_field_type_read(row->field.form, reader, member);
+            kz_field_type_read(row->field.type, reader, member);
             if (!reader->failed && !is_valid(&row->field, member)) reader->failed = true;
-            member += kz_forms[row->field.form].size;
+            member += kz_forms[row->field.type].size;
         }
     }
 }
@@ -324,10 +324,10 @@ static size_t size_of(enum kz_item item, uint32_t version, bool is_maximum)
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_item_field *row = &table->fields[i];
         if (!is_encoded(row, version) || (row->field.since > 1 && !is_maximum)) continue;
-        size += (size_t)kz_forms[row->field.form].size * count_of(row);
-        if (row->field.form == KZ_FIELD_TYPE_TEXT)
+        size += (size_t)kz_forms[row->field.type].size * count_of(row);
+        if (row->field.type == KZ_FIELD_TYPE_TEXT)
             size += sizeof(uint16_t) + (is_maximum ? (size_t)row->field.max : 0);
-        if (row->field.form == KZ_FIELD_TYPE_ADDRESS)
+        if (row->field.type == KZ_FIELD_TYPE_ADDRESS)
             size += 1 + (is_maximum ? KZ_ADDRESS_SIZE_MAX : 0);
     }
     return size;

@@ -28,9 +28,9 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     struct kz_past_position past = {.date = today};
 
     if (application->position == 0) return past;
-    if (!kz_past_positions_find(gateway->pasts, gateway->follower, application, today, &past)) {
+    if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today, &past)) {
         struct kz_daily_summary changes = {0};
-        (void)kz_mirror_explain(gateway->follower, application->number, visit, &changes);
+        (void)kz_mirror_explain(gateway->mirror, application->number, visit, &changes);
         past.position = kz_changes_position(&changes, today - KZ_PAST_DAYS, &past.date);
         kz_daily_summary_finish(&changes);
     }
@@ -46,7 +46,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     struct kz_view_history history = {.proven = 0};
     enum kz_audience audience = KZ_ANYBODY;
 
-    if (with_family) audience = call->asker.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
+    if (with_family) audience = call->principal.is_family ? KZ_ITS_FAMILY : KZ_ITS_STAFF;
     if (!kz_machine_application(view.machine, number, &application)) return 0;
     if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
     history.past = find_past_position(call->gateway, &application, local.date);
@@ -67,7 +67,7 @@ uint32_t kz_application_first_position(const struct kz_call *call, uint64_t numb
     struct kz_daily_summary changes = {0};
     int32_t date = 0;
 
-    (void)kz_mirror_explain(call->gateway->follower, number, visit, &changes);
+    (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
     uint32_t position = kz_changes_position(&changes, date, &date);
     kz_daily_summary_finish(&changes);
     return position;
@@ -84,8 +84,8 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     if (!kz_local_read(&view, application.queue.territory, &local)) return NULL;
     int32_t from = days == 0 ? 0 : local.date - days + 1;
     struct kz_daily_summary changes = {0};
-    (void)kz_mirror_explain(call->gateway->follower, number, visit, &changes);
-    json_t *list = kz_changes_days(&changes, from, call->asker.is_family, &has_more);
+    (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
+    json_t *list = kz_changes_days(&changes, from, call->principal.is_family, &has_more);
     kz_daily_summary_finish(&changes);
     return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
                      (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),

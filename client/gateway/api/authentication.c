@@ -14,16 +14,16 @@ static const char *read_code(struct kz_call *call, const char *code)
 {
     uint8_t secret[KZ_ID_SIZE];
     uint8_t hash[KZ_HASH_SIZE];
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
 
-    if (strlen(code) >= sizeof call->asker.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+    if (strlen(code) >= sizeof call->principal.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
         return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
                "valid check digit";
     if (!kz_machine_secret(machine, call->numbers[0], secret) ||
         !kz_sha256_is_equal(hash, secret, sizeof secret))
         return "Authorization: the code does not belong to this application";
-    memcpy(call->asker.code, code, strlen(code) + 1);
-    call->asker.is_family = true;
+    memcpy(call->principal.code, code, strlen(code) + 1);
+    call->principal.is_family = true;
     return NULL;
 }
 
@@ -34,19 +34,19 @@ static const char *read_authorization(struct kz_call *call, const char *text)
         return "Authorization: must be Receipt followed by a family code, or Staff followed by a "
                "JWS";
     const char *failure =
-        kz_jws_check(text + 6, call->request, (int64_t)time(NULL), call->asker.key_hash);
-    call->asker.is_staff = failure == NULL;
+        kz_jws_check(text + 6, call->request, (int64_t)time(NULL), call->principal.key_hash);
+    call->principal.is_staff = failure == NULL;
     return failure;
 }
 
 static const char *read_partner(struct kz_call *call, const char *text)
 {
     const char *failure =
-        kz_jws_check(text, call->request, (int64_t)time(NULL), call->asker.partner);
+        kz_jws_check(text, call->request, (int64_t)time(NULL), call->principal.partner);
 
     if (failure != NULL) return failure;
-    call->asker.is_partner = kz_access_is_known(call, call->asker.partner, KZ_PORTAL);
-    return call->asker.is_partner
+    call->principal.is_partner = kz_access_is_known(call, call->principal.partner, KZ_PORTAL);
+    return call->principal.is_partner
                ? NULL
                : "Kezek-Partner: no actor with the role portal has this key; an administrator can "
                  "add one with: "
@@ -65,7 +65,7 @@ const char *kz_access_read(struct kz_call *call)
 bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                         enum kz_role role)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
 
     while (kz_machine_next_actor_of_key(machine, key_hash, actor.number, &actor))
@@ -76,11 +76,11 @@ bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[stati
 bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                         uint32_t kindergarten)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
 
-    if (!call->asker.is_staff) return false;
-    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor)) {
+    if (!call->principal.is_staff) return false;
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor)) {
         bool is_in_scope = actor.territory == 0 || actor.territory == territory;
         if (actor.role == KZ_ROLE_KINDERGARTEN) {
             if (role == KZ_ROLE_KINDERGARTEN && actor.kindergarten == kindergarten) return true;
@@ -94,11 +94,11 @@ bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t 
 
 bool kz_access_sees_family(const struct kz_call *call, uint64_t application)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
 
-    if (call->asker.is_family) return true;
-    if (!call->asker.is_staff || !kz_machine_application(machine, application, &view)) return false;
+    if (call->principal.is_family) return true;
+    if (!call->principal.is_staff || !kz_machine_application(machine, application, &view)) return false;
     return kz_access_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
            (view.kindergarten != 0 &&
             kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));

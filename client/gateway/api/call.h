@@ -35,12 +35,12 @@ struct kz_call {
     const struct kz_http_request *request;
     enum kz_language language;
     /* True if the client requested `language`, and false if it is the default. */
-    bool names_language;
+    bool has_explicit_language;
     /* The path's parameters, in order. A numeric parameter is stored in `numbers`, and a text
-     * parameter at its index in `words`. */
+     * parameter at its index in `texts`. */
     uint64_t numbers[KZ_CALL_PARAMETERS_MAX];
-    const char *words[KZ_CALL_PARAMETERS_MAX];
-    struct kz_caller asker;
+    const char *texts[KZ_CALL_PARAMETERS_MAX];
+    struct kz_caller principal;
     json_t *body; /* The parsed request body, or NULL if there is none. */
     void (*run)(struct kz_call *call);
 };
@@ -79,9 +79,9 @@ void kz_reply_file(struct kz_call *call, const char *type, const char *name, cha
 /* The contents of an error response (application/problem+json). Only the error code is required;
  * the other members may be zero. */
 struct kz_problem {
-    const char *word; /* The error code: a result of the rules, or a code from openapi.json. */
+    const char *code; /* The error code: a result of the rules, or a code from openapi.json. */
     /* The catalogue key of the localized title, or NULL to use the error code as the key. */
-    const char *said;
+    const char *title_key;
     unsigned status;    /* The HTTP status, or 0 to derive it from the error code. */
     const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
     const char *detail; /* An explanation in English, for developers. */

@@ -15,11 +15,11 @@ struct kz_cluster_clock {
     uv_timer_t timer;
     struct kezek_client *client;
     /* The monotonic time at which the last query was sent, or 0 if none was sent. */
-    uint64_t asked_ns;
+    uint64_t query_ns;
     /* The monotonic time of the last sample, or 0 if there is none. It is taken as the midpoint
      * between the query and its response. */
-    uint64_t told_ns;
-    int64_t told_ms;
+    uint64_t sample_ns;
+    int64_t sample_ms;
     /* The clock's speed as a multiple of real time, or 0 if it is not known yet. */
     double rate;
     double last_rates[2]; /* The two previous measurements of the rate, newest first. */
@@ -31,24 +31,24 @@ static void on_timer(uv_timer_t *timer);
  * the lowest of the last three measurements. */
 static void add_sample(struct kz_cluster_clock *clock, uint64_t sample_ns, int64_t sample_ms)
 {
-    double passed_ms = (double)(sample_ns - clock->told_ns) / 1e6;
+    double passed_ms = (double)(sample_ns - clock->sample_ns) / 1e6;
 
-    if (clock->told_ns != 0) {
-        double rate = fmax(1, floor((double)(sample_ms - clock->told_ms) / passed_ms));
+    if (clock->sample_ns != 0) {
+        double rate = fmax(1, floor((double)(sample_ms - clock->sample_ms) / passed_ms));
         if (clock->last_rates[1] > 0)
             clock->rate = fmin(rate, fmin(clock->last_rates[0], clock->last_rates[1]));
         clock->last_rates[1] = clock->last_rates[0];
         clock->last_rates[0] = rate;
     }
-    clock->told_ns = sample_ns;
-    clock->told_ms = sample_ms;
+    clock->sample_ns = sample_ns;
+    clock->sample_ms = sample_ms;
 }
 
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct kz_cluster_clock *clock = data;
     uint64_t now_ns = uv_hrtime();
-    uint64_t sample_ns = now_ns - (now_ns - clock->asked_ns) / 2;
+    uint64_t sample_ns = now_ns - (now_ns - clock->query_ns) / 2;
     int64_t sample_ms = 0;
 
     for (uint32_t i = 0; answer->code == KEZEK_OK && i < answer->members->count; i++) {
@@ -65,7 +65,7 @@ static void on_timer(uv_timer_t *timer)
     const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_MEMBERS,
                                          .freshness = KEZEK_LOCAL};
 
-    clock->asked_ns = uv_hrtime();
+    clock->query_ns = uv_hrtime();
     if (kezek_client_ask(clock->client, &query, on_answer, clock, NULL) != KEZEK_OK)
         (void)uv_timer_start(timer, on_timer, FIRST_MS, 0);
 }
@@ -94,9 +94,9 @@ void kz_cluster_clock_close(struct kz_cluster_clock *clock)
 
 int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time)
 {
-    if (clock->told_ns == 0) return ledger_time;
-    double passed_ms = (double)(uv_hrtime() - clock->told_ns) / 1e6;
-    int64_t now = clock->told_ms + (int64_t)(passed_ms * kz_cluster_clock_rate(clock));
+    if (clock->sample_ns == 0) return ledger_time;
+    double passed_ms = (double)(uv_hrtime() - clock->sample_ns) / 1e6;
+    int64_t now = clock->sample_ms + (int64_t)(passed_ms * kz_cluster_clock_rate(clock));
     return now > ledger_time ? now : ledger_time;
 }
 
@@ -107,5 +107,5 @@ double kz_cluster_clock_rate(const struct kz_cluster_clock *clock)
 
 bool kz_cluster_clock_is_known(const struct kz_cluster_clock *clock)
 {
-    return clock->told_ns != 0;
+    return clock->sample_ns != 0;
 }

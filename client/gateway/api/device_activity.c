@@ -20,7 +20,7 @@ struct device {
 
 struct waiter {
     struct kz_call *call;
-    void (*answer)(struct kz_call *call);
+    void (*respond)(struct kz_call *call);
     struct waiter *next;
 };
 
@@ -136,10 +136,10 @@ static void on_read(uv_work_t *work, int status)
         struct waiter *waiter = devices->waiters;
         devices->waiters = waiter->next;
         if (devices->read < devices->stored) {
-            kz_mirror_note_disk_error(waiter->call->gateway->follower, &devices->error);
+            kz_mirror_note_disk_error(waiter->call->gateway->mirror, &devices->error);
             kz_reply_word(waiter->call, "busy", "cannot read the gateway's mirror of the ledger");
         } else {
-            waiter->answer(waiter->call);
+            waiter->respond(waiter->call);
         }
         free(waiter);
     }
@@ -152,12 +152,12 @@ void kz_devices_read(struct kz_call *call, void (*respond)(struct kz_call *call)
     struct kz_devices *devices = gateway->devices;
     struct waiter *waiter = kz_allocator_system.allocate(NULL, sizeof *waiter);
 
-    *waiter = (struct waiter){.call = call, .answer = respond, .next = devices->waiters};
+    *waiter = (struct waiter){.call = call, .respond = respond, .next = devices->waiters};
     devices->waiters = waiter;
     if (devices->is_busy) return;
     devices->is_busy = true;
-    devices->log = kz_mirror_log(gateway->follower);
-    devices->stored = kz_mirror_stored(gateway->follower);
+    devices->log = kz_mirror_log(gateway->mirror);
+    devices->stored = kz_mirror_stored(gateway->mirror);
     devices->work.data = devices;
     int queued = uv_queue_work(gateway->loop, &devices->work, read_entries, on_read);
     KZ_ASSERT(queued == 0);

@@ -32,7 +32,7 @@ extern const char *const kz_languages[KZ_LANGUAGE_END];
 
 struct kz_gateway {
     uv_loop_t *loop;
-    struct kz_mirror *follower;
+    struct kz_mirror *mirror;
     struct kezek_uv *kezek;
     /* The client with the administrator's key of a demonstration, or NULL if there is none. */
     struct kezek_uv *administrator;
@@ -43,7 +43,7 @@ struct kz_gateway {
      * numbers. */
     struct kz_pseudonyms *pseudonyms;
     /* The connection to the notifier, or NULL if none is configured. */
-    struct kz_ipc_client *messages;
+    struct kz_ipc_client *notifier;
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
     struct kz_load load;
@@ -51,9 +51,9 @@ struct kz_gateway {
     struct kz_claims *claims;
     struct kz_devices *devices;
     struct kz_codes *codes;
-    struct kz_past_positions *pasts;
+    struct kz_past_positions *past_positions;
     struct kz_events *events;
-    struct kz_whatif_launcher *trials;
+    struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     json_t *contacts; /* The operator's file of contact details, or NULL if none is configured. */
     /* The index of the last entry whose time was read for a proof. The next member caches that
@@ -65,8 +65,8 @@ struct kz_gateway {
     const char *demo_clock_file;
     bool is_demo;
     /* True if anyone may download complete entries, and false if only auditors may. */
-    bool gives_entries;
-    bool has_begun; /* True if the mirror has been up to date at least once since the start. */
+    bool has_public_entries;
+    bool was_current; /* True if the mirror has been up to date at least once since the start. */
     bool is_stopping;
 };
 

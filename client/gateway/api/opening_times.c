@@ -67,8 +67,8 @@ void kz_opening_describe(const struct kz_view *view, uint64_t application, uint3
         !kz_local_read(view, applied.queue.territory, &local))
         return;
     problem->territory = applied.queue.territory;
-    if (strcmp(problem->word, "not_yet") == 0) problem->at = local.next_morning;
-    if (strcmp(problem->word, "no_access") != 0) return;
+    if (strcmp(problem->code, "not_yet") == 0) problem->at = local.next_morning;
+    if (strcmp(problem->code, "no_access") != 0) return;
     while (kz_machine_next_places(view->machine, applied.queue.territory, &cursor, &places)) {
         bool is_match = places.kindergarten == kindergarten && places.bulletin != 0 &&
                         places.birth_year == applied.queue.birth_year &&

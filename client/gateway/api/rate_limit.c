@@ -31,14 +31,14 @@ static const struct quota defaults[KZ_LIMIT_END] = {
 };
 
 struct counter {
-    uint64_t who; /* The hash of the subject. */
+    uint64_t hash; /* The hash of the subject. */
     uint64_t since_ms;
     uint32_t count;
 };
 
 struct kz_rate_limit {
     uint64_t seed;
-    struct quota bounds[KZ_LIMIT_END];
+    struct quota quotas[KZ_LIMIT_END];
     struct counter counters[KZ_LIMIT_END][SLOTS];
 };
 
@@ -48,7 +48,7 @@ struct kz_rate_limit *kz_rate_limit_create(void)
     ssize_t size = getrandom(&limits->seed, sizeof limits->seed, 0);
     /* A read this small is never short; see getrandom(2). */
     KZ_ASSERT(size == sizeof limits->seed);
-    memcpy(limits->bounds, defaults, sizeof defaults);
+    memcpy(limits->quotas, defaults, sizeof defaults);
     return limits;
 }
 
@@ -59,12 +59,12 @@ void kz_rate_limit_destroy(struct kz_rate_limit *limits)
 
 void kz_rate_limit_allow(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count)
 {
-    limits->bounds[limit].count = count;
+    limits->quotas[limit].count = count;
 }
 
 uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit limit)
 {
-    return limits->bounds[limit].count;
+    return limits->quotas[limit].count;
 }
 
 /* Returns the counter of the subject with HASH. If the subject has no counter or its window has
@@ -73,10 +73,10 @@ static struct counter read_counter(const struct kz_rate_limit *limits, enum kz_l
                                    uint64_t hash, uint64_t now_ms)
 {
     const struct counter *counter = &limits->counters[limit][hash % SLOTS];
-    bool is_fresh = counter->who == hash && counter->count > 0 &&
-                    now_ms - counter->since_ms < limits->bounds[limit].window_ms;
+    bool is_fresh = counter->hash == hash && counter->count > 0 &&
+                    now_ms - counter->since_ms < limits->quotas[limit].window_ms;
 
-    return is_fresh ? *counter : (struct counter){.who = hash, .since_ms = now_ms};
+    return is_fresh ? *counter : (struct counter){.hash = hash, .since_ms = now_ms};
 }
 
 void kz_rate_limit_count(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
@@ -95,8 +95,8 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
     uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
-    if (counter.count + times > limits->bounds[limit].count)
-        return limits->bounds[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
+    if (counter.count + times > limits->quotas[limit].count)
+        return limits->quotas[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
     counter.count += times;
     limits->counters[limit][hash % SLOTS] = counter;
     return 0;
@@ -119,6 +119,6 @@ uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit
     uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);
 
-    if (counter.count < limits->bounds[limit].count) return 0;
-    return limits->bounds[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
+    if (counter.count < limits->quotas[limit].count) return 0;
+    return limits->quotas[limit].window_ms - (uint32_t)(now_ms - counter.since_ms);
 }

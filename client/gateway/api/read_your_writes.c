@@ -17,7 +17,7 @@ struct awaited {
     uint64_t index;
     /* The request id that the entry must have, or all zeros to accept any entry. */
     uint8_t request[KZ_ID_SIZE];
-    bool has_asked; /* True if a status query was sent to the cluster. */
+    bool has_queried; /* True if a status query was sent to the cluster. */
     void (*done)(void *data, bool is_applied);
     void *data;
 };
@@ -32,7 +32,7 @@ static void finish(struct awaited *awaited, bool is_applied)
     void (*done)(void *data, bool is_applied) = awaited->done;
     void *data = awaited->data;
 
-    if (awaited->has_asked) kezek_client_cancel(kezek_uv_client(awaited->gateway->kezek), awaited);
+    if (awaited->has_queried) kezek_client_cancel(kezek_uv_client(awaited->gateway->kezek), awaited);
     uv_close((uv_handle_t *)&awaited->timer, on_closed);
     done(data, is_applied);
 }
@@ -41,7 +41,7 @@ static void finish(struct awaited *awaited, bool is_applied)
 static bool is_expected_entry(const struct awaited *awaited)
 {
     const struct kz_gateway *gateway = awaited->gateway;
-    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
     int64_t now = kz_cluster_clock_now(gateway->clock, kz_machine_time(machine));
     enum kz_result result;
     uint64_t index;
@@ -60,7 +60,7 @@ static void on_applied(void *data)
 static void on_timeout(uv_timer_t *timer)
 {
     struct awaited *awaited = timer->data;
-    kz_mirror_cancel(awaited->gateway->follower, awaited);
+    kz_mirror_cancel(awaited->gateway->mirror, awaited);
     finish(awaited, false);
 }
 
@@ -81,10 +81,10 @@ static struct awaited *begin(struct kz_gateway *gateway, uint64_t index,
 void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
                     void (*done)(void *data, bool is_applied), void *data)
 {
-    if (index <= kz_mirror_applied(gateway->follower)) {
+    if (index <= kz_mirror_applied(gateway->mirror)) {
         done(data, true);
     } else {
-        kz_mirror_wait(gateway->follower, index, on_applied, begin(gateway, index, done, data));
+        kz_mirror_wait(gateway->mirror, index, on_applied, begin(gateway, index, done, data));
     }
 }
 
@@ -93,7 +93,7 @@ void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *ou
 {
     struct awaited *awaited = begin(gateway, outcome->index, done, data);
     memcpy(awaited->request, outcome->request, sizeof awaited->request);
-    kz_mirror_wait(gateway->follower, outcome->index, on_applied, awaited);
+    kz_mirror_wait(gateway->mirror, outcome->index, on_applied, awaited);
 }
 
 /* ---- Entries that a client has seen ---- */
@@ -103,9 +103,9 @@ static void on_status(void *data, const struct kezek_answer *answer)
     struct awaited *awaited = data;
 
     if (answer->code != KEZEK_OK || answer->applied >= awaited->index) return;
-    kz_mirror_cancel(awaited->gateway->follower, awaited);
+    kz_mirror_cancel(awaited->gateway->mirror, awaited);
     awaited->index = answer->applied;
-    kz_mirror_wait(awaited->gateway->follower, awaited->index, on_applied, awaited);
+    kz_mirror_wait(awaited->gateway->mirror, awaited->index, on_applied, awaited);
 }
 
 /* The entry has not arrived yet. Either the client saw it at a faster gateway, or it saw a
@@ -115,7 +115,7 @@ static void on_query_due(uv_timer_t *timer)
     static const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};
     struct awaited *awaited = timer->data;
 
-    awaited->has_asked = true;
+    awaited->has_queried = true;
     (void)uv_timer_start(timer, on_timeout, WAIT_MS - QUERY_MS, 0);
     (void)kezek_client_ask(kezek_uv_client(awaited->gateway->kezek), &query, on_status, awaited,
                            NULL);
@@ -124,11 +124,11 @@ static void on_query_due(uv_timer_t *timer)
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
                    void (*done)(void *data, bool is_applied), void *data)
 {
-    if (index <= kz_mirror_applied(gateway->follower)) {
+    if (index <= kz_mirror_applied(gateway->mirror)) {
         done(data, true);
         return;
     }
     struct awaited *awaited = begin(gateway, index, done, data);
     (void)uv_timer_start(&awaited->timer, on_query_due, QUERY_MS, 0);
-    kz_mirror_wait(gateway->follower, index, on_applied, awaited);
+    kz_mirror_wait(gateway->mirror, index, on_applied, awaited);
 }

@@ -10,7 +10,7 @@
 #define READ_SIZE 65536 /* The most bytes of records in one read. */
 
 struct kz_recent {
-    struct kz_told places[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
+    struct kz_told slots[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
 };
 
 struct kz_recent *kz_recent_create(void)
@@ -70,7 +70,7 @@ static struct kz_told summarize(const struct kz_machine *machine, uint64_t index
 void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_mirror_entry *entry)
 {
-    recent->places[entry->index % SLOTS] =
+    recent->slots[entry->index % SLOTS] =
         summarize(machine, entry->index, entry->entry, (uint8_t)entry->result);
 }
 
@@ -115,7 +115,7 @@ uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *mirror
     uint32_t count = 0;
 
     while (count < capacity) {
-        const struct kz_told *summary = &recent->places[(first + count) % SLOTS];
+        const struct kz_told *summary = &recent->slots[(first + count) % SLOTS];
         if (summary->index != first + count) break;
         out[count++] = *summary;
     }

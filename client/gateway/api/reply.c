@@ -21,7 +21,7 @@ const char *const kz_languages[KZ_LANGUAGE_END] = {"kk", "ru", "en"};
 struct kz_view kz_call_view(const struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
-    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
 
     return (struct kz_view){
         .machine = machine,
@@ -35,8 +35,8 @@ bool kz_call_is_informed(const struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
 
-    gateway->has_begun = gateway->has_begun || kz_mirror_is_current(gateway->follower);
-    return gateway->has_begun && kz_mirror_apart(gateway->follower, NULL) == KZ_OK;
+    gateway->was_current = gateway->was_current || kz_mirror_is_current(gateway->mirror);
+    return gateway->was_current && kz_mirror_apart(gateway->mirror, NULL) == KZ_OK;
 }
 
 void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *response)
@@ -68,7 +68,7 @@ static void reply_json(struct kz_call *call, unsigned status, const char *type, 
 static void write_private_headers(const struct kz_call *call, char out[static HEADERS_SIZE])
 {
     (void)snprintf(out, HEADERS_SIZE, "Cache-Control: no-store\r\nKezek-Index: %" PRIu64 "\r\n",
-                   kz_mirror_applied(call->gateway->follower));
+                   kz_mirror_applied(call->gateway->mirror));
 }
 
 void kz_reply(struct kz_call *call, unsigned status, json_t *json)
@@ -89,7 +89,7 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
 
     if (is_public) {
         kz_reply_cached(call,
-                        &(struct kz_cached){.index = kz_mirror_applied(call->gateway->follower),
+                        &(struct kz_cached){.index = kz_mirror_applied(call->gateway->mirror),
                                             .hash = kz_hash64(text, size, 0),
                                             .size = size,
                                             .body = text});
@@ -154,7 +154,7 @@ void kz_reply_public(struct kz_call *call, json_t *json)
     json_decref(json);
     const struct kz_cached *cached =
         kz_cache_put(gateway->cache, call->request, call->language, uv_now(gateway->loop),
-                     kz_mirror_applied(gateway->follower), text == NULL ? "" : text);
+                     kz_mirror_applied(gateway->mirror), text == NULL ? "" : text);
     free(text);
     kz_reply_cached(call, cached);
 }
@@ -231,7 +231,7 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
         (void)json_object_set_new(json, "date", kz_json_date(day));
         (void)json_object_set_new(json, "hour", json_string(hour));
     }
-    write_title(call, problem->said != NULL ? problem->said : problem->word, date, hour, title,
+    write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date, hour, title,
                 sizeof title);
     (void)json_object_set_new(json, "title", json_string(title));
 }
@@ -240,11 +240,11 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
 {
     char headers[HEADERS_SIZE] = "Cache-Control: no-store\r\n";
     char request[2 * KZ_ID_SIZE + 1];
-    unsigned status = problem->status != 0 ? problem->status : status_of(problem->word);
-    json_t *json = json_pack("{ss si}", "type", problem->word, "status", (int)status);
+    unsigned status = problem->status != 0 ? problem->status : status_of(problem->code);
+    json_t *json = json_pack("{ss si}", "type", problem->code, "status", (int)status);
 
     add_title(call, problem, json);
-    const char *detail = problem->detail != NULL ? problem->detail : detail_of(problem->word);
+    const char *detail = problem->detail != NULL ? problem->detail : detail_of(problem->code);
     if (detail != NULL) (void)json_object_set_new(json, "detail", json_string(detail));
     if (problem->request != NULL) {
         kz_hex_write(problem->request, KZ_ID_SIZE, request);
@@ -266,6 +266,6 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
 
 void kz_reply_word(struct kz_call *call, const char *code, const char *detail)
 {
-    const struct kz_problem problem = {.word = code, .detail = detail};
+    const struct kz_problem problem = {.code = code, .detail = detail};
     kz_reply_problem(call, &problem);
 }

@@ -19,7 +19,7 @@ struct slot {
 };
 
 struct kz_cache {
-    struct slot places[SLOTS];
+    struct slot slots[SLOTS];
 };
 
 struct kz_cache *kz_cache_create(void)
@@ -30,7 +30,7 @@ struct kz_cache *kz_cache_create(void)
 void kz_cache_destroy(struct kz_cache *cache)
 {
     for (unsigned i = 0; i < SLOTS; i++)
-        free(cache->places[i].cached.body);
+        free(cache->slots[i].cached.body);
     free(cache);
 }
 
@@ -54,7 +54,7 @@ const struct kz_cached *kz_cache_find(const struct kz_cache *cache,
     char target[TARGET_SIZE];
 
     if (!write_target(request, language, target)) return NULL;
-    const struct slot *slot = &cache->places[slot_of(target)];
+    const struct slot *slot = &cache->slots[slot_of(target)];
     bool is_match = slot->cached.body != NULL && strcmp(slot->target, target) == 0;
     return is_match && now_ms - slot->made_ms < age_ms ? &slot->cached : NULL;
 }
@@ -65,7 +65,7 @@ const struct kz_cached *kz_cache_put(struct kz_cache *cache, const struct kz_htt
 {
     char target[TARGET_SIZE];
     bool is_kept = write_target(request, language, target);
-    struct slot *slot = &cache->places[slot_of(target)];
+    struct slot *slot = &cache->slots[slot_of(target)];
     struct kz_cached *cached = &slot->cached;
 
     free(cached->body);

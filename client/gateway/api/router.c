@@ -120,7 +120,7 @@ static bool matches(const char *pattern, const char *path, struct kz_call *call)
             if (path == NULL) return false;
             pattern++;
         } else if (*pattern == '*' || *pattern == '+') {
-            call->words[count] = path;
+            call->texts[count] = path;
             return *path != '\0' && (*pattern == '+' || strchr(path, '/') == NULL);
         } else if (*pattern++ != *path++) {
             return false;
@@ -154,8 +154,8 @@ static struct kz_call *create_call(struct kz_gateway *gateway, struct kz_exchang
     call->exchange = exchange;
     call->request = kz_exchange_request(exchange);
     call->language = find_language(call->request);
-    call->names_language = call->language != KZ_LANGUAGE_END;
-    if (!call->names_language) call->language = KZ_KAZAKH;
+    call->has_explicit_language = call->language != KZ_LANGUAGE_END;
+    if (!call->has_explicit_language) call->language = KZ_KAZAKH;
     return call;
 }
 
@@ -214,9 +214,9 @@ static const char *unavailable_reason(const struct route *route, const struct kz
     bool is_ready = kz_call_is_informed(call);
 
     if (strncmp(route->path, "/api/", 5) != 0) return NULL;
-    if (kz_mirror_apart(call->gateway->follower, NULL) != KZ_OK)
+    if (kz_mirror_apart(call->gateway->mirror, NULL) != KZ_OK)
         return "this gateway's mirror differs from the cluster's ledger; see /readyz";
-    if (kz_mirror_stopped(call->gateway->follower, &reason) != KZ_OK)
+    if (kz_mirror_stopped(call->gateway->mirror, &reason) != KZ_OK)
         return is_ready && route->method == KZ_HTTP_GET ? NULL : reason;
     return is_ready ? NULL : "the gateway has just started and is still reading the ledger";
 }
@@ -239,7 +239,7 @@ static void run(const struct route *route, struct kz_call *call)
     const char *reason = unavailable_reason(route, call);
     call->run = route->run;
     if (reason != NULL) {
-        bool has_diverged = kz_mirror_apart(gateway->follower, NULL) != KZ_OK;
+        bool has_diverged = kz_mirror_apart(gateway->mirror, NULL) != KZ_OK;
         kz_reply_word(call, has_diverged ? "checking" : "busy", reason);
     } else if (route->is_shared && is_anonymous) {
         if (reply_from_cache(call, is_busy ? STALE_MS : FRESH_MS)) return;
@@ -274,7 +274,7 @@ static void reply_methods(struct kz_call *call, const char *methods)
 {
     char headers[60];
     const struct kz_problem problem = {
-        .word = "invalid",
+        .code = "invalid",
         .status = 405,
         .detail = "this path does not support this method; see /api/v1/openapi.json",
         .allow = methods,
@@ -335,5 +335,5 @@ void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned stat
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++)
         if (details[i].status == status) detail = details[i].detail;
     kz_reply_problem(call,
-                     &(struct kz_problem){.word = "invalid", .status = status, .detail = detail});
+                     &(struct kz_problem){.code = "invalid", .status = status, .detail = detail});
 }

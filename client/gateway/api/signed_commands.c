@@ -69,8 +69,8 @@ bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command)
     size = kz_record_signed_text(command->record, size, cluster, signature->signed_at, text);
     if (!kz_signature_is_right(signature->key, signature->key_size, text, size, signature->bytes))
         return false;
-    kz_sha256(signature->key, signature->key_size, call->asker.key_hash);
-    call->asker.is_staff = true;
+    kz_sha256(signature->key, signature->key_size, call->principal.key_hash);
+    call->principal.is_staff = true;
     return true;
 }
 
@@ -114,7 +114,7 @@ static bool is_as_seen(const struct kz_call *call)
     if (family != NULL) (void)json_object_update_missing(now, family);
     for (size_t i = 0; now != NULL && i < sizeof fields / sizeof fields[0]; i++) {
         const json_t *value = json_object_get(seen, fields[i].name);
-        if (value == NULL && !(fields[i].is_needed && call->asker.is_staff)) continue;
+        if (value == NULL && !(fields[i].is_needed && call->principal.is_staff)) continue;
         is_same = is_same && json_equal(value, json_object_get(now, fields[i].name));
     }
     json_decref(now);
@@ -125,12 +125,12 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
 {
     struct kz_call *call = write->call;
     uint64_t application = call->numbers[0];
-    struct kz_problem problem = {.word = "changed"};
+    struct kz_problem problem = {.code = "changed"};
 
     if (policy != NULL ? are_settings_as_seen(call, policy) : is_as_seen(call)) return false;
     if (kz_write_is_known(call, write->request, NULL, NULL)) return false;
     if (policy != NULL)
-        problem.said = "changed_settings";
+        problem.title_key = "changed_settings";
     else
         problem.now =
             kz_application_read(call, application, kz_access_sees_family(call, application));
@@ -141,7 +141,7 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
 void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
                       void (*done)(struct kz_write *write))
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_signed command;
     const char *failure = kz_signed_read(call, type, &command);
 

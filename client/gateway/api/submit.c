@@ -86,23 +86,23 @@ void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *pro
 
 void kz_write_reply_word(struct kz_write *write, const char *code, const char *detail)
 {
-    const struct kz_problem problem = {.word = code, .detail = detail};
+    const struct kz_problem problem = {.code = code, .detail = detail};
     kz_write_reply_problem(write, &problem);
 }
 
 void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome)
 {
-    struct kz_problem problem = {.word = "busy", .retry_ms = outcome->retry_ms};
+    struct kz_problem problem = {.code = "busy", .retry_ms = outcome->retry_ms};
 
     if (outcome->text[0] != '\0') problem.detail = outcome->text;
-    if (outcome->code == KEZEK_UNAVAILABLE) problem.said = "no_changes";
+    if (outcome->code == KEZEK_UNAVAILABLE) problem.title_key = "no_changes";
     if (outcome->result != NULL && strcmp(outcome->result, "ok") != 0) {
-        problem.word = outcome->result;
+        problem.code = outcome->result;
         problem.retry_ms = 0;
     } else if (outcome->code == KEZEK_UNKNOWN || outcome->code == KEZEK_CLOSED) {
-        problem.word = "unknown";
+        problem.code = "unknown";
     } else if (outcome->code == KEZEK_USAGE) {
-        problem.word = "invalid";
+        problem.code = "invalid";
         problem.retry_ms = 0;
     }
     if (write->kindergarten != 0) {
@@ -132,7 +132,7 @@ static void on_outcome(void *data, const struct kezek_outcome *outcome)
     struct kz_write *write = data;
     bool is_decided = outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED;
 
-    if (is_decided && !outcome->repeated && write->judged != NULL) write->judged(write);
+    if (is_decided && !outcome->repeated && write->on_decided != NULL) write->on_decided(write);
     if (outcome->code != KEZEK_OK) {
         kz_write_reply_outcome(write, outcome);
         return;

@@ -15,7 +15,7 @@ struct kz_write {
     bool is_repeated; /* True if this is a retry, and the entry already existed. */
     void (*done)(struct kz_write *write);
     /* Called when the rules accept or refuse the command, but not for a retry. May be NULL. */
-    void (*judged)(struct kz_write *write);
+    void (*on_decided)(struct kz_write *write);
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
     uint32_t number;           /* The actor's number, if the command creates an actor. */
     /* The kindergarten of a claim that a clerk signed, or 0 for any other command. */

@@ -175,7 +175,7 @@ static unsigned read_head(struct kz_http_request *request)
     terminate_strings(&spans);
     if (!has_valid_host(request, parser)) return 400;
     const char *expected = kz_http_request_header(request, "Expect");
-    request->expects_word =
+    request->expects_continue =
         parser->http_minor == 1 && expected != NULL && strcasecmp(expected, "100-continue") == 0;
     return read_length(request);
 }

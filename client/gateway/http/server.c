@@ -32,7 +32,7 @@ struct kz_exchange {
     struct kz_http_server *server;
     /* The current request, from its first byte until its response, and NULL otherwise. */
     struct kz_http_request *request;
-    struct kz_visitor visitor;
+    struct kz_visitor client;
     char network[KZ_VISITOR_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
     enum phase phase;
     bool is_owned; /* True while the handler has not responded yet. */
@@ -41,7 +41,7 @@ struct kz_exchange {
     char *sending;
     char *rest; /* The bytes that arrived after the current request. */
     size_t rest_size;
-    void (*on_gone)(void *data);
+    void (*on_disconnect)(void *data);
     void *data;
     struct kz_exchange *next;
     struct kz_exchange *previous;
@@ -53,8 +53,8 @@ struct kz_http_server {
     bool is_listening;
     bool is_stopping;
     struct kz_exchange *exchanges;
-    struct kz_address_limits visitors;
-    struct kz_http_figures figures;
+    struct kz_address_limits address_limits;
+    struct kz_http_figures metrics;
     char input[READ_SIZE];
 };
 
@@ -77,8 +77,8 @@ static void free_if_unused(struct kz_exchange *exchange)
     if (exchange->previous != NULL) exchange->previous->next = exchange->next;
     if (exchange->next != NULL) exchange->next->previous = exchange->previous;
     if (server->exchanges == exchange) server->exchanges = exchange->next;
-    kz_address_limits_leave(&server->visitors, &exchange->visitor);
-    server->figures.open--;
+    kz_address_limits_leave(&server->address_limits, &exchange->client);
+    server->metrics.open--;
     drop_request(exchange);
     free(exchange->sending);
     free(exchange->rest);
@@ -101,15 +101,15 @@ static void close_connection(struct kz_exchange *exchange)
     uv_close((uv_handle_t *)&exchange->tcp, on_handle_closed);
     uv_close((uv_handle_t *)&exchange->timer, on_handle_closed);
     if (phase != PHASE_STREAMING) return;
-    exchange->server->figures.listeners--;
-    exchange->on_gone(exchange->data);
+    exchange->server->metrics.listeners--;
+    exchange->on_disconnect(exchange->data);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_exchange *exchange = timer->data;
     bool is_late = exchange->phase == PHASE_WRITING || exchange->request != NULL;
-    if (exchange->phase != PHASE_LINGERING && is_late) exchange->server->figures.timed_out++;
+    if (exchange->phase != PHASE_LINGERING && is_late) exchange->server->metrics.timed_out++;
     close_connection(exchange);
 }
 
@@ -205,10 +205,10 @@ static void feed(struct kz_exchange *exchange, const char *bytes, size_t size)
         bool is_new = had_head != request->has_head;
         if (is_first || is_new)
             set_timer(exchange, request->has_head ? KZ_HTTP_BODY_MS : KZ_HTTP_HEAD_MS);
-        if (is_new && request->expects_word && request->body_size == 0) send_continue(exchange);
+        if (is_new && request->expects_continue && request->body_size == 0) send_continue(exchange);
         return;
     }
-    server->figures.requests++;
+    server->metrics.requests++;
     (void)uv_timer_stop(&exchange->timer);
     exchange->phase = PHASE_HANDLING;
     exchange->is_owned = true;
@@ -275,7 +275,7 @@ void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answe
 
     KZ_ASSERT(exchange->is_owned);
     exchange->is_owned = false;
-    server->figures.answers[response->status / 100 % 6]++;
+    server->metrics.responses[response->status / 100 % 6]++;
     if (exchange->phase == PHASE_CLOSED) {
         free_if_unused(exchange);
         return;
@@ -319,7 +319,7 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answe
 
     KZ_ASSERT(exchange->is_owned);
     exchange->is_owned = false;
-    exchange->server->figures.answers[2]++;
+    exchange->server->metrics.responses[2]++;
     if (exchange->phase == PHASE_CLOSED) {
         on_disconnect(data);
         free_if_unused(exchange);
@@ -336,11 +336,11 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answe
         write_response(exchange, size);
         return;
     }
-    exchange->on_gone = on_disconnect;
+    exchange->on_disconnect = on_disconnect;
     exchange->data = data;
     exchange->phase = PHASE_STREAMING;
     (void)uv_read_stop((uv_stream_t *)&exchange->tcp); /* Reading restarts below. */
-    exchange->server->figures.listeners++;
+    exchange->server->metrics.listeners++;
     if (kz_exchange_send(exchange, bytes, size) &&
         uv_read_start((uv_stream_t *)&exchange->tcp, on_allocate, on_stream_read) != 0) {
         close_connection(exchange);
@@ -375,8 +375,8 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
 const char *kz_exchange_address(struct kz_exchange *exchange)
 {
     const char *forwarded = kz_http_request_header(exchange->request, "X-Real-IP");
-    bool is_forwarded = exchange->visitor.is_local && forwarded != NULL;
-    return kz_address_limits_name(is_forwarded ? forwarded : exchange->visitor.address,
+    bool is_forwarded = exchange->client.is_local && forwarded != NULL;
+    return kz_address_limits_name(is_forwarded ? forwarded : exchange->client.address,
                                   exchange->network);
 }
 
@@ -392,19 +392,19 @@ static void on_connection(uv_stream_t *listener, int status)
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    exchange->visitor.is_local = true; /* It is not counted against an address yet. */
+    exchange->client.is_local = true; /* It is not counted against an address yet. */
     exchange->server = server;
     exchange->next = server->exchanges;
     if (exchange->next != NULL) exchange->next->previous = exchange;
     server->exchanges = exchange;
-    server->figures.open++;
+    server->metrics.open++;
 
     bool is_accepted =
         uv_accept(listener, (uv_stream_t *)&exchange->tcp) == 0 &&
-        kz_address_limits_enter(&server->visitors, &exchange->tcp, &exchange->visitor) &&
-        server->figures.open <= KZ_HTTP_CONNECTIONS_MAX;
+        kz_address_limits_enter(&server->address_limits, &exchange->tcp, &exchange->client) &&
+        server->metrics.open <= KZ_HTTP_CONNECTIONS_MAX;
     if (!is_accepted) {
-        server->figures.refused++;
+        server->metrics.refused++;
         close_connection(exchange);
         return;
     }
@@ -473,5 +473,5 @@ void kz_http_server_destroy(struct kz_http_server *server)
 
 const struct kz_http_figures *kz_http_server_figures(const struct kz_http_server *server)
 {
-    return &server->figures;
+    return &server->metrics;
 }

@@ -46,7 +46,7 @@ struct kz_ipc_client {
     struct link *link;
     struct request *first;
     struct request **last;
-    uint32_t waiting;
+    uint32_t pending_count;
 };
 
 static void on_link_closed(uv_handle_t *handle)
@@ -61,7 +61,7 @@ static void complete_oldest(struct kz_ipc_client *client, const char *response)
 
     client->first = request->next;
     if (client->first == NULL) client->last = &client->first;
-    if (--client->waiting == 0) (void)uv_timer_stop(&client->timer);
+    if (--client->pending_count == 0) (void)uv_timer_stop(&client->timer);
     request->callback(request->data, response);
     free(request);
 }
@@ -70,7 +70,7 @@ static void complete_oldest(struct kz_ipc_client *client, const char *response)
 static void drop(struct kz_ipc_client *client)
 {
     struct link *link = client->link;
-    uint32_t waiting = client->waiting;
+    uint32_t waiting = client->pending_count;
 
     if (link != NULL) {
         link->owner = NULL;
@@ -188,7 +188,7 @@ static void send_line(struct kz_ipc_client *client, const char *line)
 void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker_callback callback,
                         void *data)
 {
-    if (client->waiting == PENDING_MAX) {
+    if (client->pending_count == PENDING_MAX) {
         callback(data, NULL);
         return;
     }
@@ -197,7 +197,7 @@ void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker
     request->data = data;
     *client->last = request;
     client->last = &request->next;
-    client->waiting++;
+    client->pending_count++;
     (void)uv_timer_start(&client->timer, on_timer, TIMEOUT_MS, 0);
     if (client->link == NULL) connect_to_server(client);
     send_line(client, line);

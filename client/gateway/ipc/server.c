@@ -17,17 +17,17 @@ struct connection;
 struct kz_ipc_server {
     uv_pipe_t listener;
     size_t line_max;
-    kz_answerer_callback answer;
+    kz_answerer_callback handler;
     void *context;
-    struct connection *visitors;
+    struct connection *connections;
     char path[1024];
 };
 
 struct connection {
     uv_pipe_t pipe;
-    struct kz_ipc_server *answerer;
+    struct kz_ipc_server *server;
     struct connection *next;
-    struct connection **place; /* The pointer in the list that points to this connection. */
+    struct connection **link; /* The pointer in the list that points to this connection. */
     size_t size;
     /* The request read so far. The buffer holds `line_max` bytes and a terminating zero. */
     char *line;
@@ -49,8 +49,8 @@ static void on_connection_closed(uv_handle_t *handle)
 static void disconnect(struct connection *connection)
 {
     if (uv_is_closing((uv_handle_t *)&connection->pipe)) return;
-    *connection->place = connection->next;
-    if (connection->next != NULL) connection->next->place = connection->place;
+    *connection->link = connection->next;
+    if (connection->next != NULL) connection->next->link = connection->link;
     uv_close((uv_handle_t *)&connection->pipe, on_connection_closed);
 }
 
@@ -71,13 +71,13 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buf
 
 static void handle_line(struct connection *connection)
 {
-    const struct kz_ipc_server *server = connection->answerer;
+    const struct kz_ipc_server *server = connection->server;
     /* A static buffer is safe because a single thread handles one request at a time. */
     static char text[KZ_IPC_REPLY_SIZE];
 
     connection->line[connection->size] = '\0';
     text[0] = '\0';
-    server->answer(server->context, connection->line, text);
+    server->handler(server->context, connection->line, text);
     explicit_bzero(connection->line, connection->size);
     connection->size = 0;
 
@@ -102,7 +102,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     for (ssize_t i = 0; i < got && !uv_is_closing((uv_handle_t *)stream); i++) {
         if (buffer->base[i] == '\n') {
             handle_line(connection);
-        } else if (connection->size < connection->answerer->line_max) {
+        } else if (connection->size < connection->server->line_max) {
             connection->line[connection->size++] = buffer->base[i];
         } else {
             disconnect(connection); /* The line is too long, so the client is not a gateway. */
@@ -117,12 +117,12 @@ static void on_connection(uv_stream_t *listener, int status)
     if (status < 0) return;
 
     struct connection *connection = kz_allocator_system.allocate(NULL, sizeof *connection);
-    connection->answerer = server;
+    connection->server = server;
     connection->line = kz_allocator_system.allocate(NULL, server->line_max + 1);
-    connection->next = server->visitors;
-    connection->place = &server->visitors;
-    if (connection->next != NULL) connection->next->place = &connection->next;
-    server->visitors = connection;
+    connection->next = server->connections;
+    connection->link = &server->connections;
+    if (connection->next != NULL) connection->next->link = &connection->next;
+    server->connections = connection;
     (void)uv_pipe_init(listener->loop, &connection->pipe, 0);
     connection->pipe.data = connection;
     if (uv_accept(listener, (uv_stream_t *)&connection->pipe) != 0 ||
@@ -142,7 +142,7 @@ enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line
     struct kz_ipc_server *server = kz_allocator_system.allocate(NULL, sizeof *server);
 
     server->line_max = line_max;
-    server->answer = handler;
+    server->handler = handler;
     server->context = context;
     strncpy(server->path, path, sizeof server->path - 1);
     (void)uv_pipe_init(loop, &server->listener, 0);
@@ -162,8 +162,8 @@ enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line
 
 void kz_ipc_server_close(struct kz_ipc_server *server)
 {
-    while (server->visitors != NULL)
-        disconnect(server->visitors);
+    while (server->connections != NULL)
+        disconnect(server->connections);
     (void)unlink(server->path);
     uv_close((uv_handle_t *)&server->listener, on_closed);
 }

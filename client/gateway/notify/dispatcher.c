@@ -24,17 +24,17 @@
 
 /* A job to check one subscription and to send it the notification that is due, if any. */
 struct job {
-    struct kz_dispatcher *teller;
+    struct kz_dispatcher *dispatcher;
     struct job *next;
     /* The subscription's number. It is not a pointer because the subscription may be erased while
      * the job waits. */
-    uint64_t address;
-    uint8_t way;
+    uint64_t subscription;
+    uint8_t channel;
     unsigned attempts;
     uint64_t due_ms;           /* The time of the next retry, on the event loop's clock. */
-    enum kz_notification news; /* The notification that is in flight. */
+    enum kz_notification notification; /* The notification that is in flight. */
     /* The subscription's last notified state once that notification has been sent. */
-    struct kz_notified_state known;
+    struct kz_notified_state notified;
 };
 
 struct job_queue {
@@ -48,17 +48,17 @@ struct kz_dispatcher {
     uv_timer_t wake; /* Fires when there may be something to send. */
     uv_timer_t tick;
     struct job_queue ready[KZ_WAY_END];
-    struct job *later; /* The jobs that wait for a retry, in no particular order. */
-    unsigned under_way[KZ_WAY_END];
-    uint64_t tidied_ms;
+    struct job *retries; /* The jobs that wait for a retry, in no particular order. */
+    unsigned in_flight[KZ_WAY_END];
+    uint64_t compacted_ms;
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
-    bool is_full;
+    bool has_store_error;
     bool is_stopping;
     unsigned open_timers;
     /* The number of messages sent since the last summary was logged. The next two members count
      * retries and failures over the same period. */
-    uint64_t told;
-    uint64_t again;
+    uint64_t sent;
+    uint64_t retried;
     uint64_t failed;
 };
 
@@ -74,7 +74,7 @@ static void wake(struct kz_dispatcher *dispatcher)
 
 static void push(struct kz_dispatcher *dispatcher, struct job *job)
 {
-    struct job_queue *job_queue = &dispatcher->ready[job->way];
+    struct job_queue *job_queue = &dispatcher->ready[job->channel];
 
     job->next = NULL;
     *job_queue->last = job;
@@ -97,7 +97,7 @@ void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription
     if (subscription->is_queued) return;
     struct job *job = kz_allocator_system.allocate(NULL, sizeof *job);
     *job = (struct job){
-        .teller = dispatcher, .address = subscription->number, .way = subscription->way};
+        .dispatcher = dispatcher, .subscription = subscription->number, .channel = subscription->channel};
     subscription->is_queued = true;
     push(dispatcher, job);
 }
@@ -106,7 +106,7 @@ void kz_dispatcher_notice(struct kz_dispatcher *dispatcher, uint64_t application
 {
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
     unsigned count =
-        kz_subscription_store_list(dispatcher->options.book, application, subscriptions);
+        kz_subscription_store_list(dispatcher->options.store, application, subscriptions);
 
     for (unsigned i = 0; i < count; i++) {
         if (time > subscriptions[i]->changed_at) subscriptions[i]->changed_at = time;
@@ -119,7 +119,7 @@ void kz_dispatcher_look_at_all(struct kz_dispatcher *dispatcher)
     uint32_t cursor = 0;
 
     for (struct kz_subscription *subscription;
-         (subscription = kz_subscription_store_next(dispatcher->options.book, &cursor)) != NULL;)
+         (subscription = kz_subscription_store_next(dispatcher->options.store, &cursor)) != NULL;)
         kz_dispatcher_look(dispatcher, subscription);
 }
 
@@ -146,8 +146,8 @@ static bool read_context(const struct kz_subscription *subscription,
            out->application.state != KZ_ENROLLED && out->application.state != KZ_WITHDRAWN &&
            kz_machine_secret(machine, subscription->application, code) &&
            memcmp(code, subscription->code, sizeof code) == 0 &&
-           (subscription->is_confirmed || subscription->told_at == 0 ||
-            now - subscription->told_at < UNCONFIRMED_MS) &&
+           (subscription->is_confirmed || subscription->sent_at == 0 ||
+            now - subscription->sent_at < UNCONFIRMED_MS) &&
            kz_local_read(&view, out->application.queue.territory, &out->local);
 }
 
@@ -156,10 +156,10 @@ static void record_state(struct kz_dispatcher *dispatcher,
 {
     struct kz_error error;
 
-    if (kz_subscription_store_note(dispatcher->options.book, subscription, &error) == KZ_OK) return;
-    if (!dispatcher->is_full)
+    if (kz_subscription_store_note(dispatcher->options.store, subscription, &error) == KZ_OK) return;
+    if (!dispatcher->has_store_error)
         kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-    dispatcher->is_full = true;
+    dispatcher->has_store_error = true;
 }
 
 static bool is_equal(const struct kz_notified_state *a, const struct kz_notified_state *b)
@@ -175,7 +175,7 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
                                      const struct context *context,
                                      struct kz_notified_state *out_notified)
 {
-    struct kz_notified_state notified = subscription->known;
+    struct kz_notified_state notified = subscription->notified;
     enum kz_notification notification = KZ_NOTIFICATION_NONE;
 
     if (!subscription->is_confirmed) {
@@ -191,8 +191,8 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
         notified = *out_notified;
         if (subscription->outcome == KZ_OUTCOME_TRYING) subscription->outcome = KZ_OUTCOME_FAILED;
     }
-    if (notification == KZ_NOTIFICATION_NONE && !is_equal(out_notified, &subscription->known)) {
-        subscription->known = *out_notified;
+    if (notification == KZ_NOTIFICATION_NONE && !is_equal(out_notified, &subscription->notified)) {
+        subscription->notified = *out_notified;
         record_state(dispatcher, subscription);
     }
     return notification;
@@ -203,12 +203,12 @@ void kz_dispatcher_settle(struct kz_dispatcher *dispatcher, struct kz_subscripti
     struct context context;
     struct kz_notified_state notified;
     int64_t now = 0;
-    const struct kz_machine *machine = dispatcher->options.look(dispatcher->options.context, &now);
+    const struct kz_machine *machine = dispatcher->options.current_state(dispatcher->options.context, &now);
 
     if (machine == NULL || !read_context(subscription, machine, now, &context)) return;
-    while (kz_notification_find(&context.application, &context.local, &subscription->known,
+    while (kz_notification_find(&context.application, &context.local, &subscription->notified,
                                 &notified) != KZ_NOTIFICATION_NONE)
-        subscription->known = notified;
+        subscription->notified = notified;
 }
 
 /* ---- Sending, and recording the outcome ---- */
@@ -217,7 +217,7 @@ static void finish(struct job *job, struct kz_subscription *subscription)
 {
     subscription->is_queued = false;
     /* The application may have changed while the message was in flight. */
-    kz_dispatcher_look(job->teller, subscription);
+    kz_dispatcher_look(job->dispatcher, subscription);
     free(job);
 }
 
@@ -225,58 +225,58 @@ static void erase(struct kz_dispatcher *dispatcher, struct kz_subscription *subs
 {
     struct kz_error error;
 
-    if (kz_subscription_store_erase(dispatcher->options.book, subscription, &error) == KZ_OK)
+    if (kz_subscription_store_erase(dispatcher->options.store, subscription, &error) == KZ_OK)
         return;
     kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-    dispatcher->is_full = true;
+    dispatcher->has_store_error = true;
 }
 
 static void schedule_retry(struct job *job)
 {
-    struct kz_dispatcher *dispatcher = job->teller;
+    struct kz_dispatcher *dispatcher = job->dispatcher;
     uint64_t wait_ms = RETRY_FIRST_MS;
 
     for (unsigned i = 1; i < job->attempts && wait_ms < RETRY_MAX_MS; i++)
         wait_ms *= 2;
     job->due_ms =
         uv_now(dispatcher->options.loop) + (wait_ms < RETRY_MAX_MS ? wait_ms : RETRY_MAX_MS);
-    job->next = dispatcher->later;
-    dispatcher->later = job;
-    dispatcher->again++;
+    job->next = dispatcher->retries;
+    dispatcher->retries = job;
+    dispatcher->retried++;
 }
 
 static void on_sent(void *data, enum kz_answered result)
 {
     struct job *job = data;
-    struct kz_dispatcher *dispatcher = job->teller;
+    struct kz_dispatcher *dispatcher = job->dispatcher;
     struct kz_subscription *subscription =
-        kz_subscription_store_find(dispatcher->options.book, job->address);
+        kz_subscription_store_find(dispatcher->options.store, job->subscription);
     int64_t now = 0;
 
-    dispatcher->under_way[job->way]--;
+    dispatcher->in_flight[job->channel]--;
     if (subscription == NULL) {
         free(job);
         return;
     }
     wake(dispatcher);
-    subscription->news = (uint8_t)job->news;
+    subscription->notification = (uint8_t)job->notification;
     if (result == KZ_ANSWERED_LATER && ++job->attempts < ATTEMPTS_MAX) {
         subscription->outcome = KZ_OUTCOME_TRYING;
         schedule_retry(job);
         return;
     }
-    if (result == KZ_ANSWERED_NEVER && job->way == KZ_WAY_PUSH) {
+    if (result == KZ_ANSWERED_NEVER && job->channel == KZ_WAY_PUSH) {
         free(job);
         erase(dispatcher, subscription); /* The browser has revoked its permission. */
         return;
     }
-    (void)dispatcher->options.look(dispatcher->options.context, &now);
+    (void)dispatcher->options.current_state(dispatcher->options.context, &now);
     subscription->outcome = result == KZ_ANSWERED_YES ? KZ_OUTCOME_TOLD : KZ_OUTCOME_FAILED;
-    subscription->told_at = now;
-    if (job->news != KZ_NOTIFICATION_CONFIRM) subscription->known = job->known;
+    subscription->sent_at = now;
+    if (job->notification != KZ_NOTIFICATION_CONFIRM) subscription->notified = job->notified;
     record_state(dispatcher, subscription);
     if (result == KZ_ANSWERED_YES) {
-        dispatcher->told++;
+        dispatcher->sent++;
     } else {
         dispatcher->failed++;
     }
@@ -286,10 +286,10 @@ static void on_sent(void *data, enum kz_answered result)
 /* Checks the subscription of JOB and sends the notification that is due, if any. */
 static void run_job(struct job *job, const struct kz_machine *machine, int64_t now)
 {
-    struct kz_dispatcher *dispatcher = job->teller;
-    const struct kz_sender *sender = &dispatcher->options.senders[job->way];
+    struct kz_dispatcher *dispatcher = job->dispatcher;
+    const struct kz_sender *sender = &dispatcher->options.senders[job->channel];
     struct kz_subscription *subscription =
-        kz_subscription_store_find(dispatcher->options.book, job->address);
+        kz_subscription_store_find(dispatcher->options.store, job->subscription);
     struct context context;
     static struct kz_notification_text message;
 
@@ -302,19 +302,19 @@ static void run_job(struct job *job, const struct kz_machine *machine, int64_t n
         erase(dispatcher, subscription);
         return;
     }
-    job->news = find_due(dispatcher, subscription, &context, &job->known);
-    if (job->news == KZ_NOTIFICATION_NONE) {
+    job->notification = find_due(dispatcher, subscription, &context, &job->notified);
+    if (job->notification == KZ_NOTIFICATION_NONE) {
         subscription->is_queued = false;
         free(job);
         return;
     }
-    dispatcher->under_way[job->way]++;
+    dispatcher->in_flight[job->channel]++;
     if (sender->send == NULL) {
         /* The channel is disabled. Retry, because the operator may enable it again. */
         on_sent(job, KZ_ANSWERED_LATER);
         return;
     }
-    kz_notification_text_write(subscription, job->news, &context.application,
+    kz_notification_text_write(subscription, job->notification, &context.application,
                                dispatcher->catalogues[subscription->language],
                                dispatcher->options.portal, &message);
     sender->send(sender->context, &message, on_sent, job);
@@ -324,16 +324,16 @@ static void on_wake(uv_timer_t *timer)
 {
     struct kz_dispatcher *dispatcher = timer->data;
     int64_t now = 0;
-    const struct kz_machine *machine = dispatcher->options.look(dispatcher->options.context, &now);
+    const struct kz_machine *machine = dispatcher->options.current_state(dispatcher->options.context, &now);
     unsigned checked = 0;
 
     /* If nothing can be sent now, the next tick tries again. */
-    if (machine == NULL || dispatcher->is_full || dispatcher->is_stopping) return;
+    if (machine == NULL || dispatcher->has_store_error || dispatcher->is_stopping) return;
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++) {
         unsigned limit = dispatcher->options.senders[channel].send == NULL
                              ? CHECKS_MAX
-                             : dispatcher->options.senders[channel].most;
-        while (dispatcher->under_way[channel] < limit && dispatcher->ready[channel].first != NULL) {
+                             : dispatcher->options.senders[channel].in_flight_max;
+        while (dispatcher->in_flight[channel] < limit && dispatcher->ready[channel].first != NULL) {
             if (checked++ == CHECKS_MAX) {
                 wake(dispatcher);
                 return;
@@ -349,7 +349,7 @@ static void requeue_due_retries(struct kz_dispatcher *dispatcher)
 {
     uint64_t now_ms = uv_now(dispatcher->options.loop);
 
-    for (struct job **link = &dispatcher->later; *link != NULL;) {
+    for (struct job **link = &dispatcher->retries; *link != NULL;) {
         struct job *job = *link;
         if (job->due_ms > now_ms) {
             link = &job->next;
@@ -365,18 +365,18 @@ static unsigned count_in_flight(const struct kz_dispatcher *dispatcher)
     unsigned count = 0;
 
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
-        count += dispatcher->under_way[channel];
+        count += dispatcher->in_flight[channel];
     return count;
 }
 
 static void log_summary(struct kz_dispatcher *dispatcher)
 {
-    bool is_quiet = dispatcher->told + dispatcher->again + dispatcher->failed == 0;
+    bool is_quiet = dispatcher->sent + dispatcher->retried + dispatcher->failed == 0;
 
     if (is_quiet || count_in_flight(dispatcher) > 0) return;
     kz_logger_write(KZ_LEVEL_INFO, "messages told=%" PRIu64 " again=%" PRIu64 " failed=%" PRIu64,
-                    dispatcher->told, dispatcher->again, dispatcher->failed);
-    dispatcher->told = dispatcher->again = dispatcher->failed = 0;
+                    dispatcher->sent, dispatcher->retried, dispatcher->failed);
+    dispatcher->sent = dispatcher->retried = dispatcher->failed = 0;
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -385,12 +385,12 @@ static void on_tick(uv_timer_t *timer)
     uint64_t now_ms = uv_now(timer->loop);
     struct kz_error error;
 
-    if (dispatcher->is_full || now_ms - dispatcher->tidied_ms > COMPACT_MS) {
-        dispatcher->tidied_ms = now_ms;
-        bool is_compacted = kz_subscription_store_tidy(dispatcher->options.book, &error) == KZ_OK;
-        if (!is_compacted && !dispatcher->is_full)
+    if (dispatcher->has_store_error || now_ms - dispatcher->compacted_ms > COMPACT_MS) {
+        dispatcher->compacted_ms = now_ms;
+        bool is_compacted = kz_subscription_store_tidy(dispatcher->options.store, &error) == KZ_OK;
+        if (!is_compacted && !dispatcher->has_store_error)
             kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
-        dispatcher->is_full = !is_compacted;
+        dispatcher->has_store_error = !is_compacted;
     }
     requeue_due_retries(dispatcher);
     log_summary(dispatcher);
@@ -405,7 +405,7 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     struct kz_dispatcher *dispatcher = kz_allocator_system.allocate(NULL, sizeof *dispatcher);
 
     dispatcher->options = *options;
-    dispatcher->tidied_ms = uv_now(options->loop);
+    dispatcher->compacted_ms = uv_now(options->loop);
     for (unsigned i = 0; i < 3; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
@@ -425,8 +425,8 @@ static void on_closed(uv_handle_t *handle)
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
         for (struct job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
             free(job);
-    for (struct job *job; (job = dispatcher->later) != NULL;) {
-        dispatcher->later = job->next;
+    for (struct job *job; (job = dispatcher->retries) != NULL;) {
+        dispatcher->retries = job->next;
         free(job);
     }
     for (unsigned i = 0; i < 3; i++)

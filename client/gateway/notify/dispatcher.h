@@ -37,17 +37,17 @@ struct kz_sender {
     void (*send)(void *context, const struct kz_notification_text *message, kz_sent sent,
                  void *data);
     void *context;
-    unsigned most; /* The maximum number of messages in flight on this channel. */
+    unsigned in_flight_max; /* The maximum number of messages in flight on this channel. */
 };
 
 struct kz_dispatcher_options {
     uv_loop_t *loop;
-    struct kz_subscription_store *book;
+    struct kz_subscription_store *store;
     struct kz_sender senders[KZ_WAY_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
      * while the mirror is behind the cluster. */
-    const struct kz_machine *(*look)(void *context, int64_t *out_now);
+    const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
 };
 

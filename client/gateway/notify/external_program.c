@@ -28,11 +28,11 @@ struct run {
     struct kz_program *program;
     uv_process_t process;
     uv_pipe_t input;
-    uv_timer_t patience;
+    uv_timer_t timeout;
     uv_write_t write;
     char *text;
     unsigned open; /* The number of libuv handles that are still open. */
-    enum kz_answered answered;
+    enum kz_answered result;
     kz_sent sent;
     void *data;
 };
@@ -42,7 +42,7 @@ static void on_closed(uv_handle_t *handle)
     struct run *run = handle->data;
 
     if (--run->open > 0) return;
-    run->sent(run->data, run->answered);
+    run->sent(run->data, run->result);
     free(run->text);
     free(run);
 }
@@ -56,7 +56,7 @@ static void close_handle(struct run *run, uv_handle_t *handle)
 static void close_run(struct run *run)
 {
     close_handle(run, (uv_handle_t *)&run->process);
-    close_handle(run, (uv_handle_t *)&run->patience);
+    close_handle(run, (uv_handle_t *)&run->timeout);
     close_handle(run, (uv_handle_t *)&run->input);
 }
 
@@ -65,9 +65,9 @@ static void on_exit_status(uv_process_t *process, int64_t code, int signal)
     struct run *run = process->data;
 
     if (code == 0 && signal == 0) {
-        run->answered = KZ_ANSWERED_YES;
+        run->result = KZ_ANSWERED_YES;
     } else if (code == EX_DATAERR) {
-        run->answered = KZ_ANSWERED_NEVER;
+        run->result = KZ_ANSWERED_NEVER;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "program_failed program=%s code=%" PRId64 " signal=%d",
                         run->program->path, code, signal);
@@ -93,7 +93,7 @@ static void on_written(uv_write_t *write, int status)
 static char *encode_input(const struct kz_notification_text *message)
 {
     static const char *const languages[] = {"kk", "ru", "en"};
-    json_t *json = json_pack("{ss ss ss}", "to", message->to->text, "language",
+    json_t *json = json_pack("{ss ss ss}", "to", message->to->address, "language",
                              languages[message->to->language], "text", message->short_text);
     char *text = NULL;
     size_t size = 0;
@@ -134,12 +134,12 @@ static void send_message(void *context, const struct kz_notification_text *messa
     *run = (struct run){.program = program,
                         .text = encode_input(message),
                         .open = 3,
-                        .answered = KZ_ANSWERED_LATER,
+                        .result = KZ_ANSWERED_LATER,
                         .sent = sent,
                         .data = data};
-    run->process.data = run->patience.data = run->write.data = run;
+    run->process.data = run->timeout.data = run->write.data = run;
     (void)uv_pipe_init(program->loop, &run->input, 0);
-    (void)uv_timer_init(program->loop, &run->patience);
+    (void)uv_timer_init(program->loop, &run->timeout);
     int failed = start(run);
     if (failed != 0) {
         kz_logger_write(KZ_LEVEL_ERROR, "program_failed program=%s reason=%s", program->path,
@@ -148,7 +148,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
         return;
     }
     uv_buf_t buffer = uv_buf_init(run->text, (unsigned)strlen(run->text));
-    (void)uv_timer_start(&run->patience, on_timeout, TIMEOUT_MS, 0);
+    (void)uv_timer_start(&run->timeout, on_timeout, TIMEOUT_MS, 0);
     if (uv_write(&run->write, (uv_stream_t *)&run->input, &buffer, 1, on_written) != 0)
         close_handle(run, (uv_handle_t *)&run->input);
 }
@@ -172,5 +172,5 @@ void kz_program_destroy(struct kz_program *program)
 
 struct kz_sender kz_program_sender(struct kz_program *program)
 {
-    return (struct kz_sender){.send = send_message, .context = program, .most = IN_FLIGHT_MAX};
+    return (struct kz_sender){.send = send_message, .context = program, .in_flight_max = IN_FLIGHT_MAX};
 }

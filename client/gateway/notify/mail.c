@@ -100,7 +100,7 @@ char *kz_mail_write(const struct kz_notification_text *message, const char *from
     (void)gmtime_r(&now, &parts);
     (void)strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S +0000", &parts);
     (void)fprintf(out, "Date: %s\r\nFrom: Kezek <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\n", date,
-                  from, message->to->text, id, strchr(from, '@'));
+                  from, message->to->address, id, strchr(from, '@'));
     write_subject(out, message->notice);
     (void)fputs("MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
                 "Content-Transfer-Encoding: base64\r\nAuto-Submitted: auto-generated\r\n\r\n",
@@ -185,7 +185,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
     *delivery = (struct delivery){.mail = mail, .sent = sent, .data = data};
     delivery->text = kz_mail_write(message, mail->from, (int64_t)time(NULL),
                                    kz_hex_write(random, sizeof random, id), &delivery->size);
-    delivery->to = curl_slist_append(NULL, message->to->text);
+    delivery->to = curl_slist_append(NULL, message->to->address);
     set_server(mail, easy);
     (void)curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, delivery->to);
     (void)curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L);
@@ -287,5 +287,5 @@ void kz_mail_destroy(struct kz_mail *mail)
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail)
 {
-    return (struct kz_sender){.send = send_message, .context = mail, .most = IN_FLIGHT_MAX};
+    return (struct kz_sender){.send = send_message, .context = mail, .in_flight_max = IN_FLIGHT_MAX};
 }

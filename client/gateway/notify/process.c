@@ -29,16 +29,16 @@ struct process {
     uv_timer_t timer;
     struct kezek_uv *kezek;
     struct kz_cluster_clock *clock;
-    struct kz_mirror *follower;
-    struct kz_subscription_store *book;
-    struct kz_dispatcher *teller;
+    struct kz_mirror *mirror;
+    struct kz_subscription_store *store;
+    struct kz_dispatcher *dispatcher;
     struct kz_transfers *transfers;
     /* The three channels. Each is NULL if the operator has not enabled it. */
     struct kz_program *program;
     struct kz_mail *mail;
     struct kz_push *push;
-    struct kz_subscription_requests answers;
-    struct kz_ipc_server *answerer;
+    struct kz_subscription_requests requests;
+    struct kz_ipc_server *server;
     bool has_begun; /* True once the mirror has caught up and the initial check has started. */
 };
 
@@ -47,42 +47,42 @@ struct process {
 static const struct kz_machine *current_state(void *context, int64_t *out_now)
 {
     const struct process *process = context;
-    const struct kz_machine *machine = kz_mirror_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
 
     *out_now = kz_cluster_clock_now(process->clock, kz_machine_time(machine));
-    return process->has_begun && kz_mirror_is_current(process->follower) ? machine : NULL;
+    return process->has_begun && kz_mirror_is_current(process->mirror) ? machine : NULL;
 }
 
 /* Passes the changes of the last 24 hours to the dispatcher, because the previous process may have
  * exited before it sent their notifications. Then schedules a check of all subscriptions. */
 static void check_recent_changes(struct process *process)
 {
-    const struct kz_machine *machine = kz_mirror_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
     int64_t since = kz_machine_time(machine) - DAY_MS;
     struct kz_queue_view queue;
     const struct kz_step *steps = NULL;
     uint32_t count = 0;
 
     for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
-        if (!kz_mirror_steps(process->follower, queue.id, &steps, &count)) continue;
+        if (!kz_mirror_steps(process->mirror, queue.id, &steps, &count)) continue;
         for (; count > 0 && steps[count - 1].time >= since; count--)
-            kz_dispatcher_notice(process->teller, steps[count - 1].application,
+            kz_dispatcher_notice(process->dispatcher, steps[count - 1].application,
                                  steps[count - 1].time);
     }
-    kz_dispatcher_look_at_all(process->teller);
+    kz_dispatcher_look_at_all(process->dispatcher);
 }
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
     const struct process *process = context;
-    const struct kz_machine *machine = kz_mirror_machine(process->follower);
+    const struct kz_machine *machine = kz_mirror_machine(process->mirror);
     struct kz_machine_change change;
     uint32_t cursor = 0;
 
     if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
     while (kz_machine_next_change(machine, &cursor, &change))
-        kz_dispatcher_notice(process->teller, change.application, entry->entry->time);
-    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_look_at_all(process->teller);
+        kz_dispatcher_notice(process->dispatcher, change.application, entry->entry->time);
+    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_look_at_all(process->dispatcher);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -95,10 +95,10 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
 
 static void close_all(struct process *process)
 {
-    kz_dispatcher_close(process->teller);
+    kz_dispatcher_close(process->dispatcher);
     kz_transfers_close(process->transfers);
     kz_cluster_clock_close(process->clock);
-    kz_mirror_close(process->follower, NULL, NULL);
+    kz_mirror_close(process->mirror, NULL, NULL);
     kezek_uv_close(process->kezek, NULL, NULL);
     for (size_t i = 0; i < sizeof process->signals / sizeof process->signals[0]; i++)
         uv_close((uv_handle_t *)&process->signals[i], NULL);
@@ -111,11 +111,11 @@ static void on_timer(uv_timer_t *timer)
 {
     struct process *process = timer->data;
 
-    if (process->answerer == NULL) {
-        if (!kz_dispatcher_stop(process->teller)) return;
+    if (process->server == NULL) {
+        if (!kz_dispatcher_stop(process->dispatcher)) return;
         (void)uv_timer_stop(timer);
         close_all(process);
-    } else if (kz_mirror_is_current(process->follower) &&
+    } else if (kz_mirror_is_current(process->mirror) &&
                kz_cluster_clock_is_known(process->clock)) {
         (void)uv_timer_stop(timer);
         process->has_begun = true;
@@ -128,10 +128,10 @@ static void on_signal(uv_signal_t *signal, int number)
 {
     struct process *process = signal->data;
 
-    if (process->answerer == NULL) return;
+    if (process->server == NULL) return;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%d", number);
-    kz_ipc_server_close(process->answerer);
-    process->answerer = NULL;
+    kz_ipc_server_close(process->server);
+    process->server = NULL;
     (void)uv_timer_start(&process->timer, on_timer, 0, POLL_MS);
 }
 
@@ -168,7 +168,7 @@ static bool open_cluster(struct process *process, struct kz_error *error)
         return false;
     }
     process->clock = kz_cluster_clock_open(&process->loop, kezek_uv_client(process->kezek));
-    return kz_mirror_open(&process->loop, &mirror_options, &process->follower, error) == KZ_OK;
+    return kz_mirror_open(&process->loop, &mirror_options, &process->mirror, error) == KZ_OK;
 }
 
 /* Opens the channels that the operator has enabled, and fills in their elements of SENDERS. */
@@ -203,26 +203,26 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
 {
     struct kz_dispatcher_options dispatcher_options = {
         .loop = &process->loop,
-        .book = process->book,
+        .store = process->store,
         .portal = process->options->portal,
-        .look = current_state,
+        .current_state = current_state,
         .context = process,
     };
     enum kz_status status = open_channels(process, dispatcher_options.senders, error);
 
     if (status != KZ_OK) return status;
-    process->teller = kz_dispatcher_create(&dispatcher_options);
-    process->answers = (struct kz_subscription_requests){
-        .book = process->book,
-        .teller = process->teller,
+    process->dispatcher = kz_dispatcher_create(&dispatcher_options);
+    process->requests = (struct kz_subscription_requests){
+        .store = process->store,
+        .dispatcher = process->dispatcher,
         .push = process->push,
         .limits = kz_rate_limit_create(),
         .loop = &process->loop,
-        .look = current_state,
+        .current_state = current_state,
         .context = process,
     };
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
-        process->answers.has_way[channel] = dispatcher_options.senders[channel].send != NULL;
+        process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
     return KZ_OK;
 }
 
@@ -248,11 +248,11 @@ int kz_messages_run(const struct kz_gateway_options *options)
 
     process.options = options;
     bool is_open = kz_event_loop_init(&process.loop, &error) == KZ_OK &&
-                   kz_subscription_store_open(options->addresses, &process.book, &error) == KZ_OK &&
+                   kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
                    open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
                    kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
-                                      kz_subscription_requests_take, &process.answers,
-                                      &process.answerer, &error) == KZ_OK;
+                                      kz_subscription_requests_take, &process.requests,
+                                      &process.server, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         /* Exit code 2 means that the options are invalid, so a restart would not help. */
@@ -265,8 +265,8 @@ int kz_messages_run(const struct kz_gateway_options *options)
     kz_program_destroy(process.program);
     kz_mail_destroy(process.mail);
     kz_push_destroy(process.push);
-    kz_rate_limit_destroy(process.answers.limits);
-    kz_subscription_store_close(process.book);
+    kz_rate_limit_destroy(process.requests.limits);
+    kz_subscription_store_close(process.store);
     (void)uv_loop_close(&process.loop);
     return 0;
 }

@@ -56,25 +56,25 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
 {
     struct kz_writer writer = kz_writer_init(out, KZ_SUBSCRIPTION_BYTES_MAX);
     unsigned flags = (subscription->is_confirmed ? IS_CONFIRMED : 0) |
-                     (subscription->known.year ? YEAR_NOTIFIED : 0);
+                     (subscription->notified.year ? YEAR_NOTIFIED : 0);
 
     kz_write_u64(&writer, subscription->number);
-    kz_write_u8(&writer, subscription->way);
-    if (subscription->way == KZ_WAY_NONE) return kz_writer_size(&writer);
+    kz_write_u8(&writer, subscription->channel);
+    if (subscription->channel == KZ_WAY_NONE) return kz_writer_size(&writer);
     kz_write_u8(&writer, subscription->language);
     kz_write_u8(&writer, (uint8_t)flags);
-    kz_write_u8(&writer, subscription->news);
+    kz_write_u8(&writer, subscription->notification);
     kz_write_u8(&writer, subscription->outcome);
     kz_write_bytes(&writer, "\0\0", 3);
     kz_write_u64(&writer, subscription->application);
     kz_write_bytes(&writer, subscription->code, KZ_ID_SIZE);
     kz_write_bytes(&writer, subscription->token, KZ_ID_SIZE);
-    kz_write_u64(&writer, subscription->known.turn);
-    kz_write_u32(&writer, (uint32_t)subscription->known.last_day);
-    kz_write_u64(&writer, (uint64_t)subscription->told_at);
-    kz_write_u16(&writer, (uint16_t)strlen(subscription->text));
-    kz_write_bytes(&writer, subscription->text, strlen(subscription->text));
-    if (subscription->way == KZ_WAY_PUSH) {
+    kz_write_u64(&writer, subscription->notified.turn);
+    kz_write_u32(&writer, (uint32_t)subscription->notified.last_day);
+    kz_write_u64(&writer, (uint64_t)subscription->sent_at);
+    kz_write_u16(&writer, (uint16_t)strlen(subscription->address));
+    kz_write_bytes(&writer, subscription->address, strlen(subscription->address));
+    if (subscription->channel == KZ_WAY_PUSH) {
         kz_write_bytes(&writer, subscription->push_key, KZ_POINT_SIZE);
         kz_write_bytes(&writer, subscription->push_secret, KZ_PUSH_SECRET_SIZE);
     }
@@ -92,39 +92,39 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
 {
     struct kz_reader reader = kz_reader_init(bytes, size);
     struct kz_subscription subscription = {.number = kz_read_u64(&reader),
-                                           .way = kz_read_u8(&reader)};
+                                           .channel = kz_read_u8(&reader)};
 
-    if (subscription.way == KZ_WAY_NONE) {
+    if (subscription.channel == KZ_WAY_NONE) {
         if (kz_reader_done(&reader)) *out_subscription = subscription;
         return kz_reader_done(&reader);
     }
     subscription.language = kz_read_u8(&reader);
     unsigned flags = kz_read_u8(&reader);
     subscription.is_confirmed = (flags & IS_CONFIRMED) != 0;
-    subscription.known.year = (flags & YEAR_NOTIFIED) != 0;
-    subscription.news = kz_read_u8(&reader);
+    subscription.notified.year = (flags & YEAR_NOTIFIED) != 0;
+    subscription.notification = kz_read_u8(&reader);
     subscription.outcome = kz_read_u8(&reader);
     unsigned zero = kz_read_u8(&reader) | kz_read_u16(&reader);
     subscription.application = kz_read_u64(&reader);
     copy(&reader, subscription.code, KZ_ID_SIZE);
     copy(&reader, subscription.token, KZ_ID_SIZE);
-    subscription.known.turn = kz_read_u64(&reader);
-    subscription.known.last_day = (int32_t)kz_read_u32(&reader);
-    subscription.told_at = (int64_t)kz_read_u64(&reader);
+    subscription.notified.turn = kz_read_u64(&reader);
+    subscription.notified.last_day = (int32_t)kz_read_u32(&reader);
+    subscription.sent_at = (int64_t)kz_read_u64(&reader);
     size_t text_size = kz_read_u16(&reader);
     const uint8_t *text = kz_read_bytes(&reader, text_size);
-    if (subscription.way == KZ_WAY_PUSH) {
+    if (subscription.channel == KZ_WAY_PUSH) {
         copy(&reader, subscription.push_key, KZ_POINT_SIZE);
         copy(&reader, subscription.push_secret, KZ_PUSH_SECRET_SIZE);
     }
     if (!kz_reader_done(&reader) || subscription.application == 0 ||
-        subscription.way >= KZ_WAY_END || subscription.language >= LANGUAGES ||
-        flags > (IS_CONFIRMED | YEAR_NOTIFIED) || subscription.news >= KZ_NOTIFICATION_END ||
+        subscription.channel >= KZ_WAY_END || subscription.language >= LANGUAGES ||
+        flags > (IS_CONFIRMED | YEAR_NOTIFIED) || subscription.notification >= KZ_NOTIFICATION_END ||
         subscription.outcome >= KZ_OUTCOME_END || zero != 0 ||
         text_size > KZ_SUBSCRIPTION_TEXT_MAX || memchr(text, '\0', text_size) != NULL)
         return false;
-    subscription.text = kz_allocator_system.allocate(NULL, text_size + 1);
-    memcpy(subscription.text, text, text_size);
+    subscription.address = kz_allocator_system.allocate(NULL, text_size + 1);
+    memcpy(subscription.address, text, text_size);
     *out_subscription = subscription;
     return true;
 }

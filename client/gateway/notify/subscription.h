@@ -53,16 +53,16 @@ struct kz_subscription {
      * application's code changes. */
     uint8_t code[KZ_ID_SIZE];
     uint8_t token[KZ_ID_SIZE];
-    uint8_t way;
+    uint8_t channel;
     uint8_t language;
     bool is_confirmed;
     uint8_t outcome;
-    uint8_t news;
-    struct kz_notified_state known;
-    int64_t told_at;
+    uint8_t notification;
+    struct kz_notified_state notified;
+    int64_t sent_at;
     uint8_t push_key[KZ_POINT_SIZE];
     uint8_t push_secret[KZ_PUSH_SECRET_SIZE];
-    char *text; /* The address, allocated with malloc(). */
+    char *address; /* The address, allocated with malloc(). */
 
     /* ---- The remaining members are not stored in the file ---- */
     /* The time of the last entry that changed the application, or 0 if there was no recent one. */
@@ -82,7 +82,7 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
                               uint8_t out[static KZ_SUBSCRIPTION_BYTES_MAX]);
 
 /* Decodes the output of kz_subscription_encode(). For an erased subscription, only `number` and
- * `way` are set. Returns false if the bytes are not a valid encoding. */
+ * `channel` are set. Returns false if the bytes are not a valid encoding. */
 bool kz_subscription_decode(const uint8_t *bytes, size_t size,
                             struct kz_subscription *out_subscription);
 

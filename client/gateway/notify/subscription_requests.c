@@ -24,7 +24,7 @@ static const char *const notifications[KZ_NOTIFICATION_END] = {NULL,   "turn", "
 
 /* The request that is being handled. */
 struct request {
-    struct kz_subscription_requests *answers;
+    struct kz_subscription_requests *handler;
     const json_t *json;
     const struct kz_machine *machine;
     uint64_t application;
@@ -61,14 +61,14 @@ static json_t *describe(const struct request *request, const struct kz_subscript
     struct kz_local local;
     json_t *told_at = NULL;
 
-    if (subscription->told_at != 0 &&
+    if (subscription->sent_at != 0 &&
         kz_machine_application(view.machine, subscription->application, &application) &&
         kz_local_read(&view, application.queue.territory, &local))
-        told_at = kz_json_instant(&local, subscription->told_at);
+        told_at = kz_json_instant(&local, subscription->sent_at);
     return json_pack("{sI ss ss ss sb ss? ss? so}", "number", (json_int_t)subscription->number,
-                     "way", channels[subscription->way], "address", subscription->text, "language",
+                     "way", channels[subscription->channel], "address", subscription->address, "language",
                      languages[subscription->language], "confirmed", subscription->is_confirmed,
-                     "news", notifications[subscription->news], "outcome",
+                     "news", notifications[subscription->notification], "outcome",
                      outcomes[subscription->outcome], "told_at",
                      told_at == NULL ? json_null() : told_at);
 }
@@ -86,16 +86,16 @@ static const char *push_key(const struct kz_push *push,
 static json_t *list(const struct request *request)
 {
     char key[KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1];
-    const struct kz_subscription_requests *handler = request->answers;
+    const struct kz_subscription_requests *handler = request->handler;
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
-    unsigned count = kz_subscription_store_list(handler->book, request->application, subscriptions);
+    unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
     json_t *listed = json_array();
     json_t *enabled = json_array();
 
     for (unsigned i = 0; i < count; i++)
         (void)json_array_append_new(listed, describe(request, subscriptions[i]));
     for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
-        if (handler->has_way[channel])
+        if (handler->has_channel[channel])
             (void)json_array_append_new(enabled, json_string(channels[channel]));
     return json_pack("{so ss? so}", "ways", enabled, "push_key", push_key(handler->push, key),
                      "addresses", listed);
@@ -107,8 +107,8 @@ static json_t *list(const struct request *request)
  * this application. In that case the message is counted against both limits. */
 static bool may_send_confirmation(const struct request *request, const char *text)
 {
-    struct kz_rate_limit *limits = request->answers->limits;
-    uint64_t now_ms = uv_now(request->answers->loop);
+    struct kz_rate_limit *limits = request->handler->limits;
+    uint64_t now_ms = uv_now(request->handler->loop);
     const uint64_t *application = &request->application;
 
     if (kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms) > 0 ||
@@ -127,10 +127,10 @@ static struct kz_subscription *find(const struct request *request, enum kz_way c
 {
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
     unsigned count =
-        kz_subscription_store_list(request->answers->book, request->application, subscriptions);
+        kz_subscription_store_list(request->handler->store, request->application, subscriptions);
 
     for (unsigned i = 0; i < count; i++)
-        if (subscriptions[i]->way == channel && strcmp(subscriptions[i]->text, text) == 0)
+        if (subscriptions[i]->channel == channel && strcmp(subscriptions[i]->address, text) == 0)
             return subscriptions[i];
     return NULL;
 }
@@ -140,14 +140,14 @@ static struct kz_subscription *make(const struct request *request, enum kz_way c
                                     const char *text)
 {
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
-    struct kz_subscription_store *store = request->answers->book;
+    struct kz_subscription_store *store = request->handler->store;
 
     if (kz_subscription_store_list(store, request->application, subscriptions) == KZ_ADDRESSES_MAX)
         return NULL;
     struct kz_subscription *subscription = kz_subscription_store_add(store, request->application);
-    subscription->way = (uint8_t)channel;
-    subscription->text = kz_allocator_system.allocate(NULL, strlen(text) + 1);
-    memcpy(subscription->text, text, strlen(text));
+    subscription->channel = (uint8_t)channel;
+    subscription->address = kz_allocator_system.allocate(NULL, strlen(text) + 1);
+    memcpy(subscription->address, text, strlen(text));
     memcpy(subscription->code, request->code, sizeof subscription->code);
     return subscription;
 }
@@ -166,11 +166,11 @@ static bool read_key(const struct request *request, const char *name, uint8_t *o
  * valid and within the rate limits. */
 static json_t *validate(const struct request *request, enum kz_way channel)
 {
-    const struct kz_subscription_requests *handler = request->answers;
+    const struct kz_subscription_requests *handler = request->handler;
     const char *text = text_of(request, "address");
     uint8_t key[KZ_POINT_SIZE];
 
-    if (channel == KZ_WAY_END || !handler->has_way[channel])
+    if (channel == KZ_WAY_END || !handler->has_channel[channel])
         return problem("invalid", "way: must be one of the `ways` in the list of addresses");
     if (find_name(languages, 3, text_of(request, "language")) == 3)
         return problem("invalid", "language: must be kk, ru or en");
@@ -198,7 +198,7 @@ static json_t *validate(const struct request *request, enum kz_way channel)
  * confirmed immediately, because the browser has already asked its user for permission. */
 static void begin_confirmation(const struct request *request, struct kz_subscription *subscription)
 {
-    if (subscription->way == KZ_WAY_PUSH) {
+    if (subscription->channel == KZ_WAY_PUSH) {
         (void)read_key(request, "p256dh", subscription->push_key, KZ_POINT_SIZE);
         (void)read_key(request, "auth", subscription->push_secret, KZ_PUSH_SECRET_SIZE);
         subscription->is_confirmed = true;
@@ -207,13 +207,13 @@ static void begin_confirmation(const struct request *request, struct kz_subscrip
         /* getrandom(2) never returns a partial result for such a small request. */
         KZ_ASSERT(size == sizeof subscription->token);
         subscription->outcome = KZ_OUTCOME_NONE;
-        subscription->told_at = 0;
+        subscription->sent_at = 0;
     }
 }
 
 static json_t *add(const struct request *request)
 {
-    struct kz_subscription_requests *handler = request->answers;
+    struct kz_subscription_requests *handler = request->handler;
     enum kz_way channel = find_name(channels, KZ_WAY_END, text_of(request, "way"));
     json_t *failure = validate(request, channel);
     struct kz_error error;
@@ -225,13 +225,13 @@ static json_t *add(const struct request *request)
     if (subscription == NULL) return problem("invalid", "an application has at most 5 addresses");
     subscription->language = (uint8_t)find_name(languages, 3, text_of(request, "language"));
     begin_confirmation(request, subscription);
-    kz_dispatcher_settle(handler->teller, subscription);
-    if (kz_subscription_store_put(handler->book, subscription, &error) == KZ_OK) {
-        kz_dispatcher_look(handler->teller, subscription);
+    kz_dispatcher_settle(handler->dispatcher, subscription);
+    if (kz_subscription_store_put(handler->store, subscription, &error) == KZ_OK) {
+        kz_dispatcher_look(handler->dispatcher, subscription);
         return list(request);
     }
     failure = problem("busy", error.text);
-    if (existing == NULL) (void)kz_subscription_store_erase(handler->book, subscription, &error);
+    if (existing == NULL) (void)kz_subscription_store_erase(handler->store, subscription, &error);
     return failure;
 }
 
@@ -240,7 +240,7 @@ static json_t *add(const struct request *request)
 static json_t *erase(const struct request *request)
 {
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
-    struct kz_subscription_store *store = request->answers->book;
+    struct kz_subscription_store *store = request->handler->store;
     const json_t *number = json_object_get(request->json, "number");
     unsigned count = kz_subscription_store_list(store, request->application, subscriptions);
     struct kz_error error = {.status = KZ_OK};
@@ -254,8 +254,8 @@ static json_t *erase(const struct request *request)
 static json_t *confirm(const struct request *request)
 {
     struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
-    struct kz_subscription_requests *handler = request->answers;
-    unsigned count = kz_subscription_store_list(handler->book, request->application, subscriptions);
+    struct kz_subscription_requests *handler = request->handler;
+    unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
     uint8_t token[KZ_ID_SIZE];
     struct kz_error error;
 
@@ -268,11 +268,11 @@ static json_t *confirm(const struct request *request)
             subscription->is_confirmed = true;
             /* Report the current state even if the change that caused it is old. */
             subscription->changed_at = request->now;
-            if (kz_subscription_store_put(handler->book, subscription, &error) != KZ_OK) {
+            if (kz_subscription_store_put(handler->store, subscription, &error) != KZ_OK) {
                 subscription->is_confirmed = false;
                 return problem("busy", error.text);
             }
-            kz_dispatcher_look(handler->teller, subscription);
+            kz_dispatcher_look(handler->dispatcher, subscription);
         }
         return json_pack("{sb}", "confirmed", 1);
     }
@@ -312,12 +312,12 @@ void kz_subscription_requests_take(void *context, const char *line, char out[KZ_
     struct kz_subscription_requests *handler = context;
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
     struct request request = {
-        .answers = handler,
+        .handler = handler,
         .json = json,
         .application = (uint64_t)json_integer_value(json_object_get(json, "application")),
     };
 
-    request.machine = handler->look(handler->context, &request.now);
+    request.machine = handler->current_state(handler->context, &request.now);
     json_t *response = handle(&request);
     size_t size = json_dumpb(response, out, KZ_IPC_REPLY_SIZE - 2, JSON_COMPACT);
     out[size < KZ_IPC_REPLY_SIZE - 1 ? size : 0] = '\0';

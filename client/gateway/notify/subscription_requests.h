@@ -23,15 +23,15 @@ struct kz_rate_limit;
 struct kz_push;
 
 struct kz_subscription_requests {
-    struct kz_subscription_store *book;
-    struct kz_dispatcher *teller;
+    struct kz_subscription_store *store;
+    struct kz_dispatcher *dispatcher;
     const struct kz_push *push; /* The Web Push channel, or NULL if it is disabled. */
     /* The rate limit for confirmation messages, whose recipients may not have asked for them. */
     struct kz_rate_limit *limits;
     uv_loop_t *loop;
-    bool has_way[KZ_WAY_END];
+    bool has_channel[KZ_WAY_END];
     /* The same callback as in struct kz_dispatcher_options. */
-    const struct kz_machine *(*look)(void *context, int64_t *out_now);
+    const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
 };
 

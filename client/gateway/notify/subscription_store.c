@@ -27,7 +27,7 @@
 static const char MAGIC[8] = {'m', 'e', 's', 's', 'a', 'g', 'e', 's'};
 
 struct kz_subscription_store {
-    struct kz_table addresses;
+    struct kz_table subscriptions;
     struct kz_index by_number;
     struct kz_index by_application;
     uint64_t last_number;
@@ -50,7 +50,7 @@ static uint64_t hash_of(uint64_t number)
 
 static struct kz_subscription *at(const struct kz_subscription_store *store, uint32_t slot)
 {
-    return kz_table_at(&store->addresses, slot);
+    return kz_table_at(&store->subscriptions, slot);
 }
 
 static uint32_t find_slot(const struct kz_subscription_store *store, uint64_t number)
@@ -91,7 +91,7 @@ kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t a
 struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_store *store,
                                                    uint32_t *cursor)
 {
-    while (*cursor < store->addresses.used) {
+    while (*cursor < store->subscriptions.used) {
         struct kz_subscription *subscription = at(store, (*cursor)++);
         if (subscription->application != 0) return subscription;
     }
@@ -102,7 +102,7 @@ struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_
 static struct kz_subscription *insert(struct kz_subscription_store *store, uint64_t number,
                                       uint64_t application)
 {
-    uint32_t slot = kz_table_add(&store->addresses);
+    uint32_t slot = kz_table_add(&store->subscriptions);
     struct kz_subscription *subscription = at(store, slot);
 
     subscription->number = number;
@@ -119,10 +119,10 @@ static void remove_from_memory(struct kz_subscription_store *store,
 
     kz_index_remove(&store->by_number, hash_of(subscription->number), slot);
     kz_index_remove(&store->by_application, hash_of(subscription->application), slot);
-    if (subscription->text != NULL) explicit_bzero(subscription->text, strlen(subscription->text));
-    free(subscription->text);
+    if (subscription->address != NULL) explicit_bzero(subscription->address, strlen(subscription->address));
+    free(subscription->address);
     explicit_bzero(subscription, sizeof *subscription);
-    kz_table_remove(&store->addresses, slot);
+    kz_table_remove(&store->subscriptions, slot);
 }
 
 struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
@@ -198,7 +198,7 @@ static enum kz_status rewrite(struct kz_subscription_store *store, struct kz_err
     store->file = open(store->path, O_WRONLY | O_CLOEXEC);
     if (store->file < 0) return kz_file_fail("open", store->path, error);
     store->size = (off_t)size;
-    store->records = store->addresses.count;
+    store->records = store->subscriptions.count;
     store->is_stale = false;
     return KZ_OK;
 }
@@ -258,7 +258,7 @@ enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
 enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *store,
                                           struct kz_error *error)
 {
-    bool is_long = store->records > 2 * store->addresses.count + REPLACED_MIN;
+    bool is_long = store->records > 2 * store->subscriptions.count + REPLACED_MIN;
     return store->is_stale || is_long ? rewrite(store, error) : KZ_OK;
 }
 
@@ -274,7 +274,7 @@ static bool load_record(struct kz_subscription_store *store, const uint8_t *byte
     struct kz_subscription *old = kz_subscription_store_find(store, subscription.number);
     if (subscription.number > store->last_number) store->last_number = subscription.number;
     if (old != NULL) remove_from_memory(store, old);
-    if (subscription.way == KZ_WAY_NONE) {
+    if (subscription.channel == KZ_WAY_NONE) {
         store->is_stale = true;
     } else {
         *insert(store, subscription.number, subscription.application) = subscription;
@@ -341,7 +341,7 @@ enum kz_status kz_subscription_store_open(const char *directory,
 {
     struct kz_subscription_store *store = kz_allocator_system.allocate(NULL, sizeof *store);
 
-    kz_table_init(&store->addresses, &kz_allocator_system, sizeof(struct kz_subscription),
+    kz_table_init(&store->subscriptions, &kz_allocator_system, sizeof(struct kz_subscription),
                   SEGMENT_SHIFT);
     kz_index_init(&store->by_number, &kz_allocator_system);
     kz_index_init(&store->by_application, &kz_allocator_system);
@@ -372,11 +372,11 @@ void kz_subscription_store_close(struct kz_subscription_store *store)
     if (store == NULL) return;
     for (struct kz_subscription *subscription;
          (subscription = kz_subscription_store_next(store, &cursor)) != NULL;)
-        free(subscription->text);
+        free(subscription->address);
     if (store->file >= 0) (void)close(store->file);
     if (store->lock >= 0) kz_directory_unlock(store->lock);
     kz_index_finish(&store->by_number);
     kz_index_finish(&store->by_application);
-    kz_table_finish(&store->addresses);
+    kz_table_finish(&store->subscriptions);
     free(store);
 }

@@ -260,7 +260,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
 
     *delivery = (struct delivery){.push = push, .sent = sent, .data = data};
     size_t size = write_body(message, delivery->body);
-    if (size == 0 || !read_target(push, message->to->text, &delivery->target)) {
+    if (size == 0 || !read_target(push, message->to->address, &delivery->target)) {
         finish(delivery, size == 0 ? KZ_ANSWERED_NEVER : KZ_ANSWERED_LATER);
         return;
     }
@@ -346,7 +346,7 @@ void kz_push_destroy(struct kz_push *push)
 
 struct kz_sender kz_push_sender(struct kz_push *push)
 {
-    return (struct kz_sender){.send = send_message, .context = push, .most = IN_FLIGHT_MAX};
+    return (struct kz_sender){.send = send_message, .context = push, .in_flight_max = IN_FLIGHT_MAX};
 }
 
 const uint8_t *kz_push_public(const struct kz_push *push)

@@ -11,7 +11,7 @@
 #include <string.h>
 
 struct kz_pseudonyms {
-    struct kz_ipc_client *asker;
+    struct kz_ipc_client *client;
 };
 
 struct request {
@@ -22,13 +22,13 @@ struct request {
 struct kz_pseudonyms *kz_pseudonyms_open(uv_loop_t *loop, const char *path)
 {
     struct kz_pseudonyms *pseudonyms = kz_allocator_system.allocate(NULL, sizeof *pseudonyms);
-    pseudonyms->asker = kz_ipc_client_open(loop, path);
+    pseudonyms->client = kz_ipc_client_open(loop, path);
     return pseudonyms;
 }
 
 void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
 {
-    kz_ipc_client_close(pseudonyms->asker);
+    kz_ipc_client_close(pseudonyms->client);
     free(pseudonyms);
 }
 
@@ -57,5 +57,5 @@ void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
     }
     struct request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     *request = (struct request){callback, data};
-    kz_ipc_client_send(pseudonyms->asker, iin, on_response, request);
+    kz_ipc_client_send(pseudonyms->client, iin, on_response, request);
 }

@@ -19,28 +19,28 @@
 
 struct server {
     uv_loop_t loop;
-    struct kz_ipc_server *answerer;
+    struct kz_ipc_server *ipc;
     uv_signal_t signals[2];
     const struct kz_key_file *keys;
     uint32_t rate;
-    double room; /* The number of tokens in the bucket. Each pseudonym costs one. */
+    double tokens; /* The number of tokens in the bucket. Each pseudonym costs one. */
     uint64_t counted_ms;
-    uint64_t told_ms; /* The time of the last rate limit warning, or 0 if none was logged. */
+    uint64_t warned_ms; /* The time of the last rate limit warning, or 0 if none was logged. */
 };
 
 static bool take_token(struct server *server)
 {
     uint64_t now = uv_now(&server->loop);
 
-    server->room += (double)(now - server->counted_ms) * server->rate / 1000;
+    server->tokens += (double)(now - server->counted_ms) * server->rate / 1000;
     server->counted_ms = now;
-    if (server->room > KZ_PSEUDONYM_SERVER_BURST) server->room = KZ_PSEUDONYM_SERVER_BURST;
-    if (server->room >= 1) {
-        server->room--;
+    if (server->tokens > KZ_PSEUDONYM_SERVER_BURST) server->tokens = KZ_PSEUDONYM_SERVER_BURST;
+    if (server->tokens >= 1) {
+        server->tokens--;
         return true;
     }
-    if (server->told_ms == 0 || now - server->told_ms > WARNING_INTERVAL_MS) {
-        server->told_ms = now;
+    if (server->warned_ms == 0 || now - server->warned_ms > WARNING_INTERVAL_MS) {
+        server->warned_ms = now;
         kz_logger_write(KZ_LEVEL_WARNING,
                         "used_up rate=%u help=the rate limit was reached; unless a register was "
                         "imported today, somebody may be guessing identity numbers",
@@ -77,7 +77,7 @@ int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *k
     static const int numbers[] = {SIGTERM, SIGINT};
     struct kz_error error = {.text = ""};
 
-    server = (struct server){.keys = keys, .rate = rate, .room = KZ_PSEUDONYM_SERVER_BURST};
+    server = (struct server){.keys = keys, .rate = rate, .tokens = KZ_PSEUDONYM_SERVER_BURST};
     (void)signal(SIGPIPE, SIG_IGN);
     if (kz_event_loop_init(&server.loop, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
@@ -89,12 +89,12 @@ int kz_pseudonym_server_run(const char *socket_path, const struct kz_key_file *k
         (void)uv_signal_start(&server.signals[i], on_signal, numbers[i]);
     }
     if (kz_ipc_server_open(&server.loop, socket_path, KZ_IIN_DIGITS, handle_request, &server,
-                           &server.answerer, &error) != KZ_OK) {
+                           &server.ipc, &error) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         return 1;
     }
     kz_logger_write(KZ_LEVEL_INFO, "listening socket=%s rate=%u", socket_path, rate);
     (void)uv_run(&server.loop, UV_RUN_DEFAULT);
-    kz_ipc_server_close(server.answerer);
+    kz_ipc_server_close(server.ipc);
     return 0;
 }

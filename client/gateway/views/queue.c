@@ -91,7 +91,7 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
  * writer, and is formatted for programs if that member is NULL. */
 struct file {
     FILE *out;
-    struct kz_csv *sheet;
+    struct kz_csv *csv;
     int32_t utc_offset_minutes;
 };
 
@@ -99,13 +99,13 @@ static void write_head(const struct file *file)
 {
     static const char *const columns[] = {"position", "application", "category", "applied"};
 
-    if (file->sheet == NULL) {
+    if (file->csv == NULL) {
         (void)fputs("position,application,category,owed,applied_at\r\n", file->out);
         return;
     }
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(file->sheet, "table", columns[i]);
-    kz_csv_end_row(file->sheet);
+        kz_csv_word(file->csv, "table", columns[i]);
+    kz_csv_end_row(file->csv);
 }
 
 static void write_row(const struct file *file, uint32_t position,
@@ -115,19 +115,19 @@ static void write_row(const struct file *file, uint32_t position,
     char at[KZ_INSTANT_SIZE];
     int32_t minutes = 0;
 
-    if (file->sheet == NULL) {
+    if (file->csv == NULL) {
         (void)kz_instant_write(application->applied_at, file->utc_offset_minutes, at);
         (void)fprintf(file->out, "%" PRIu32 ",%" PRIu64 ",%s,%s,%s\r\n", position,
                       application->number, category, application->owed ? "true" : "false", at);
         return;
     }
-    kz_csv_number(file->sheet, position);
-    kz_csv_number(file->sheet, application->number);
-    kz_csv_word(file->sheet, application->owed ? "order" : "category",
+    kz_csv_number(file->csv, position);
+    kz_csv_number(file->csv, application->number);
+    kz_csv_word(file->csv, application->owed ? "order" : "category",
                 application->owed ? "owed" : category);
-    kz_csv_date(file->sheet,
+    kz_csv_date(file->csv,
                 kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));
-    kz_csv_end_row(file->sheet);
+    kz_csv_end_row(file->csv);
 }
 
 static void write_order(const struct kz_view *view, struct kz_queue_id queue,
@@ -161,7 +161,7 @@ char *kz_view_order_csv(const struct kz_view *view, struct kz_queue_id queue,
     if (file.out == NULL) return NULL;
     if (catalogue != NULL) {
         kz_csv_begin(&csv, file.out, catalogue);
-        file.sheet = &csv;
+        file.csv = &csv;
     }
     write_order(view, queue, &file);
     (void)fclose(file.out);

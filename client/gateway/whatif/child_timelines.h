@@ -13,7 +13,7 @@ struct kz_timeline_event {
     uint32_t kindergarten; /* The kindergarten, if the new state is KZ_REFERRED. */
     uint8_t type;          /* The type of the entry that caused the change. */
     uint8_t state;         /* The application's state after the change. */
-    bool is_lived_again;   /* True once the simulation has reused this event. */
+    bool is_reused;   /* True once the simulation has reused this event. */
 };
 
 /* The events of all applications of one territory. To initialize it, zero it and set

@@ -15,7 +15,7 @@ static bool is_before(const struct kz_act *a, const struct kz_act *b)
 {
     if (a->time != b->time) return a->time < b->time;
     if (a->index != b->index) return a->index < b->index;
-    return a->doing < b->doing;
+    return a->kind < b->kind;
 }
 
 static void push(struct kz_family_model *families, struct kz_act act)
@@ -62,9 +62,9 @@ const struct kz_act *kz_family_model_next(const struct kz_family_model *families
 static bool repeat_response(struct kz_act *act, uint8_t type)
 {
     switch (type) {
-    case KZ_CLAIM: act->doing = KZ_TAKES_ITS_TURN; return true;
-    case KZ_ENROL: act->doing = KZ_ENROLS; return true;
-    case KZ_DECLINE: act->doing = KZ_GIVES_BACK; return true;
+    case KZ_CLAIM: act->kind = KZ_TAKES_ITS_TURN; return true;
+    case KZ_ENROL: act->kind = KZ_ENROLS; return true;
+    case KZ_DECLINE: act->kind = KZ_GIVES_BACK; return true;
     default: return false;
     }
 }
@@ -81,9 +81,9 @@ static struct kz_timeline_event *reuse_event(const struct kz_timelines *timeline
     for (; event != NULL; event = kz_timelines_next(timelines, event)) {
         if (event->state != state) continue;
         found = event;
-        if (!event->is_lived_again) break;
+        if (!event->is_reused) break;
     }
-    if (found != NULL) found->is_lived_again = true;
+    if (found != NULL) found->is_reused = true;
     return found;
 }
 
@@ -91,18 +91,18 @@ static struct kz_timeline_event *reuse_event(const struct kz_timelines *timeline
 static void plan(struct kz_family_model *families, uint64_t application, uint8_t state, int64_t now)
 {
     struct kz_timeline_event **example = state == KZ_CALLED ? &families->call : &families->referral;
-    struct kz_timeline_event *event = reuse_event(families->lives, application, state);
+    struct kz_timeline_event *event = reuse_event(families->timelines, application, state);
     struct kz_act act = {.time = now, .application = (uint32_t)application};
 
-    if (event != NULL && kz_timelines_next(families->lives, event) != NULL) {
+    if (event != NULL && kz_timelines_next(families->timelines, event) != NULL) {
         *example = event;
         act.kindergarten = event[1].kindergarten;
     } else if (event != NULL) {
         /* The real family had not responded by the end of the ledger, so wait at least as long. */
-        act.time += families->lives->end - event->time;
+        act.time += families->timelines->end - event->time;
     }
     if (*example == NULL) return;
-    const struct kz_timeline_event *response = kz_timelines_next(families->lives, *example);
+    const struct kz_timeline_event *response = kz_timelines_next(families->timelines, *example);
     act.time += response->time - (*example)->time;
     act.index = response->index;
     if (repeat_response(&act, response->type)) push(families, act);
@@ -115,7 +115,7 @@ void kz_family_model_look(struct kz_family_model *families, const struct kz_mach
 
     while (kz_machine_next_change(machine, &cursor, &change)) {
         uint8_t state = change.after.state;
-        if (change.after.queue.territory != families->lives->territory) continue;
+        if (change.after.queue.territory != families->timelines->territory) continue;
         if (change.before.state == state || (state != KZ_CALLED && state != KZ_REFERRED)) continue;
         plan(families, kz_renumbering_was(families->numbers, change.application), state,
              kz_machine_time(machine));
@@ -142,15 +142,15 @@ static bool assigns_by_wishes(const struct kz_machine *machine, uint32_t territo
 
 void kz_family_model_join(struct kz_family_model *families, uint64_t application, int64_t now)
 {
-    struct kz_timeline_event *event = kz_timelines_find(families->lives, application, 0);
+    struct kz_timeline_event *event = kz_timelines_find(families->timelines, application, 0);
 
     while (event != NULL && event->state != KZ_REFERRED)
-        event = kz_timelines_next(families->lives, event);
-    if (event == NULL || !families->tell_wishes) return;
+        event = kz_timelines_next(families->timelines, event);
+    if (event == NULL || !families->adds_wishes) return;
     push(families, (struct kz_act){.time = now,
                                    .application = event->application,
                                    .kindergarten = event->kindergarten,
-                                   .doing = KZ_TELLS_ITS_WISH});
+                                   .kind = KZ_TELLS_ITS_WISH});
 }
 
 void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
@@ -160,9 +160,9 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
     struct kz_application_view view;
 
     *families = (struct kz_family_model){
-        .lives = timelines,
+        .timelines = timelines,
         .numbers = numbers,
-        .tell_wishes = by_wishes && !assigns_by_wishes(machine, timelines->territory),
+        .adds_wishes = by_wishes && !assigns_by_wishes(machine, timelines->territory),
         .actor = find_administrator(machine)};
     for (uint32_t i = 0; i < timelines->count; i++) {
         const struct kz_timeline_event *event = &timelines->events[i];
@@ -248,7 +248,7 @@ bool kz_family_model_act(struct kz_family_model *families, const struct kz_machi
     if (!kz_machine_application(machine, kz_renumbering_is(families->numbers, act.application),
                                 &view))
         return false;
-    switch (act.doing) {
+    switch (act.kind) {
     case KZ_TELLS_ITS_WISH: return make_wish(&view, act.kindergarten, out_entry);
     case KZ_TAKES_ITS_TURN: return take_turn(machine, &view, act.kindergarten, out_entry);
     case KZ_LOOKS: return look_for_place(families, machine, &view, act, out_entry);

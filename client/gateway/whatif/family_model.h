@@ -30,13 +30,13 @@ struct kz_act {
     uint32_t index;
     uint32_t application;  /* The application's number in the real ledger. */
     uint32_t kindergarten; /* The preferred kindergarten, or 0 for any. */
-    enum kz_doing doing;
+    enum kz_doing kind;
 };
 
 struct kz_family_model {
-    const struct kz_timelines *lives;
+    const struct kz_timelines *timelines;
     const struct kz_renumbering *numbers;
-    bool tell_wishes; /* True if assumption 5 applies. */
+    bool adds_wishes; /* True if assumption 5 applies. */
     /* The actor that writes the families' entries, or 0 if the ledger has no actors. */
     uint32_t actor;
     struct kz_act *acts; /* The planned actions, as a heap with the earliest first. */

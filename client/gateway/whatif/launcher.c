@@ -20,7 +20,7 @@ struct kz_whatif_launcher {
     uv_process_t process;
     uv_pipe_t input;
     uv_pipe_t output;
-    uv_timer_t patience;
+    uv_timer_t timeout;
     uv_write_t write;
     unsigned open; /* The number of open libuv handles, or 0 if no simulation is running. */
     int code;
@@ -28,7 +28,7 @@ struct kz_whatif_launcher {
     char text[TEXT_SIZE];
     size_t size;
     kz_trials_callback callback;
-    void *its_data;
+    void *callback_data;
 };
 
 struct kz_whatif_launcher *kz_whatif_launcher_create(uv_loop_t *loop, const char *data)
@@ -43,7 +43,7 @@ static void on_closed(uv_handle_t *handle)
 {
     struct kz_whatif_launcher *launcher = handle->data;
     if (--launcher->open == 0)
-        launcher->callback(launcher->its_data, launcher->code, launcher->text, launcher->size);
+        launcher->callback(launcher->callback_data, launcher->code, launcher->text, launcher->size);
 }
 
 static void close_handle(void *handle)
@@ -58,7 +58,7 @@ static void on_exit_status(uv_process_t *process, int64_t code, int signal)
     launcher->code = signal == 0 ? (int)code : -1;
     if (signal != 0) kz_logger_write(KZ_LEVEL_WARNING, "trial_ended signal=%d", signal);
     close_handle(&launcher->process);
-    close_handle(&launcher->patience);
+    close_handle(&launcher->timeout);
 }
 
 static void on_timeout(uv_timer_t *timer)
@@ -127,24 +127,24 @@ bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *l
     launcher->code = -1;
     launcher->open = 4;
     launcher->callback = callback;
-    launcher->its_data = callback_data;
+    launcher->callback_data = callback_data;
     (void)uv_pipe_init(launcher->loop, &launcher->input, 0);
     (void)uv_pipe_init(launcher->loop, &launcher->output, 0);
-    (void)uv_timer_init(launcher->loop, &launcher->patience);
+    (void)uv_timer_init(launcher->loop, &launcher->timeout);
     launcher->process.data = launcher->input.data = launcher->output.data =
-        launcher->patience.data = launcher->write.data = launcher;
+        launcher->timeout.data = launcher->write.data = launcher;
 
     int failed = start(launcher);
     if (failed != 0) {
         kz_logger_write(KZ_LEVEL_ERROR, "trial_failed reason=%s", uv_strerror(failed));
         close_handle(&launcher->process);
-        close_handle(&launcher->patience);
+        close_handle(&launcher->timeout);
         close_handle(&launcher->input);
         close_handle(&launcher->output);
         return true;
     }
     uv_buf_t buffer = uv_buf_init(launcher->line, (unsigned)size);
-    (void)uv_timer_start(&launcher->patience, on_timeout, TIMEOUT_MS, 0);
+    (void)uv_timer_start(&launcher->timeout, on_timeout, TIMEOUT_MS, 0);
     (void)uv_read_start((uv_stream_t *)&launcher->output, on_allocate, on_read);
     if (uv_write(&launcher->write, (uv_stream_t *)&launcher->input, &buffer, 1, on_written) != 0)
         close_handle(&launcher->input);

@@ -25,15 +25,15 @@ static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         const struct kz_number_pair *pair = &numbers->pairs[middle];
-        if ((is_real ? pair->was : pair->is) < number)
+        if ((is_real ? pair->real : pair->simulated) < number)
             low = middle + 1;
         else
             high = middle;
     }
     if (low == numbers->count) return number;
     const struct kz_number_pair *pair = &numbers->pairs[low];
-    if ((is_real ? pair->was : pair->is) != number) return number;
-    return is_real ? pair->is : pair->was;
+    if ((is_real ? pair->real : pair->simulated) != number) return number;
+    return is_real ? pair->simulated : pair->real;
 }
 
 uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t real)

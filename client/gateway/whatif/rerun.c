@@ -71,11 +71,11 @@ static bool is_skipped(const struct kz_rerun *rerun, uint64_t index, const struc
 {
     if (kz_type_is_clock(entry->type)) return true;
     if (kz_type_is_cluster(entry->type)) return entry->type != KZ_VERSION_ENTRY;
-    if (entry->type == KZ_POLICY) return entry->policy.territory == rerun->lives->territory;
+    if (entry->type == KZ_POLICY) return entry->policy.territory == rerun->timelines->territory;
     if (entry->type != KZ_CLAIM && entry->type != KZ_ENROL && entry->type != KZ_DECLINE)
         return false;
     const struct kz_timeline_event *event =
-        kz_timelines_find(rerun->lives, kz_record_application(entry), index);
+        kz_timelines_find(rerun->timelines, kz_record_application(entry), index);
     return event != NULL && event->index == index;
 }
 
@@ -87,7 +87,7 @@ static void renumber(const struct kz_rerun *rerun, struct kz_entry *entry)
 
     for (unsigned i = 0; i < schema->count; i++) {
         uint64_t *number = (uint64_t *)((uint8_t *)entry + schema->fields[i].offset);
-        if (schema->fields[i].form == KZ_FIELD_TYPE_U64)
+        if (schema->fields[i].type == KZ_FIELD_TYPE_U64)
             *number = kz_renumbering_is(&rerun->numbers, *number);
     }
 }
@@ -122,7 +122,7 @@ enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine
     struct kz_entry entry = {
         .type = KZ_VERSION_ENTRY, .time = now, .version.rules = kz_rules_known()};
 
-    *rerun = (struct kz_rerun){.machine = machine, .lives = timelines, .last = now};
+    *rerun = (struct kz_rerun){.machine = machine, .timelines = timelines, .last = now};
     kz_family_model_begin(&rerun->families, timelines, &rerun->numbers, machine,
                           policy->by_wishes == KZ_SETTING_ON);
     kz_tally_begin(&rerun->tally, machine, timelines->territory);

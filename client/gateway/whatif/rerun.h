@@ -10,7 +10,7 @@
 
 struct kz_rerun {
     struct kz_machine *machine;
-    struct kz_timelines *lives;
+    struct kz_timelines *timelines;
     struct kz_renumbering numbers;
     struct kz_family_model families;
     struct kz_tally tally;

@@ -53,7 +53,7 @@ static enum kz_status read_entries(struct kz_log *log, uint64_t first, uint64_t 
  * entry in the replayed range. */
 struct baseline {
     struct kz_machine *machine;
-    struct kz_timelines lives;
+    struct kz_timelines timelines;
     struct kz_tally tally;
     uint64_t first; /* The index of the first `morning` entry, or 0 if none has been seen yet. */
     int32_t first_day;
@@ -69,15 +69,15 @@ static enum kz_status visit_baseline(void *context, uint64_t index, const struct
     if (status != KZ_OK || outcome.result != KZ_RESULT_OK) return status;
     if (baseline->first != 0) {
         kz_tally_take(&baseline->tally, baseline->machine, entry);
-        kz_timelines_take(&baseline->lives, baseline->machine, entry);
+        kz_timelines_take(&baseline->timelines, baseline->machine, entry);
     }
-    if (entry->type != KZ_MORNING || entry->clock.territory != baseline->lives.territory)
+    if (entry->type != KZ_MORNING || entry->clock.territory != baseline->timelines.territory)
         return KZ_OK;
     baseline->last_day = entry->clock.date;
     if (baseline->first != 0) return KZ_OK;
     baseline->first = index;
     baseline->first_day = entry->clock.date;
-    kz_tally_begin(&baseline->tally, baseline->machine, baseline->lives.territory);
+    kz_tally_begin(&baseline->tally, baseline->machine, baseline->timelines.territory);
     return KZ_OK;
 }
 
@@ -129,7 +129,7 @@ static enum kz_status run_baseline(const char *data, struct kz_log *log, uint64_
     whatif->first_day = baseline->first_day;
     whatif->last_day = baseline->last_day;
     whatif->was = read_results(&baseline->tally, state.machine);
-    kz_timelines_sort(&baseline->lives);
+    kz_timelines_sort(&baseline->timelines);
     kz_history_state_close(&state);
     return status;
 }
@@ -152,7 +152,7 @@ static enum kz_status run_with_policy(const char *data, struct kz_log *log, uint
     enum kz_status status = kz_history_state_open(data, log, baseline->first, &state, error);
     if (status != KZ_OK) return status;
 
-    if (kz_rerun_begin(&rerun, state.machine, &baseline->lives, policy) == KZ_RESULT_OK) {
+    if (kz_rerun_begin(&rerun, state.machine, &baseline->timelines, policy) == KZ_RESULT_OK) {
         status = read_entries(log, baseline->first + 1, last, visit_rerun, &rerun, error);
         *out_results = read_results(&rerun.tally, state.machine);
         kz_rerun_finish(&rerun);
@@ -167,7 +167,7 @@ enum kz_status kz_whatif_run(const char *data, struct kz_log *log,
                              const struct kz_policy_fields *policy, struct kz_whatif *out_whatif,
                              struct kz_error *error)
 {
-    struct baseline baseline = {.lives.territory = policy->territory};
+    struct baseline baseline = {.timelines.territory = policy->territory};
     struct kz_whatif whatif = {.first_day = 0};
     uint64_t last = kz_log_last_index(log);
     enum kz_status status = run_baseline(data, log, last, &baseline, &whatif, error);
@@ -176,6 +176,6 @@ enum kz_status kz_whatif_run(const char *data, struct kz_log *log,
         status = run_with_policy(data, log, last, &baseline, policy, &whatif.with, error);
     if (status == KZ_OK) *out_whatif = whatif;
     kz_tally_finish(&baseline.tally);
-    kz_timelines_finish(&baseline.lives);
+    kz_timelines_finish(&baseline.timelines);
     return status;
 }

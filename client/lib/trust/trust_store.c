@@ -168,10 +168,10 @@ static void save_updates(struct kz_trust_store *store)
 {
     char folder[KZ_TRUSTED_PATH_SIZE];
 
-    if (store->news[0] == '\0') return;
-    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(store->news, '/') - store->news),
-                   store->news);
-    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(store, store->news, NULL);
+    if (store->updates_path[0] == '\0') return;
+    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(store->updates_path, '/') - store->updates_path),
+                   store->updates_path);
+    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(store, store->updates_path, NULL);
 }
 
 /* Saves the store, if it has a file, and creates the address links for the COUNT NODES. */
@@ -241,11 +241,11 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     if (status != KZ_OK || !has_directory) return status;
     /* This user cannot have saved an updates file in a directory that it cannot access. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
-    (void)snprintf(store->news, sizeof store->news, "%s/%s.news", directory,
+    (void)snprintf(store->updates_path, sizeof store->updates_path, "%s/%s.news", directory,
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
     /* The updates may retire a key that the given file still lists, so a failed read is an
      * error. */
-    return merge_file(&store->cluster, store->news, error) == KZ_IO ? KZ_IO : KZ_OK;
+    return merge_file(&store->cluster, store->updates_path, error) == KZ_IO ? KZ_IO : KZ_OK;
 }
 
 /* ---- Checking a node ---- */

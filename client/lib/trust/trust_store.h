@@ -27,7 +27,7 @@ struct kz_trust_store {
     bool is_given; /* True if the user specified the cluster file. */
     /* The path of the updates to a given cluster file, or an empty string if they cannot be
      * saved. */
-    char news[KZ_TRUSTED_PATH_SIZE];
+    char updates_path[KZ_TRUSTED_PATH_SIZE];
     /* The trusted cluster. Its `count` is 0 until one is known. */
     struct kz_trusted_cluster cluster;
 };

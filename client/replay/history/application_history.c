@@ -7,7 +7,7 @@
 #define PREFETCH_ROWS 16 /* The number of rows to prefetch. A queue's rows are scattered. */
 
 struct traversal {
-    const struct kz_change_index *trail;
+    const struct kz_change_index *changes;
     struct kz_explainer *explainer;
     uint64_t to;
     kz_story_visit visit;
@@ -26,8 +26,8 @@ static void report_moves(const struct traversal *traversal, const struct kz_step
  * its next queue, or NULL if it is still in this queue or the index `to` is reached. */
 static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
-    const struct kz_step *rows = traversal->trail->rows;
-    const struct kz_list *list = kz_change_rows_find(&traversal->trail->lists, queue);
+    const struct kz_step *rows = traversal->changes->rows;
+    const struct kz_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
     const struct kz_step *last = NULL; /* A step of the entry not yet reported. */
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
@@ -51,7 +51,7 @@ bool kz_application_history_read(const struct kz_change_index *changes, uint64_t
     const struct kz_step *step = kz_change_index_find(changes, application);
     if (step == NULL) return false;
     const struct traversal traversal = {
-        .trail = changes,
+        .changes = changes,
         .explainer = kz_explainer_create(application),
         .to = to,
         .visit = visit,

@@ -19,7 +19,7 @@ enum kz_status kz_ledger_binding_read(const char *data, struct kz_ledger_binding
     *out = (struct kz_ledger_binding){.device =
                                           (uint64_t)file.stx_dev_major << 32 | file.stx_dev_minor,
                                       .inode = file.stx_ino,
-                                      .born_s = file.stx_btime.tv_sec,
-                                      .born_ns = file.stx_btime.tv_nsec};
+                                      .created_s = file.stx_btime.tv_sec,
+                                      .created_ns = file.stx_btime.tv_nsec};
     return KZ_OK;
 }

@@ -13,8 +13,8 @@ struct kz_ledger_binding {
     /* The device of the ledger file. The next members are its inode and its creation time. */
     uint64_t device;
     uint64_t inode;
-    int64_t born_s;
-    int64_t born_ns;
+    int64_t created_s;
+    int64_t created_ns;
 };
 
 /* Reads the binding of the ledger file in the directory DATA.

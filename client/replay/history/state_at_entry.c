@@ -83,7 +83,7 @@ bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
         kz_arena_destroy(state.arena);
         return false;
     }
-    kz_checkpoint_verifier_destroy(image.examiner);
+    kz_checkpoint_verifier_destroy(image.verifier);
     kz_tiles_destroy(image.tiles);
     state.machine = image.machine;
     *out_state = state;

@@ -50,7 +50,7 @@ enum kz_status kz_history_image_save(const void *what, void *context,
     kz_image_writer_init(&writer, context, write, image->seed);
     kz_image_write(&writer, TAG_HEADER, &header, sizeof header);
     save_tiles(image->tiles, &writer);
-    kz_checkpoint_verifier_save(image->examiner, &writer);
+    kz_checkpoint_verifier_save(image->verifier, &writer);
     kz_machine_save(image->machine, &writer);
     return kz_image_writer_finish(&writer);
 }
@@ -125,8 +125,8 @@ static bool open_image(const char *data, struct kz_log *log, uint64_t index, str
     image->record = header->record;
     return kz_tlog_tiles(log, 0, &image->tiles, error) == KZ_OK &&
            open_tiles(&reader, index, log, image->tiles, error) &&
-           (image->examiner = kz_checkpoint_verifier_create(NULL)) != NULL &&
-           kz_checkpoint_verifier_restore(image->examiner, &reader) &&
+           (image->verifier = kz_checkpoint_verifier_create(NULL)) != NULL &&
+           kz_checkpoint_verifier_restore(image->verifier, &reader) &&
            open_machine(&reader, header, arena, image);
 }
 
@@ -145,7 +145,7 @@ bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
             return true;
         }
         if (error.status == KZ_IO && warning != NULL) *warning = error;
-        kz_checkpoint_verifier_destroy(image.examiner);
+        kz_checkpoint_verifier_destroy(image.verifier);
         kz_tiles_destroy(image.tiles);
         kz_arena_reset(arena);
     }

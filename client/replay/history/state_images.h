@@ -31,7 +31,7 @@ struct kz_history_image {
     struct kz_hash128 record; /* The hash of that entry's record. */
     uint64_t seed;            /* The seed of the state machine's hash tables. */
     struct kz_machine *machine;
-    struct kz_checkpoint_verifier *examiner;
+    struct kz_checkpoint_verifier *verifier;
     struct kz_tiles *tiles;
 };
 

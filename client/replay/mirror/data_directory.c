@@ -41,7 +41,7 @@ enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_direc
     }
     status = drop_unapplied(directory.log, error);
     if (status == KZ_OK)
-        status = kz_change_index_open(data, directory.log, &directory.trail, error);
+        status = kz_change_index_open(data, directory.log, &directory.changes, error);
     if (status != KZ_OK) {
         kz_log_close(directory.log);
         kz_directory_unlock(directory.lock);
@@ -53,7 +53,7 @@ enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_direc
 
 void kz_mirror_directory_close(struct kz_mirror_directory *directory)
 {
-    kz_change_index_close(&directory->trail);
+    kz_change_index_close(&directory->changes);
     kz_log_close(directory->log);
     kz_directory_unlock(directory->lock);
 }

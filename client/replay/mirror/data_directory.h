@@ -9,7 +9,7 @@
 struct kz_mirror_directory {
     int lock;
     struct kz_log *log; /* The ledger. All of its entries have results. */
-    struct kz_change_index trail;
+    struct kz_change_index changes;
 };
 
 /* Locks the directory DATA and opens its ledger, creating whatever is missing. Entries without a

@@ -15,7 +15,7 @@ struct job {
     struct kz_error error;
     kz_recall_callback callback;
     void *context;
-    void *its_data;
+    void *callback_data;
 };
 
 static void open_state(uv_work_t *work)
@@ -28,7 +28,7 @@ static void on_opened(uv_work_t *work, int status)
 {
     struct job *job = work->data;
     (void)status;
-    job->callback(job->context, job->its_data, &job->state, &job->error);
+    job->callback(job->context, job->callback_data, &job->state, &job->error);
     if (job->state.arena != NULL) kz_history_state_close(&job->state);
     free(job);
 }
@@ -43,7 +43,7 @@ void kz_history_worker_begin(uv_loop_t *loop, const char *data, struct kz_log *l
                         .at = at,
                         .callback = callback,
                         .context = context,
-                        .its_data = callback_data};
+                        .callback_data = callback_data};
     job->work.data = job;
     int queued = uv_queue_work(loop, &job->work, open_state, on_opened);
     KZ_ASSERT(queued == 0);

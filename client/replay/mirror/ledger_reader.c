@@ -32,7 +32,7 @@ static enum kz_status read_details(struct kz_mirror_reader *reader, struct kz_mi
 static void read_chunk(uv_work_t *work)
 {
     struct kz_mirror_reader *reader = work->data;
-    struct kz_mirror_chunk *chunk = &reader->piece;
+    struct kz_mirror_chunk *chunk = &reader->chunk;
     if (reader->next > reader->to) return;
     uint64_t left = reader->to - reader->next + 1;
     uint32_t count_max = left < CHUNK_COUNT_MAX ? (uint32_t)left : CHUNK_COUNT_MAX;
@@ -55,9 +55,9 @@ static void begin(struct kz_mirror_reader *reader)
 static void on_read(uv_work_t *work, int status)
 {
     struct kz_mirror_reader *reader = work->data;
-    struct kz_mirror_chunk chunk = reader->piece;
+    struct kz_mirror_chunk chunk = reader->chunk;
     (void)status;
-    reader->piece = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
+    reader->chunk = (struct kz_mirror_chunk){.error = {.status = KZ_OK}};
     reader->is_busy = false;
     if (reader->is_stopped) {
         release_chunk(&chunk);
@@ -68,7 +68,7 @@ static void on_read(uv_work_t *work, int status)
         reader->next = kz_batch_end(chunk.batch);
         begin(reader);
     }
-    reader->on_piece(reader->data, &chunk);
+    reader->on_chunk(reader->data, &chunk);
     release_chunk(&chunk);
 }
 

@@ -24,13 +24,13 @@ struct kz_mirror_reader {
     uint64_t next;
     uint64_t to;
     /* The chunk being read. The pool thread owns it while `is_busy` is set. */
-    struct kz_mirror_chunk piece;
+    struct kz_mirror_chunk chunk;
     bool is_busy;
     bool is_stopped;
     /* Called on the loop for each chunk, which is valid only during the call. At the end, it is
      * called once more with a chunk that has no batch. It is not called after
      * kz_mirror_reader_stop(). */
-    void (*on_piece)(void *data, const struct kz_mirror_chunk *chunk);
+    void (*on_chunk)(void *data, const struct kz_mirror_chunk *chunk);
     /* Called when a read that was in progress at kz_mirror_reader_stop() has completed. */
     void (*on_idle)(void *data);
     void *data;

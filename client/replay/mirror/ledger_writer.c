@@ -33,8 +33,8 @@ static void clear(struct kz_pile *group)
 static void check_readers(struct kz_mirror_writer *writer)
 {
     struct kz_readers readers;
-    if (uv_hrtime() - writer->looked_ns < READER_CHECK_NS) return;
-    writer->looked_ns = uv_hrtime();
+    if (uv_hrtime() - writer->readers_checked_ns < READER_CHECK_NS) return;
+    writer->readers_checked_ns = uv_hrtime();
     (void)kz_readers_look(kz_log_store(writer->log), &readers, NULL);
 }
 
@@ -85,7 +85,7 @@ static bool is_transient(enum kz_status status)
 static void begin_soon(struct kz_mirror_writer *writer)
 {
     if (writer->is_busy || writer->waiting.count == 0) return;
-    if (writer->is_hurried || writer->waiting.bytes >= GATHER_SIZE) {
+    if (writer->is_draining || writer->waiting.bytes >= GATHER_SIZE) {
         begin(writer);
     } else if (!uv_is_active((uv_handle_t *)&writer->timer)) {
         (void)uv_timer_start(&writer->timer, on_timer, GATHER_MS, 0);
@@ -103,7 +103,7 @@ static void on_written(uv_work_t *work, int status)
         writer->stored = kz_log_last_index(writer->log);
         clear(&writer->writing);
         begin_soon(writer);
-    } else if (is_transient(writer->error.status) && !writer->is_hurried) {
+    } else if (is_transient(writer->error.status) && !writer->is_draining) {
         (void)uv_timer_start(&writer->timer, on_timer, RETRY_MS, 0);
     }
     writer->on_stored(writer->data, &writer->error);
@@ -158,7 +158,7 @@ size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer)
 
 bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer)
 {
-    writer->is_hurried = true;
+    writer->is_draining = true;
     if (!writer->is_busy && writer->error.status == KZ_OK) begin(writer);
     return writer->is_busy;
 }

@@ -32,7 +32,7 @@ struct kz_mirror_writer {
     struct kz_pile writing;
     bool is_busy;
     /* True during shutdown, when writes start without delay and are not retried. */
-    bool is_hurried;
+    bool is_draining;
     uint64_t stored;       /* The index of the last entry on disk. */
     struct kz_error error; /* The outcome of the last completed write. */
     /* The outcome of the write in progress. The pool thread owns it. */
@@ -40,7 +40,7 @@ struct kz_mirror_writer {
     /* The failures that the ledger survived during the last completed write. */
     struct kz_log_warnings warnings;
     /* The time of the last check for other readers of the ledger. The pool thread owns it. */
-    uint64_t looked_ns;
+    uint64_t readers_checked_ns;
     /* Called on the loop after each write, with its outcome. After KZ_NO_SPACE or KZ_NO_MEMORY, the
      * writer retries automatically. */
     void (*on_stored)(void *data, const struct kz_error *error);

@@ -102,7 +102,7 @@ static void on_apart(void *data, uint64_t ledger_end, const struct kz_divergence
 {
     struct kz_mirror *mirror = data;
     const char *directory = mirror->options.data;
-    enum kz_status before = mirror->apart.status;
+    enum kz_status before = mirror->cluster_mismatch.status;
     struct kz_error error;
     if (difference != NULL && before == KZ_MISMATCH) return; /* It was already reported. */
     if (difference != NULL) {
@@ -113,19 +113,19 @@ static void on_apart(void *data, uint64_t ledger_end, const struct kz_divergence
                            ", but this copy has entry %" PRIu64,
                            ledger_end, kz_mirror_applied(mirror));
     }
-    (void)kz_error_set(&mirror->apart, error.status,
+    (void)kz_error_set(&mirror->cluster_mismatch, error.status,
                        "%s. Stop this program. To recover this copy's entries, run `kezek snapshot "
                        "save best --data %s`, then `kezek snapshot restore best` on each node. To "
                        "go on without them, move %s away",
                        error.text, directory, directory);
-    if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->apart.text);
+    if (error.status != before) log_event(mirror, KZ_LEVEL_ERROR, mirror->cluster_mismatch.text);
 }
 
 /* Records that the nodes have the mirror's last entry, and logs it if they lacked it before. */
 static void rejoin(struct kz_mirror *mirror)
 {
-    if (mirror->apart.status == KZ_OK) return;
-    mirror->apart = (struct kz_error){.status = KZ_OK};
+    if (mirror->cluster_mismatch.status == KZ_OK) return;
+    mirror->cluster_mismatch = (struct kz_error){.status = KZ_OK};
     log_event(mirror, KZ_LEVEL_INFO, "the nodes have the entries of this copy again");
 }
 
@@ -165,7 +165,7 @@ static void on_timer(uv_timer_t *timer);
 static void receive(struct kz_mirror *mirror)
 {
     struct kz_error error;
-    if (kz_change_index_reserve(&mirror->home.trail, RESERVED_STEPS, &error) == KZ_OK) {
+    if (kz_change_index_reserve(&mirror->directory.changes, RESERVED_STEPS, &error) == KZ_OK) {
         if (mirror->is_full) log_event(mirror, KZ_LEVEL_INFO, "space is available again");
         mirror->is_full = false;
         mirror->is_paused = false;
@@ -190,7 +190,7 @@ static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
     struct kz_error error;
     if (batch->count == 0 || !kz_state_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
         return;
-    if (kz_change_index_seal(&mirror->home.trail, batch, &error) != KZ_OK) {
+    if (kz_change_index_seal(&mirror->directory.changes, batch, &error) != KZ_OK) {
         mirror->saver.last = kz_batch_end(batch) - 1; /* Retry when the next one is due. */
         kz_mirror_note_disk_error(mirror, &error);
         return;
@@ -215,9 +215,9 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
                                 const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
-    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(mirror->replica.examiner);
+    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(mirror->replica.verifier);
     (void)data;
-    mirror->recalls--;
+    mirror->rebuild_count--;
     if (mirror->is_closing) {
         proceed_closing(mirror);
     } else if (error->status != KZ_OK) {
@@ -236,16 +236,16 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
-    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(replica->examiner);
+    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(replica->verifier);
     if (!mirror->receiver.is_current || verified->entry <= mirror->prover.entry ||
-        mirror->prover.is_busy || mirror->recalls > 0)
+        mirror->prover.is_busy || mirror->rebuild_count > 0)
         return;
     if (verified->checkpoint.at == replica->waiting_at) {
         kz_prover_take(&mirror->prover, verified, &replica->waiting);
         replica->waiting_at = 0;
-    } else if (verified->checkpoint.at <= mirror->keeper.stored) {
-        mirror->recalls++;
-        kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->home.log,
+    } else if (verified->checkpoint.at <= mirror->writer.stored) {
+        mirror->rebuild_count++;
+        kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log,
                                 verified->checkpoint.at, on_checkpoint_state, mirror, NULL);
     }
 }
@@ -261,7 +261,7 @@ static void on_agreed_state(void *context, void *data, struct kz_history_state *
 {
     struct kz_mirror *mirror = context;
     (void)data;
-    mirror->recalls--;
+    mirror->rebuild_count--;
     if (error->status == KZ_OK) {
         struct kz_history_state past = mirror->replica.state;
         mirror->replica.state = *state;
@@ -274,12 +274,12 @@ static void on_agreed_state(void *context, void *data, struct kz_history_state *
  * all earlier entries are stored, their state is rebuilt and replaces the current one. */
 static void roll_back(struct kz_mirror *mirror)
 {
-    uint64_t agreed = mirror->keeper.stored;
-    if (mirror->stopped.status == KZ_OK || mirror->is_closing || mirror->recalls > 0 ||
-        kz_mirror_writer_bytes(&mirror->keeper) > 0 || agreed == kz_mirror_applied(mirror))
+    uint64_t agreed = mirror->writer.stored;
+    if (mirror->stopped.status == KZ_OK || mirror->is_closing || mirror->rebuild_count > 0 ||
+        kz_mirror_writer_bytes(&mirror->writer) > 0 || agreed == kz_mirror_applied(mirror))
         return;
-    mirror->recalls++;
-    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->home.log, agreed,
+    mirror->rebuild_count++;
+    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, agreed,
                             on_agreed_state, mirror, NULL);
 }
 
@@ -298,13 +298,13 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     }
     if (taken < batch->count) batch = cut(batch, taken);
     if (status == KZ_OK) save(mirror, batch);
-    kz_mirror_writer_put(&mirror->keeper, batch, results);
+    kz_mirror_writer_put(&mirror->writer, batch, results);
     prove_positions(mirror);
     if (status != KZ_OK) {
         roll_back(mirror);
     } else if (!mirror->is_closing &&
-               (kz_mirror_writer_bytes(&mirror->keeper) > UNSTORED_MAX ||
-                kz_change_index_reserve(&mirror->home.trail, RESERVED_STEPS, &error) != KZ_OK)) {
+               (kz_mirror_writer_bytes(&mirror->writer) > UNSTORED_MAX ||
+                kz_change_index_reserve(&mirror->directory.changes, RESERVED_STEPS, &error) != KZ_OK)) {
         pause_receiving(mirror);
         if (error.status != KZ_OK) receive(mirror);
     }
@@ -314,13 +314,13 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
 static void on_stored(void *data, const struct kz_error *error)
 {
     struct kz_mirror *mirror = data;
-    if (mirror->keeper.warnings.count > 0)
-        kz_mirror_note_disk_error(mirror, &mirror->keeper.warnings.last);
+    if (mirror->writer.warnings.count > 0)
+        kz_mirror_note_disk_error(mirror, &mirror->writer.warnings.last);
     if (mirror->is_closing) {
         proceed_closing(mirror);
         return;
     }
-    kz_state_saver_settle(&mirror->saver, mirror->keeper.stored);
+    kz_state_saver_settle(&mirror->saver, mirror->writer.stored);
     roll_back(mirror);
     prove_positions(mirror);
     if (error->status == KZ_NO_SPACE || error->status == KZ_NO_MEMORY) {
@@ -329,7 +329,7 @@ static void on_stored(void *data, const struct kz_error *error)
     } else if (error->status != KZ_OK) {
         stop(mirror, error);
     } else if (mirror->is_paused && mirror->stopped.status == KZ_OK &&
-               kz_mirror_writer_bytes(&mirror->keeper) <= UNSTORED_LOW) {
+               kz_mirror_writer_bytes(&mirror->writer) <= UNSTORED_LOW) {
         receive(mirror);
     }
 }
@@ -356,7 +356,7 @@ static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
         stop(mirror, &error);
     } else {
         save(mirror, chunk->batch);
-        kz_state_saver_settle(&mirror->saver, mirror->keeper.stored);
+        kz_state_saver_settle(&mirror->saver, mirror->writer.stored);
     }
     kz_index_waits_end(&mirror->waits, kz_mirror_applied(mirror));
 }
@@ -373,10 +373,10 @@ static void on_handle_closed(uv_handle_t *handle)
 {
     struct kz_mirror *mirror = handle->data;
     if (--mirror->handles > 0) return;
-    kz_mirror_writer_finish(&mirror->keeper);
+    kz_mirror_writer_finish(&mirror->writer);
     kz_prover_finish(&mirror->prover);
     kz_replica_finish(&mirror->replica);
-    kz_mirror_directory_close(&mirror->home);
+    kz_mirror_directory_close(&mirror->directory);
     release_texts(mirror);
     kz_steps_finish(&mirror->steps);
     kz_index_waits_finish(&mirror->waits);
@@ -390,12 +390,12 @@ static void proceed_closing(struct kz_mirror *mirror)
 {
     bool is_reading = kz_mirror_reader_stop(&mirror->reader);
     bool is_receiving = kz_receiver_finish(&mirror->receiver);
-    bool is_writing = kz_mirror_writer_hurry(&mirror->keeper);
-    if (is_reading || is_receiving || is_writing || mirror->prover.is_busy || mirror->recalls > 0 ||
+    bool is_writing = kz_mirror_writer_hurry(&mirror->writer);
+    if (is_reading || is_receiving || is_writing || mirror->prover.is_busy || mirror->rebuild_count > 0 ||
         mirror->handles > 0)
         return;
     kz_state_saver_finish(&mirror->saver);
-    uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->keeper.timer,
+    uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
                               (uv_handle_t *)&mirror->receiver.timer,
                               (uv_handle_t *)&mirror->saver.ended};
     for (size_t i = 0; i < sizeof handles / sizeof handles[0]; i++) {
@@ -412,7 +412,7 @@ static void seal(struct kz_mirror *mirror)
     struct kz_error error; /* After a failure, the next start rebuilds the steps. */
     const struct kz_batch *last = mirror->receiver.last;
     if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
-        (void)kz_change_index_seal(&mirror->home.trail, last, &error);
+        (void)kz_change_index_seal(&mirror->directory.changes, last, &error);
 }
 
 static void on_ended(void *data)
@@ -431,7 +431,7 @@ static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *er
     uint64_t index = mirror->prover.entry_made;
     struct kz_divergence_report difference = {
         .index = index, .text = error->text, .node = mirror->receiver.node};
-    if (kz_log_read(mirror->home.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
+    if (kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
         stop(mirror, error); /* The checkpoint is not stored yet. */
         return;
     }
@@ -499,7 +499,7 @@ static bool copy_texts(struct kz_mirror *mirror)
 static enum kz_status note_last(struct kz_mirror *mirror, struct kz_error *error)
 {
     struct kz_batch *last = NULL;
-    struct kz_log *log = mirror->home.log;
+    struct kz_log *log = mirror->directory.log;
     if (kz_log_last_index(log) == 0) return KZ_OK;
     enum kz_status status = kz_log_read(log, kz_log_last_index(log), 1, SIZE_MAX, &last, error);
     if (status != KZ_OK) return status;
@@ -514,30 +514,30 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     mirror->timer.data = mirror;
     mirror->on_ended = on_ended;
     struct kz_error warning = {.status = KZ_OK};
-    kz_replica_init(&mirror->replica, mirror->options.data, mirror->home.log, &mirror->home.trail,
+    kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log, &mirror->directory.changes,
                     &warning);
     if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
     mirror->replica.data = mirror;
-    kz_mirror_writer_start(&mirror->keeper, loop, mirror->home.log, on_stored, mirror);
+    kz_mirror_writer_start(&mirror->writer, loop, mirror->directory.log, on_stored, mirror);
     mirror->receiver = (struct kz_receiver){.last = mirror->receiver.last,
                                             .on_batch = on_batch,
                                             .on_current = on_current,
                                             .on_difference = on_difference,
-                                            .on_apart = on_apart,
+                                            .on_cluster_mismatch = on_apart,
                                             .on_event = log_event,
                                             .on_closed = on_ended,
                                             .data = mirror};
     kz_receiver_init(&mirror->receiver, loop, &mirror->options);
     mirror->prover = (struct kz_prover){.loop = loop, .on_made = on_proved, .data = mirror};
     mirror->reader =
-        (struct kz_mirror_reader){.on_piece = on_chunk, .on_idle = on_ended, .data = mirror};
+        (struct kz_mirror_reader){.on_chunk = on_chunk, .on_idle = on_ended, .data = mirror};
     uint64_t applied = kz_mirror_applied(mirror);
     mirror->saver = (struct kz_state_saver){
         .on_free = on_saver_free, .on_error = on_saver_error, .context = mirror};
     kz_state_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
                          applied);
-    kz_mirror_reader_start(&mirror->reader, loop, mirror->home.log, applied + 1,
-                           kz_log_last_index(mirror->home.log));
+    kz_mirror_reader_start(&mirror->reader, loop, mirror->directory.log, applied + 1,
+                           kz_log_last_index(mirror->directory.log));
 }
 
 enum kz_status kz_mirror_open(struct uv_loop_s *loop, const struct kz_mirror_options *options,
@@ -551,10 +551,10 @@ enum kz_status kz_mirror_open(struct uv_loop_s *loop, const struct kz_mirror_opt
         status = kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a mirror");
     if (status == KZ_OK) status = kz_receiver_check(&mirror->options, error);
     if (status == KZ_OK)
-        status = kz_mirror_directory_open(mirror->options.data, &mirror->home, error);
+        status = kz_mirror_directory_open(mirror->options.data, &mirror->directory, error);
     if (status == KZ_OK) {
         status = note_last(mirror, error);
-        if (status != KZ_OK) kz_mirror_directory_close(&mirror->home);
+        if (status != KZ_OK) kz_mirror_directory_close(&mirror->directory);
     }
     if (status != KZ_OK) {
         release_texts(mirror);

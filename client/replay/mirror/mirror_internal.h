@@ -17,14 +17,14 @@ struct kz_mirror {
     struct kz_mirror_options options;
     char *texts[4]; /* The copies of the strings that `options` points to. */
     uv_timer_t timer;
-    struct kz_mirror_directory home;
+    struct kz_mirror_directory directory;
     struct kz_replica replica;
     struct kz_mirror_reader reader;
     struct kz_receiver receiver;
-    struct kz_mirror_writer keeper;
+    struct kz_mirror_writer writer;
     struct kz_prover prover;
     struct kz_state_saver saver;
-    uint32_t recalls; /* The number of earlier states that are being rebuilt. */
+    uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
     /* Called after an earlier state was rebuilt, so that a pending close can continue. */
     void (*on_ended)(void *mirror);
     /* True while receiving is paused, because too many entries are unstored or the disk is full. */
@@ -34,7 +34,7 @@ struct kz_mirror {
     /* The reason why the mirror stopped, or KZ_OK while it runs. */
     struct kz_error stopped;
     /* KZ_OK unless the nodes are known to lack the mirror's last entry. */
-    struct kz_error apart;
+    struct kz_error cluster_mismatch;
     uint64_t disk_error_count;
     uint64_t disk_error_quiet_until_ms;
     struct kz_index_waits waits;

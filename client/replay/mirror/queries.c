@@ -33,8 +33,8 @@ enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **ou
 
 enum kz_status kz_mirror_apart(const struct kz_mirror *mirror, const char **out_text)
 {
-    if (out_text != NULL) *out_text = mirror->apart.text;
-    return mirror->apart.status;
+    if (out_text != NULL) *out_text = mirror->cluster_mismatch.text;
+    return mirror->cluster_mismatch.status;
 }
 
 struct request {
@@ -48,7 +48,7 @@ static void on_state_rebuilt(void *context, void *data, struct kz_history_state 
     struct kz_mirror *mirror = context;
     struct request request = *(struct request *)data;
     free(data);
-    mirror->recalls--;
+    mirror->rebuild_count--;
     request.callback(request.data, state->machine, error);
     mirror->on_ended(mirror);
 }
@@ -59,22 +59,22 @@ void kz_mirror_recall(struct kz_mirror *mirror, uint64_t at, kz_follower_recalle
     struct request *request = malloc(sizeof *request);
     KZ_ASSERT(request != NULL);
     *request = (struct request){callback, data};
-    mirror->recalls++;
-    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->home.log, at,
+    mirror->rebuild_count++;
+    kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, at,
                             on_state_rebuilt, mirror, request);
 }
 
 bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_story_visit visit,
                        void *context)
 {
-    return kz_application_history_read(&mirror->home.trail, application, UINT64_MAX, visit,
+    return kz_application_history_read(&mirror->directory.changes, application, UINT64_MAX, visit,
                                        context);
 }
 
 bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
                      const struct kz_step **out_steps, uint32_t *out_count)
 {
-    const struct kz_change_index *changes = &mirror->home.trail;
+    const struct kz_change_index *changes = &mirror->directory.changes;
     const struct kz_list *list = kz_change_rows_find(&changes->lists, queue);
     struct kz_steps *steps = &mirror->steps;
     if (list == NULL || list->count == 0) return false;
@@ -94,23 +94,23 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
 
 const struct kz_vouched *kz_mirror_checkpoint(const struct kz_mirror *mirror)
 {
-    return kz_checkpoint_verifier_vouched(mirror->replica.examiner);
+    return kz_checkpoint_verifier_vouched(mirror->replica.verifier);
 }
 
 enum kz_status kz_mirror_prove_entry(struct kz_mirror *mirror, uint64_t index,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error)
 {
-    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(mirror->replica.examiner);
-    if (vouched->checkpoint.at > mirror->keeper.stored || vouched->entry == 0)
+    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(mirror->replica.verifier);
+    if (vouched->checkpoint.at > mirror->writer.stored || vouched->entry == 0)
         return kz_error_set(error, KZ_NOT_FOUND, "no checkpoint is available for a proof yet");
-    return kz_prove_entry(mirror->home.log, mirror->replica.tiles, vouched->cluster,
+    return kz_prove_entry(mirror->directory.log, mirror->replica.tiles, vouched->cluster,
                           &vouched->checkpoint, index, out_text, error);
 }
 
 const struct kz_vouched *kz_mirror_placed(const struct kz_mirror *mirror)
 {
-    return kz_checkpoint_verifier_placed(mirror->replica.examiner);
+    return kz_checkpoint_verifier_placed(mirror->replica.verifier);
 }
 
 enum kz_status kz_mirror_prove_position(const struct kz_mirror *mirror, uint64_t application,
@@ -130,12 +130,12 @@ struct kz_tiles *kz_mirror_tiles(const struct kz_mirror *mirror)
 
 struct kz_log *kz_mirror_log(const struct kz_mirror *mirror)
 {
-    return mirror->home.log;
+    return mirror->directory.log;
 }
 
 uint64_t kz_mirror_stored(const struct kz_mirror *mirror)
 {
-    return mirror->keeper.stored;
+    return mirror->writer.stored;
 }
 
 void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(void *data),

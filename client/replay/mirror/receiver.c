@@ -89,10 +89,10 @@ static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *e
             "this key is not authorized to watch the cluster's entries: it needs an actor "
             "with the role auditor or portal");
     } else if (end->other == NULL) {
-        receiver->on_apart(receiver->data, end->ledger_end, NULL);
+        receiver->on_cluster_mismatch(receiver->data, end->ledger_end, NULL);
     } else {
         const struct kz_divergence_report difference = compare(receiver, end->other, end->text);
-        receiver->on_apart(receiver->data, 0, &difference);
+        receiver->on_cluster_mismatch(receiver->data, 0, &difference);
     }
     kz_receiver_stop(receiver);
     if (!receiver->is_finished) connect_later(receiver);

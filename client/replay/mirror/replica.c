@@ -25,26 +25,26 @@ void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log
     struct kz_history_image image;
     struct kz_error error;
     enum kz_status status = KZ_OK;
-    *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .trail = changes};
+    *replica = (struct kz_replica){.state = {.arena = kz_arena_create()}, .changes = changes};
     uint64_t end = kz_log_last_index(log) < changes->end ? kz_log_last_index(log) : changes->end;
     if (kz_history_image_open(data, log, end, replica->state.arena, &image, warning)) {
         replica->seed = image.seed;
         replica->state.machine = image.machine;
-        replica->examiner = image.examiner;
+        replica->verifier = image.verifier;
         replica->tiles = image.tiles;
     } else {
         replica->seed = generate_seed();
         replica->state.machine = kz_machine_create(&replica->state.arena->allocator, replica->seed);
-        replica->examiner = kz_checkpoint_verifier_create(NULL);
+        replica->verifier = kz_checkpoint_verifier_create(NULL);
         status = kz_tlog_tiles(log, 0, &replica->tiles, &error);
     }
-    KZ_ASSERT(status == KZ_OK && replica->examiner != NULL);
+    KZ_ASSERT(status == KZ_OK && replica->verifier != NULL);
 }
 
 void kz_replica_finish(struct kz_replica *replica)
 {
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
-    kz_checkpoint_verifier_destroy(replica->examiner);
+    kz_checkpoint_verifier_destroy(replica->verifier);
     kz_tiles_destroy(replica->tiles);
     kz_steps_finish(&replica->steps);
     kz_history_state_close(&replica->state);
@@ -97,7 +97,7 @@ static enum kz_status apply(struct kz_replica *replica, uint64_t index,
 static void copy_waiting(struct kz_replica *replica, uint64_t index)
 {
     if (!replica->copies_waiting) return;
-    if (!kz_checkpoint_verifier_wants_positions(replica->examiner, replica->state.machine)) return;
+    if (!kz_checkpoint_verifier_wants_positions(replica->verifier, replica->state.machine)) return;
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
     kz_waiting_take(replica->state.machine, &kz_allocator_system, &replica->waiting);
     replica->waiting_at = index;
@@ -124,7 +124,7 @@ static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_
         .machine = replica->state.machine,
         .root = root,
     };
-    enum kz_status status = kz_checkpoint_verifier_take(replica->examiner, &examined, error);
+    enum kz_status status = kz_checkpoint_verifier_take(replica->verifier, &examined, error);
     if (status == KZ_CORRUPT)
         status = error->status = KZ_MISMATCH; /* The node's data is wrong, not the local copy. */
     if (status == KZ_OK && entry->type == KZ_BARRIER) copy_waiting(replica, applied->index);
@@ -136,7 +136,7 @@ static enum kz_status record_steps(struct kz_replica *replica,
                                    const struct kz_mirror_entry *applied, struct kz_error *error)
 {
     struct kz_mirror_entry reported = *applied;
-    bool is_new = applied->index > replica->trail->end;
+    bool is_new = applied->index > replica->changes->end;
     if (!is_new && replica->on_entry == NULL) return KZ_OK;
     if (!kz_steps_read(&replica->steps, replica->state.machine, applied->entry))
         return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for a morning's changes");
@@ -144,7 +144,7 @@ static enum kz_status record_steps(struct kz_replica *replica,
     reported.step_count = replica->steps.count;
     enum kz_status status = KZ_OK;
     if (is_new)
-        status = kz_change_index_add(replica->trail, reported.steps, reported.step_count, error);
+        status = kz_change_index_add(replica->changes, reported.steps, reported.step_count, error);
     if (status == KZ_OK && replica->on_entry != NULL) replica->on_entry(replica->data, &reported);
     return status;
 }
@@ -191,8 +191,8 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
             (*out_taken)++;
         }
     }
-    if (decoded != KZ_OK || kz_batch_end(batch) <= replica->trail->end + SEAL_EVERY) return decoded;
-    return kz_change_index_seal(replica->trail, batch, error);
+    if (decoded != KZ_OK || kz_batch_end(batch) <= replica->changes->end + SEAL_EVERY) return decoded;
+    return kz_change_index_seal(replica->changes, batch, error);
 }
 
 struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
@@ -201,7 +201,7 @@ struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t inde
 {
     struct kz_entry entry;
     struct kz_version own = {.term = sent->term, .result = replica->result};
-    const struct kz_checkpoint_fields *values = kz_checkpoint_verifier_own(replica->examiner);
+    const struct kz_checkpoint_fields *values = kz_checkpoint_verifier_own(replica->verifier);
     bool is_applied = kz_machine_applied(replica->state.machine) == index;
     if (!is_applied || kz_record_decode(sent->record, sent->size, &entry) != KZ_OK) return own;
     if (entry.type == KZ_CHECKPOINT) entry.checkpoint = *values;
@@ -221,13 +221,13 @@ struct kz_history_image kz_replica_image(const struct kz_replica *replica,
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, batch->count - 1, &size);
     return (struct kz_history_image){
-        .ledger = replica->trail->ledger,
+        .ledger = replica->changes->ledger,
         .index = kz_batch_end(batch) - 1,
         .term = kz_batch_term(batch, batch->count - 1),
         .record = kz_hash128(record, size),
         .seed = replica->seed,
         .machine = replica->state.machine,
-        .examiner = replica->examiner,
+        .verifier = replica->verifier,
         .tiles = replica->tiles,
     };
 }

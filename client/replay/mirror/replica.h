@@ -18,9 +18,9 @@ struct kz_replica {
     uint64_t seed;         /* The seed of the state machine's hash tables. */
     struct kz_steps steps; /* The queue changes of the last applied entry. */
     enum kz_result result; /* The result of the last applied entry. */
-    struct kz_change_index *trail;
+    struct kz_change_index *changes;
     struct kz_tiles *tiles; /* The Merkle tree over the applied entries. */
-    struct kz_checkpoint_verifier *examiner;
+    struct kz_checkpoint_verifier *verifier;
     /* True if `waiting` is maintained. It is false while the mirror catches up, because copying for
      * every morning of several years would cost more than applying the entries. */
     bool copies_waiting;

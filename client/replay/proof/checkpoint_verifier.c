@@ -34,7 +34,7 @@ struct point {
 };
 
 struct kz_checkpoint_verifier {
-    const struct kz_trusted_cluster *known;
+    const struct kz_trusted_cluster *cluster_file;
     struct kz_digests *digests;
     struct point points[POINTS_KEPT];
     unsigned next_point;
@@ -42,11 +42,11 @@ struct kz_checkpoint_verifier {
     struct members members;      /* The current members. */
     struct members learned;      /* The members at the point of the last trusted checkpoint. */
     /* The values that the last `digest` or `checkpoint` entry should have contained. */
-    struct kz_checkpoint_fields own;
+    struct kz_checkpoint_fields expected;
     /* The last checkpoint that is valid according to the ledger's own keys. */
     struct kz_vouched last;
-    struct kz_vouched vouched; /* The last valid checkpoint that is also trusted. */
-    struct kz_vouched placed;  /* The last trusted checkpoint that includes positions. */
+    struct kz_vouched trusted; /* The last valid checkpoint that is also trusted. */
+    struct kz_vouched with_positions;  /* The last trusted checkpoint that includes positions. */
 };
 
 struct kz_checkpoint_verifier *
@@ -55,7 +55,7 @@ kz_checkpoint_verifier_create(const struct kz_trusted_cluster *cluster_file)
     struct kz_checkpoint_verifier *verifier = calloc(1, sizeof *verifier);
     if (verifier == NULL) return NULL;
 
-    verifier->known = cluster_file;
+    verifier->cluster_file = cluster_file;
     verifier->digests = kz_digests_create(KZ_DIGEST_INTERVAL);
     return verifier;
 }
@@ -70,12 +70,12 @@ void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier)
 const struct kz_vouched *
 kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *verifier)
 {
-    return &verifier->vouched;
+    return &verifier->trusted;
 }
 
 uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *verifier)
 {
-    return verifier->last.entry == verifier->vouched.entry ? 0 : verifier->last.entry;
+    return verifier->last.entry == verifier->trusted.entry ? 0 : verifier->last.entry;
 }
 
 bool kz_checkpoint_verifier_wants_positions(const struct kz_checkpoint_verifier *verifier,
@@ -92,13 +92,13 @@ const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifie
 const struct kz_checkpoint_fields *
 kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *verifier)
 {
-    return &verifier->own;
+    return &verifier->expected;
 }
 
 const struct kz_vouched *
 kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *verifier)
 {
-    return &verifier->placed;
+    return &verifier->with_positions;
 }
 
 /* ---- 1. The signatures ---- */
@@ -205,7 +205,7 @@ static void record_expected(struct kz_checkpoint_verifier *verifier,
                             const struct kz_digest_value *value)
 {
     const struct point *point = find_point(verifier, value->at);
-    struct kz_checkpoint_fields *expected = &verifier->own;
+    struct kz_checkpoint_fields *expected = &verifier->expected;
     expected->at = value->at;
     expected->version = value->version;
     memcpy(expected->state, value->state, KZ_ID_SIZE);
@@ -270,7 +270,7 @@ static bool is_successor(const struct members *before, const struct members *now
  * change. */
 static bool is_trusted(const struct kz_checkpoint_verifier *verifier, struct kz_vouched *candidate)
 {
-    const struct kz_trusted_cluster *cluster_file = verifier->known;
+    const struct kz_trusted_cluster *cluster_file = verifier->cluster_file;
     if (cluster_file == NULL) return true;
     if (memcmp(cluster_file->id, candidate->cluster, KZ_ID_SIZE) != 0) return false;
 
@@ -296,9 +296,9 @@ static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index
     memcpy(last->cluster, verifier->cluster, KZ_ID_SIZE);
     struct kz_vouched vouched = *last;
     if (!is_trusted(verifier, &vouched)) return;
-    verifier->vouched = vouched;
+    verifier->trusted = vouched;
     verifier->learned = point->members;
-    if (checkpoint->queues > 0) verifier->placed = verifier->vouched;
+    if (checkpoint->queues > 0) verifier->with_positions = verifier->trusted;
 }
 
 static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, uint64_t index,
@@ -307,7 +307,7 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
                                        struct kz_error *error)
 {
     struct kz_signers signers;
-    struct kz_checkpoint_fields *expected = &verifier->own;
+    struct kz_checkpoint_fields *expected = &verifier->expected;
     const struct point *point = find_point(verifier, checkpoint->at);
 
     enum kz_status status = check_signatures(verifier, index, checkpoint, &signers, error);
@@ -360,7 +360,7 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
 {
     const struct kz_digest_fields claimed = kz_digests_claim(entry->entry);
     enum kz_status status = KZ_OK;
-    if (claimed.at > 0) memset(&verifier->own, 0, sizeof verifier->own);
+    if (claimed.at > 0) memset(&verifier->expected, 0, sizeof verifier->expected);
 
     if (entry->entry->type == KZ_CHECKPOINT)
         status =
@@ -389,8 +389,8 @@ struct saved {
     struct members members;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_vouched last;
-    struct kz_vouched vouched;
-    struct kz_vouched placed;
+    struct kz_vouched trusted;
+    struct kz_vouched with_positions;
 };
 
 void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
@@ -406,8 +406,8 @@ void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,
     saved.members = verifier->members;
     memcpy(saved.cluster, verifier->cluster, KZ_ID_SIZE);
     saved.last = verifier->last;
-    saved.vouched = verifier->vouched;
-    saved.placed = verifier->placed;
+    saved.trusted = verifier->trusted;
+    saved.with_positions = verifier->with_positions;
     kz_image_write(writer, TAG_VERIFIER, &saved, sizeof saved);
     kz_digests_save(verifier->digests, TAG_VERIFIER, writer);
 }
@@ -426,7 +426,7 @@ bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
     verifier->members = saved->members;
     memcpy(verifier->cluster, saved->cluster, KZ_ID_SIZE);
     verifier->last = saved->last;
-    verifier->vouched = saved->vouched;
-    verifier->placed = saved->placed;
+    verifier->trusted = saved->trusted;
+    verifier->with_positions = saved->with_positions;
     return kz_digests_open(verifier->digests, TAG_VERIFIER, reader);
 }

@@ -60,7 +60,7 @@ struct kz_proved_positions {
     const struct kz_allocator *allocator;
     struct kz_kept_positions *kept;
     /* The offsets into state.applications, sorted by the application number at each offset. */
-    uint32_t *places;
+    uint32_t *offsets;
 };
 
 void kz_proved_positions_destroy(struct kz_proved_positions *positions)
@@ -68,7 +68,7 @@ void kz_proved_positions_destroy(struct kz_proved_positions *positions)
     if (positions == NULL) return;
     kz_waiting_release(&positions->state, positions->allocator);
     kz_kept_positions_destroy(positions->kept);
-    free(positions->places);
+    free(positions->offsets);
     free(positions);
 }
 
@@ -102,7 +102,7 @@ static bool find(const struct kz_proved_positions *positions, uint64_t applicati
 
     while (first < end) {
         uint64_t middle = (first + end) / 2;
-        uint32_t offset = positions->places[middle];
+        uint32_t offset = positions->offsets[middle];
         if (numbers[offset] == application) {
             *out_offset = offset;
             return true;
@@ -143,8 +143,8 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     positions->checkpoint = *checkpoint;
     positions->allocator = allocator;
     positions->kept = kz_kept_positions_create(state->queues, state->count);
-    positions->places = sort(state);
-    if (positions->places == NULL) {
+    positions->offsets = sort(state);
+    if (positions->offsets == NULL) {
         kz_proved_positions_destroy(positions);
         return no_memory(error);
     }

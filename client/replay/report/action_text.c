@@ -100,8 +100,8 @@ static void write_findings(struct kz_csv *csv, uint32_t kinds)
 
 void kz_describe_paper(struct kz_csv *csv, const struct kz_action *action)
 {
-    if (action->paper != KZ_NO_PAPER_NEEDED)
-        kz_csv_word(csv, "journal", action->paper == KZ_PAPER_SHOWN ? "shown" : "missing");
+    if (action->evidence != KZ_NO_PAPER_NEEDED)
+        kz_csv_word(csv, "journal", action->evidence == KZ_PAPER_SHOWN ? "shown" : "missing");
     else
         kz_csv_nothing(csv);
 }
@@ -220,9 +220,9 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     }
     add_categories(&line, catalogue, action);
     add_dates(&line, catalogue, action);
-    if (action->paper != KZ_NO_PAPER_NEEDED)
+    if (action->evidence != KZ_NO_PAPER_NEEDED)
         add_message(&line, catalogue,
-                    action->paper == KZ_PAPER_SHOWN ? "shown_in_line" : "missing_in_line", "", "");
+                    action->evidence == KZ_PAPER_SHOWN ? "shown_in_line" : "missing_in_line", "", "");
     if (action->result == KZ_RESULT_OK) return;
     translate(catalogue, "result", kz_enum_name(&kz_result_words, action->result), phrase);
     add(&line, "%s", phrase);

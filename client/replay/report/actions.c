@@ -36,7 +36,7 @@ static void read_category(struct kz_action *action, uint8_t category,
                           const uint8_t evidence[static KZ_ID_SIZE])
 {
     action->after = category;
-    if (category != KZ_GENERAL) action->paper = evidence_status(evidence);
+    if (category != KZ_GENERAL) action->evidence = evidence_status(evidence);
 }
 
 static void read_fields(struct kz_action *action, const struct kz_entry *entry)
@@ -70,12 +70,12 @@ static void read_fields(struct kz_action *action, const struct kz_entry *entry)
     case KZ_MORNING: action->territory = entry->clock.territory; break;
     case KZ_TWIN:
         action->twin = entry->twin.twin;
-        action->paper = evidence_status(entry->twin.evidence);
+        action->evidence = evidence_status(entry->twin.evidence);
         break;
     case KZ_EXTEND: action->last_day = entry->extend.last_day; break;
     case KZ_REDATE:
         action->applied_at = entry->redate.applied_at;
-        action->paper = evidence_status(entry->redate.evidence);
+        action->evidence = evidence_status(entry->redate.evidence);
         break;
     default: break;
     }

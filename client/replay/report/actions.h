@@ -39,7 +39,7 @@ struct kz_action {
     uint8_t before; /* The category before the entry, or KZ_CATEGORY_END if it does not apply. */
     /* The category that the entry requested, even if it was refused, or KZ_CATEGORY_END. */
     uint8_t after;
-    uint8_t paper; /* Whether a document was shown (enum kz_paper_shown). */
+    uint8_t evidence; /* Whether a document was shown (enum kz_paper_shown). */
     uint32_t actor;
     uint32_t territory;
     uint32_t kindergarten;

@@ -45,10 +45,10 @@ const char *kz_finding_name(enum kz_finding_kind kind)
 /* The context for checking one action. A failed allocation is recorded in `failed` and reported at
  * the end. */
 struct check {
-    struct kz_findings *notices;
+    struct kz_findings *findings;
     const struct kz_machine *machine;
     const struct kz_entry *entry;
-    const struct kz_action *deed;
+    const struct kz_action *action;
     uint32_t kinds;
     bool failed;
 };
@@ -80,8 +80,8 @@ static uint32_t read(struct check *check, struct kz_count_map *map, uint32_t key
 static bool is_working_time(struct check *check)
 {
     int32_t minutes = 0;
-    int32_t date = kz_date_at(check->deed->time, check->deed->utc_offset_minutes, &minutes);
-    uint32_t day = date > 0 ? read(check, &check->notices->days, (uint32_t)date) : 0;
+    int32_t date = kz_date_at(check->action->time, check->action->utc_offset_minutes, &minutes);
+    uint32_t day = date > 0 ? read(check, &check->findings->days, (uint32_t)date) : 0;
     if (day == 0) day = kz_date_weekday(date) <= FRIDAY ? WORKING_DAY : FREE_DAY;
     return day == WORKING_DAY && minutes >= OPENS && minutes < CLOSES;
 }
@@ -89,18 +89,18 @@ static bool is_working_time(struct check *check)
 /* Checks the category in an `application` or `reclassify` entry, which may grant a privilege. */
 static void check_category(struct check *check)
 {
-    const struct kz_action *action = check->deed;
-    if (action->after == KZ_GENERAL || read(check, &check->notices->begun, action->territory) == 0)
+    const struct kz_action *action = check->action;
+    if (action->after == KZ_GENERAL || read(check, &check->findings->begun, action->territory) == 0)
         return;
-    if (action->paper == KZ_PAPER_MISSING) mark(check, KZ_FINDING_NO_PAPER);
+    if (action->evidence == KZ_PAPER_MISSING) mark(check, KZ_FINDING_NO_PAPER);
     if (!is_working_time(check)) mark(check, KZ_FINDING_OFF_HOURS);
 }
 
 static void check_application(struct check *check)
 {
     int32_t minutes = 0;
-    const struct kz_action *action = check->deed;
-    struct kz_count_map *begun = &check->notices->begun;
+    const struct kz_action *action = check->action;
+    struct kz_count_map *begun = &check->findings->begun;
     if (!check->entry->application.has_applied_at) {
         (void)exchange(check, begun, action->territory, 1);
     } else if (read(check, begun, action->territory) != 0 &&
@@ -113,17 +113,17 @@ static void check_application(struct check *check)
 
 static void check_places(struct check *check)
 {
-    struct kz_findings *findings = check->notices;
+    struct kz_findings *findings = check->findings;
     const struct kz_places_fields *places = &check->entry->places;
-    uint32_t now = (uint32_t)(check->deed->time / 1000);
-    uint32_t ordinal = read(check, &findings->homes, places->kindergarten);
+    uint32_t now = (uint32_t)(check->action->time / 1000);
+    uint32_t ordinal = read(check, &findings->kindergartens, places->kindergarten);
     if (ordinal == 0) {
-        ordinal = ++findings->home_count;
-        (void)exchange(check, &findings->homes, places->kindergarten, ordinal);
+        ordinal = ++findings->kindergarten_count;
+        (void)exchange(check, &findings->kindergartens, places->kindergarten, ordinal);
     }
     uint32_t queue = (uint32_t)(places->birth_year - KZ_BIRTH_YEAR_MIN) * 2 + places->kind;
     uint32_t key = ordinal * QUEUES_PER_KINDERGARTEN + queue;
-    if (check->deed->type == KZ_VACANCY) {
+    if (check->action->type == KZ_VACANCY) {
         (void)exchange(check, &findings->reported, key, now);
     } else {
         uint32_t before = read(check, &findings->reported, key);
@@ -139,29 +139,29 @@ static void check_utc_offset(struct check *check)
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
     uint32_t offset = (uint32_t)(check->entry->territory.utc_offset_minutes + OFFSET_SHIFT);
-    uint32_t before = exchange(check, &check->notices->offsets, check->deed->territory, offset);
+    uint32_t before = exchange(check, &check->findings->offsets, check->action->territory, offset);
     if (before == 0 || before == offset) return;
-    if (!kz_machine_territory(check->machine, check->deed->territory, &territory, &policy)) return;
-    (void)kz_date_at(check->deed->time, (int32_t)before - OFFSET_SHIFT, &minutes);
+    if (!kz_machine_territory(check->machine, check->action->territory, &territory, &policy)) return;
+    (void)kz_date_at(check->action->time, (int32_t)before - OFFSET_SHIFT, &minutes);
     if (minutes >= policy.morning && minutes < policy.evening)
         mark(check, KZ_FINDING_CLOCK_CHANGED);
 }
 
 static void check_decline(struct check *check)
 {
-    struct kz_count_map *declined = &check->notices->declined;
-    uint32_t count = read(check, declined, (uint32_t)check->deed->application) + 1;
-    (void)exchange(check, declined, (uint32_t)check->deed->application, count);
+    struct kz_count_map *declined = &check->findings->declined;
+    uint32_t count = read(check, declined, (uint32_t)check->action->application) + 1;
+    (void)exchange(check, declined, (uint32_t)check->action->application, count);
     if (count >= DECLINES_MIN) mark(check, KZ_FINDING_DECLINED);
 }
 
 static void check_accepted(struct check *check)
 {
     const struct kz_calendar_fields *day = &check->entry->calendar;
-    switch (check->deed->type) {
+    switch (check->action->type) {
     case KZ_TERRITORY: check_utc_offset(check); break;
     case KZ_CALENDAR:
-        (void)exchange(check, &check->notices->days, (uint32_t)day->date,
+        (void)exchange(check, &check->findings->days, (uint32_t)day->date,
                        day->working ? WORKING_DAY : FREE_DAY);
         break;
     case KZ_APPLICATION: check_application(check); break;
@@ -180,7 +180,7 @@ static void check_accepted(struct check *check)
 
 static void check_action(struct check *check)
 {
-    const struct kz_action *action = check->deed;
+    const struct kz_action *action = check->action;
     if (action->result == KZ_RESULT_OK)
         check_accepted(check);
     else if (action->author == KZ_AUTHOR_CLOCK)
@@ -200,7 +200,7 @@ static struct kz_finding *find(struct kz_findings *findings, enum kz_finding_kin
 {
     for (size_t i = 0; i < findings->count; i++) {
         struct kz_finding *finding = &findings->list[i];
-        const struct kz_action *first = &finding->deeds[0];
+        const struct kz_action *first = &finding->actions[0];
         if (finding->kind == kind && first->author == action->author &&
             first->actor == action->actor && first->type == action->type &&
             first->result == action->result)
@@ -218,7 +218,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
                       const struct kz_actor_fields *writer, struct kz_action *out_action,
                       uint32_t *out_kinds)
 {
-    if (!kz_actions_read(&findings->deeds, machine, entry, result, writer, out_action))
+    if (!kz_actions_read(&findings->actions, machine, entry, result, writer, out_action))
         return false;
     struct check check = {findings, machine, entry, out_action, 0, false};
     check_action(&check);
@@ -227,7 +227,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
         if (!is_kept || (check.kinds >> kind & 1) == 0) continue;
         struct kz_finding *finding = find(findings, kind, out_action);
         if (finding == NULL) return false;
-        if (finding->count < KZ_FINDING_DEEDS) finding->deeds[finding->count] = *out_action;
+        if (finding->count < KZ_FINDING_DEEDS) finding->actions[finding->count] = *out_action;
         finding->count++;
     }
     *out_kinds = check.kinds;
@@ -244,11 +244,11 @@ void kz_findings_begin(struct kz_findings *findings)
 void kz_findings_finish(struct kz_findings *findings)
 {
     kz_findings_begin(findings);
-    kz_actions_finish(&findings->deeds);
+    kz_actions_finish(&findings->actions);
     kz_count_map_finish(&findings->begun);
     kz_count_map_finish(&findings->offsets);
     kz_count_map_finish(&findings->days);
-    kz_count_map_finish(&findings->homes);
+    kz_count_map_finish(&findings->kindergartens);
     kz_count_map_finish(&findings->reported);
     kz_count_map_finish(&findings->declined);
 }

@@ -41,7 +41,7 @@ const char *kz_finding_name(enum kz_finding_kind kind);
 struct kz_finding {
     enum kz_finding_kind kind;
     uint64_t count;
-    struct kz_action deeds[KZ_FINDING_DEEDS]; /* The first KZ_FINDING_DEEDS of these actions. */
+    struct kz_action actions[KZ_FINDING_DEEDS]; /* The first KZ_FINDING_DEEDS of these actions. */
 };
 
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the
@@ -51,19 +51,19 @@ struct kz_findings {
     struct kz_finding *list; /* The findings, in order of first occurrence. */
     size_t count;
 
-    struct kz_actions deeds;
+    struct kz_actions actions;
     struct kz_count_map begun; /* Maps a territory to 1 once its import has ended. */
     /* Maps a territory to its UTC offset, shifted so that it is positive. */
     struct kz_count_map offsets;
     /* Maps a date to its kind (working day or day off), if a `calendar` entry has set it. */
     struct kz_count_map days;
-    struct kz_count_map homes; /* Maps a kindergarten to its ordinal, starting at 1. */
+    struct kz_count_map kindergartens; /* Maps a kindergarten to its ordinal, starting at 1. */
     /* Maps a kindergarten's ordinal, a birth year and a kind to the time at which places were last
      * reported, in seconds. */
     struct kz_count_map reported;
     /* Maps an application to the number of referrals that it declined. */
     struct kz_count_map declined;
-    uint32_t home_count;
+    uint32_t kindergarten_count;
 };
 
 /* Checks ENTRY, which is the last entry that MACHINE applied and had this RESULT. WRITER is the

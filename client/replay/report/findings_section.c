@@ -22,7 +22,7 @@ static void write_entries(const struct kz_html *html, const struct kz_finding *f
     size_t size = 0;
     for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
         size += (size_t)snprintf(list + size, sizeof list - size, "%s%" PRIu64, i == 0 ? "" : ", ",
-                                 finding->deeds[i].index);
+                                 finding->actions[i].index);
     if (finding->count > KZ_FINDING_DEEDS) (void)snprintf(list + size, sizeof list - size, " …");
     const struct kz_filling filling = {"list", list};
     write_message(html, "small", "notice", "entries", &filling);
@@ -31,7 +31,7 @@ static void write_entries(const struct kz_html *html, const struct kz_finding *f
 static void write_finding(const struct kz_html *html, const struct kz_finding *finding)
 {
     char author[KZ_PHRASE_SIZE * 4];
-    const struct kz_action *first = &finding->deeds[0];
+    const struct kz_action *first = &finding->actions[0];
     kz_describe_author(html->catalogue, first, author, sizeof author);
     (void)fputs("<tr><td>", html->out);
     kz_html_put(html, "span", author);
@@ -50,7 +50,7 @@ static void write_finding(const struct kz_html *html, const struct kz_finding *f
 
 void kz_section_looks(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_findings *findings = data->notices;
+    const struct kz_findings *findings = data->findings;
     (void)fputs("<section class=\"long\">\n", html->out);
     write_message(html, "h2", "notice", "title", NULL);
     write_message(html, "p", "notice", findings->count == 0 ? "nothing" : "note", NULL);

@@ -59,13 +59,13 @@ static void write_check(const struct kz_html *html, const char *class, const cha
 
 static void write_names(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_place_flow *places = &data->figures->places;
-    if (places->town_count != 1) {
-        kz_html_count(html, "p", "towns", places->town_count);
+    const struct kz_place_flow *places = &data->statistics->places;
+    if (places->territory_count != 1) {
+        kz_html_count(html, "p", "towns", places->territory_count);
         return;
     }
     (void)fputs("<p>", html->out);
-    kz_section_town(html, data, places->towns[0].number);
+    kz_section_town(html, data, places->territories[0].number);
     (void)fputs("</p>\n", html->out);
 }
 
@@ -73,7 +73,7 @@ static void write_names(const struct kz_html *html, const struct kz_report_data 
  * because a rewritten ledger would also be consistent. */
 static bool is_proven(const struct kz_report_data *data)
 {
-    return data->signed_up_to >= data->figures->last_index;
+    return data->signed_up_to >= data->statistics->last_index;
 }
 
 /* Writes the start of the header, up to and including the headline. */
@@ -106,7 +106,7 @@ static void write_signed(const struct kz_html *html, const struct kz_report_data
 
 static void write_verdict(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_statistics *statistics = data->figures;
+    const struct kz_statistics *statistics = data->statistics;
     uint64_t lost = 0;
     struct kz_flow flow = kz_section_flow(data, &lost);
     const char *passed_class = is_proven(data) ? "yes" : "open";
@@ -138,7 +138,7 @@ static void write_footer(const struct kz_html *html, const struct kz_report_data
     kz_html_say(html, "h2", "check");
     kz_html_say(html, "p", "check_note");
     kz_html_put(html, "code", data->root);
-    kz_html_count(html, "p", "check_entry", data->figures->last_index);
+    kz_html_count(html, "p", "check_entry", data->statistics->last_index);
     kz_html_say(html, "p", "privacy");
     (void)fputs("</footer>\n</html>\n", html->out);
 }

@@ -9,13 +9,13 @@
 #include "client/replay/report/statistics.h"
 
 struct kz_report_data {
-    const struct kz_statistics *figures;
+    const struct kz_statistics *statistics;
     const struct kz_machine *machine; /* The state after the last entry. */
     /* The number of `digest` and `checkpoint` entries that were verified. */
     uint64_t agreed;
     /* The last entry that the nodes in the cluster file signed, or 0 if there is none. */
     uint64_t signed_up_to;
-    const struct kz_findings *notices;
+    const struct kz_findings *findings;
     const char *root; /* The ledger's Merkle root, in hexadecimal. */
 };
 

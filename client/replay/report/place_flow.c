@@ -19,16 +19,16 @@ static void *extend(void *list, uint32_t count, size_t size)
 
 struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number)
 {
-    uint32_t *ordinal = kz_count_map_at(&places->town_of, number);
+    uint32_t *ordinal = kz_count_map_at(&places->territory_of, number);
     if (ordinal == NULL) return NULL;
     if (*ordinal == 0) {
-        struct kz_town *towns = extend(places->towns, places->town_count, sizeof *towns);
+        struct kz_town *towns = extend(places->territories, places->territory_count, sizeof *towns);
         if (towns == NULL) return NULL;
-        places->towns = towns;
-        towns[places->town_count++] = (struct kz_town){.number = number};
-        *ordinal = places->town_count;
+        places->territories = towns;
+        towns[places->territory_count++] = (struct kz_town){.number = number};
+        *ordinal = places->territory_count;
     }
-    return &places->towns[*ordinal - 1];
+    return &places->territories[*ordinal - 1];
 }
 
 /* Counts a `kindergarten` entry. Closing a kindergarten retracts all its free places (R13). */
@@ -36,18 +36,18 @@ static bool count_kindergarten(struct kz_place_flow *places,
                                const struct kz_kindergarten_fields *fields)
 {
     struct kz_town *territory = kz_place_flow_town(places, fields->territory);
-    uint32_t *ordinal = kz_count_map_at(&places->home_of, fields->kindergarten);
+    uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of, fields->kindergarten);
     if (territory == NULL || ordinal == NULL) return false;
     if (*ordinal == 0) {
         struct kz_place_flow_kindergarten *kindergartens =
-            extend(places->homes, places->home_count, sizeof *kindergartens);
+            extend(places->kindergartens, places->kindergarten_count, sizeof *kindergartens);
         if (kindergartens == NULL) return false;
-        places->homes = kindergartens;
-        kindergartens[places->home_count++] =
-            (struct kz_place_flow_kindergarten){.town = (uint32_t)(territory - places->towns)};
-        *ordinal = places->home_count;
+        places->kindergartens = kindergartens;
+        kindergartens[places->kindergarten_count++] =
+            (struct kz_place_flow_kindergarten){.territory = (uint32_t)(territory - places->territories)};
+        *ordinal = places->kindergarten_count;
     }
-    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*ordinal - 1];
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*ordinal - 1];
     kindergarten->is_open = fields->open;
     if (!kindergarten->is_open) {
         territory->flow.free -= kindergarten->free;
@@ -63,12 +63,12 @@ static bool count_kindergarten(struct kz_place_flow *places,
 static bool count_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
                          bool is_retract)
 {
-    const uint32_t *ordinal = kz_count_map_at(&places->home_of, fields->kindergarten);
+    const uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of, fields->kindergarten);
     if (ordinal == NULL) return false;
     KZ_ASSERT(*ordinal != 0 && fields->places > 0);
 
-    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*ordinal - 1];
-    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*ordinal - 1];
+    struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
     uint64_t count = (uint64_t)fields->places;
     if (is_retract) {
         kindergarten->free -= count;
@@ -90,14 +90,14 @@ static bool refer(struct kz_place_flow *places, const struct kz_machine *machine
     struct kz_application_view view;
     if (!kz_machine_application(machine, application, &view) || view.state != KZ_REFERRED)
         return true;
-    const uint32_t *ordinal = kz_count_map_at(&places->home_of, view.kindergarten);
+    const uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of, view.kindergarten);
     if (ordinal == NULL) return false;
     uint32_t number = *ordinal;
     uint32_t *referral = kz_count_map_at(&places->referral, (uint32_t)application);
     if (referral == NULL) return false;
 
-    struct kz_place_flow_kindergarten *kindergarten = &places->homes[number - 1];
-    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[number - 1];
+    struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
     *referral = number;
     kindergarten->free--;
     flow->free--;
@@ -114,8 +114,8 @@ static bool end_referral(struct kz_place_flow *places, uint64_t application, boo
     if (referral == NULL) return false;
     KZ_ASSERT(*referral != 0);
 
-    struct kz_place_flow_kindergarten *kindergarten = &places->homes[*referral - 1];
-    struct kz_flow *flow = &places->towns[kindergarten->town].flow;
+    struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*referral - 1];
+    struct kz_flow *flow = &places->territories[kindergarten->territory].flow;
     *referral = 0;
     flow->referred--;
     if (is_enrolled) {
@@ -160,8 +160,8 @@ bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *m
 
 void kz_place_flow_begin(struct kz_place_flow *places)
 {
-    for (uint32_t i = 0; i < places->town_count; i++) {
-        struct kz_flow *flow = &places->towns[i].flow;
+    for (uint32_t i = 0; i < places->territory_count; i++) {
+        struct kz_flow *flow = &places->territories[i].flow;
         *flow = (struct kz_flow){
             .before = flow->free + flow->referred, .free = flow->free, .referred = flow->referred};
     }
@@ -169,10 +169,10 @@ void kz_place_flow_begin(struct kz_place_flow *places)
 
 void kz_place_flow_finish(struct kz_place_flow *places)
 {
-    kz_count_map_finish(&places->town_of);
-    kz_count_map_finish(&places->home_of);
+    kz_count_map_finish(&places->territory_of);
+    kz_count_map_finish(&places->kindergarten_of);
     kz_count_map_finish(&places->referral);
-    free(places->towns);
-    free(places->homes);
+    free(places->territories);
+    free(places->kindergartens);
     *places = (struct kz_place_flow){0};
 }

@@ -28,21 +28,21 @@ struct kz_town {
 };
 
 struct kz_place_flow_kindergarten {
-    uint32_t town; /* The index of the kindergarten's territory in `towns`. */
+    uint32_t territory; /* The index of the kindergarten's territory in `territories`. */
     bool is_open;
     uint64_t free;
 };
 
 /* The flow of places in all territories. A zeroed struct is the initial state. */
 struct kz_place_flow {
-    struct kz_town *towns; /* The territories, in order of creation. */
-    uint32_t town_count;
-    struct kz_place_flow_kindergarten *homes; /* The kindergartens, in order of creation. */
-    uint32_t home_count;
-    struct kz_count_map town_of; /* Maps a territory's number to its index in `towns`, plus 1. */
-    /* Maps a kindergarten's number to its index in `homes`, plus 1. */
-    struct kz_count_map home_of;
-    /* Maps an application to its kindergarten's index in `homes`, plus 1, or to 0 if the
+    struct kz_town *territories; /* The territories, in order of creation. */
+    uint32_t territory_count;
+    struct kz_place_flow_kindergarten *kindergartens; /* The kindergartens, in order of creation. */
+    uint32_t kindergarten_count;
+    struct kz_count_map territory_of; /* Maps a territory's number to its index in `territories`, plus 1. */
+    /* Maps a kindergarten's number to its index in `kindergartens`, plus 1. */
+    struct kz_count_map kindergarten_of;
+    /* Maps an application to its kindergarten's index in `kindergartens`, plus 1, or to 0 if the
      * application has no referral. */
     struct kz_count_map referral;
 };

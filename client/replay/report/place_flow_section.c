@@ -20,12 +20,12 @@ static uint64_t free_places(const struct kz_machine *machine, uint32_t territory
 
 struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost)
 {
-    const struct kz_place_flow *places = &data->figures->places;
+    const struct kz_place_flow *places = &data->statistics->places;
     struct kz_flow sum = {0};
     uint64_t lost = 0;
-    for (uint32_t i = 0; i < places->town_count; i++) {
-        const struct kz_flow *flow = &places->towns[i].flow;
-        uint64_t found = free_places(data->machine, places->towns[i].number);
+    for (uint32_t i = 0; i < places->territory_count; i++) {
+        const struct kz_flow *flow = &places->territories[i].flow;
+        uint64_t found = free_places(data->machine, places->territories[i].number);
         lost += found < flow->free ? flow->free - found : found - flow->free;
         sum.before += flow->before;
         sum.reported += flow->reported;
@@ -87,8 +87,8 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
 
 void kz_section_towns(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_place_flow *places = &data->figures->places;
-    if (places->town_count < 2) return;
+    const struct kz_place_flow *places = &data->statistics->places;
+    if (places->territory_count < 2) return;
 
     (void)fputs("<section class=\"long\">\n", html->out);
     kz_html_say(html, "h2", "by_town");
@@ -96,10 +96,10 @@ void kz_section_towns(const struct kz_html *html, const struct kz_report_data *d
     kz_chart_key(html, REFERRED, "report", "referred");
     kz_chart_key(html, FREE, "report", "free");
     kz_chart_key(html, RETURNED, "report", "returned");
-    for (uint32_t i = 0; i < places->town_count; i++) {
-        const struct kz_flow *flow = &places->towns[i].flow;
+    for (uint32_t i = 0; i < places->territory_count; i++) {
+        const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);
-        kz_section_town(html, data, places->towns[i].number);
+        kz_section_town(html, data, places->territories[i].number);
         (void)fputs("</span>", html->out);
         kz_html_figure(html, "span", flow->before + flow->reported);
         draw(html, flow, 12, false);

@@ -45,7 +45,7 @@ static void write_order(const struct kz_html *html, const char *name, uint64_t f
 
 void kz_section_turns(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_statistics *statistics = data->figures;
+    const struct kz_statistics *statistics = data->statistics;
     const struct kz_period *period = &statistics->period;
     (void)fputs("<section class=\"long\">\n<div class=\"keep\">\n", html->out);
     kz_html_say(html, "h2", "turns");
@@ -65,7 +65,7 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", html->out);
     kz_html_say(html, "h3", "order");
-    if (period->in_turn < ENOUGH_IN_TURN * (uint64_t)statistics->places.town_count) {
+    if (period->in_turn < ENOUGH_IN_TURN * (uint64_t)statistics->places.territory_count) {
         write_too_early(html, "p");
     } else {
         kz_html_count(html, "p", "order_note", period->in_turn);
@@ -118,7 +118,7 @@ static void draw_waits(const struct kz_html *html, const uint64_t waits[static K
 
 void kz_section_waits(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_period *period = &data->figures->period;
+    const struct kz_period *period = &data->statistics->period;
     uint64_t all = 0;
     uint64_t waits[KZ_WAITS] = {0};
     for (uint32_t i = 0; i < KZ_CATEGORY_END * KZ_WAITS; i++) {
@@ -190,7 +190,7 @@ static void draw_calls(const struct kz_html *html, const struct kz_month months[
 
 void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_month *months = data->figures->period.months;
+    const struct kz_month *months = data->statistics->period.months;
     struct kz_month sum = {0};
     for (uint32_t i = 0; i < KZ_MONTHS; i++) {
         sum.used += months[i].used;
@@ -252,7 +252,7 @@ static void write_late(const struct kz_html *html, int32_t day, const struct kz_
     kz_html_put(html, "span", date);
     if (has_territories) {
         (void)fputs("<br>", html->out);
-        kz_html_count(html, "small", "towns", late->towns);
+        kz_html_count(html, "small", "towns", late->territories);
     }
     (void)fputs("</td>", html->out);
     kz_html_fill(html, "td", late->minutes < 60 ? "delay_minutes" : "delay", fillings, 2);
@@ -261,8 +261,8 @@ static void write_late(const struct kz_html *html, int32_t day, const struct kz_
 
 void kz_section_mornings(const struct kz_html *html, const struct kz_report_data *data)
 {
-    const struct kz_period *period = &data->figures->period;
-    bool has_territories = data->figures->places.town_count > 1;
+    const struct kz_period *period = &data->statistics->period;
+    bool has_territories = data->statistics->places.territory_count > 1;
     char late[KZ_PHRASE_SIZE];
     char all[KZ_PHRASE_SIZE];
     kz_html_number(html, period->late, late);

@@ -107,7 +107,7 @@ static void count_late(struct kz_period *period, int32_t date, int32_t minutes)
 {
     struct kz_late_date *late = &period->late_dates[date - KZ_DATE_MIN];
     if (late->minutes < minutes) late->minutes = minutes;
-    late->towns++;
+    late->territories++;
     period->late++;
 }
 

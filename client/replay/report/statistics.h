@@ -29,7 +29,7 @@ struct kz_month {
 /* The late mornings of one date. */
 struct kz_late_date {
     int32_t minutes; /* The longest delay, in minutes. */
-    uint32_t towns;  /* The number of territories whose morning was late. */
+    uint32_t territories;  /* The number of territories whose morning was late. */
 };
 
 /* The counts for the reporting period. */

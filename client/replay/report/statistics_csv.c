@@ -15,9 +15,9 @@ static void write_number(struct kz_csv *csv, const char *what, uint64_t number)
  * other four. */
 static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 {
-    const struct kz_place_flow *places = &data->figures->places;
-    for (uint32_t i = 0; i < places->town_count; i++) {
-        const struct kz_flow *flow = &places->towns[i].flow;
+    const struct kz_place_flow *places = &data->statistics->places;
+    for (uint32_t i = 0; i < places->territory_count; i++) {
+        const struct kz_flow *flow = &places->territories[i].flow;
         const struct {
             const char *what;
             uint64_t number;
@@ -26,7 +26,7 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
                     {"free", flow->free},           {"returned", flow->returned}};
         struct kz_territory_fields territory = {0};
         struct kz_policy_fields policy;
-        (void)kz_machine_territory(data->machine, places->towns[i].number, &territory, &policy);
+        (void)kz_machine_territory(data->machine, places->territories[i].number, &territory, &policy);
         for (size_t j = 0; j < sizeof rows / sizeof rows[0]; j++) {
             kz_csv_word(csv, "report", "places");
             kz_csv_text(csv, territory.name.bytes, territory.name.size);
@@ -88,12 +88,12 @@ static void write_mornings(struct kz_csv *csv, const struct kz_late_date dates[s
 void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *data)
 {
     static const char *const columns[] = {"question", "whose", "what", "number"};
-    const struct kz_period *period = &data->figures->period;
+    const struct kz_period *period = &data->statistics->period;
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
         kz_csv_word(csv, "table", columns[i]);
     kz_csv_end_row(csv);
     write_places(csv, data);
-    write_turns(csv, data->figures);
+    write_turns(csv, data->statistics);
     write_calls(csv, period->months);
     write_mornings(csv, period->late_dates);
 }

@@ -30,7 +30,7 @@ void kz_submission_answer(struct kz_core *core, struct kz_submission *submission
         kz_links_written(&core->links, link, &writer);
         link->pending -= submission->count;
     }
-    core->figures.answers += submission->count;
+    core->metrics.answers += submission->count;
     free(submission);
 }
 

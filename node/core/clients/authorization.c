@@ -52,7 +52,7 @@ static struct kz_principal look_up(const struct kz_core *core,
             principal.operator_number = actor.number;
         if (!is_global_administrator(&actor)) continue;
         principal.rights |= KZ_MAY_ACCEPT_CLOCKS;
-        if (principal.chief_number == 0) principal.chief_number = actor.number;
+        if (principal.administrator_number == 0) principal.administrator_number = actor.number;
     }
     return principal;
 }
@@ -60,8 +60,8 @@ static struct kz_principal look_up(const struct kz_core *core,
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
                                                       struct kz_link_state *link)
 {
-    if (link->asker.as_of != core->actors_index) link->asker = look_up(core, link->key_hash);
-    return &link->asker;
+    if (link->principal.as_of != core->actors_index) link->principal = look_up(core, link->key_hash);
+    return &link->principal;
 }
 
 static bool is_known(const struct kz_principal *principal, bool is_local)
@@ -197,19 +197,19 @@ struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_
 void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
                               uint32_t actor, enum kz_reason reason)
 {
-    struct kz_refused_askers *refused = &core->refused_askers;
-    core->figures.refused_askers[reason]++;
-    refused->untold++;
-    if (core->now_ms < refused->tell_ms) return; /* The next log message counts this refusal. */
+    struct kz_refused_askers *refused = &core->refusal_log;
+    core->metrics.authorization_failures[reason]++;
+    refused->unlogged_count++;
+    if (core->now_ms < refused->next_log_ms) return; /* The next log message counts this refusal. */
 
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* The same prefix as in `kezek actor list`. */
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
-                   (unsigned long long)refused->untold, actor, key, link->is_local ? "yes" : "no",
+                   (unsigned long long)refused->unlogged_count, actor, key, link->is_local ? "yes" : "no",
                    kz_reason_text((uint8_t)reason));
-    refused->untold = 0;
-    refused->tell_ms = core->now_ms + KZ_REFUSED_AGAIN_MS;
+    refused->unlogged_count = 0;
+    refused->next_log_ms = core->now_ms + KZ_REFUSED_AGAIN_MS;
 }
 
 /* ---- Quotas ---- */

@@ -45,7 +45,7 @@ struct kz_objection {
     /* The result for the client, or KZ_RESULT_OK if the command is not denied. */
     enum kz_result result;
     /* True if the denial depends on the state, so that a newer leader might decide differently. */
-    bool is_of_state;
+    bool depends_on_state;
 };
 
 /* Checks whether the client on LINK may submit the command SUBMITTED, whose decoded form is ENTRY.
@@ -58,8 +58,8 @@ struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_
 /* The state of the rate limit on log messages about refused requests, which keeps clients from
  * flooding the service log. */
 struct kz_refused_askers {
-    uint64_t untold;
-    uint64_t tell_ms;
+    uint64_t unlogged_count;
+    uint64_t next_log_ms;
 };
 
 /* Counts an authorization failure and logs it, subject to a rate limit. ACTOR is the actor that the

@@ -27,8 +27,8 @@ static struct kz_gate closed(enum kz_reason reason)
 
 static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
 {
-    if (core->ledger_noticed || last_index <= core->options.entries_max / 2) return;
-    core->ledger_noticed = true;
+    if (core->is_ledger_size_logged || last_index <= core->options.entries_max / 2) return;
+    core->is_ledger_size_logged = true;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "ledger_large last_index=%llu max=%llu hint=\"at the maximum, the ledger "
                    "accepts no more entries\"",
@@ -163,7 +163,7 @@ static uint64_t lateness_ms(struct kz_core *core)
 static bool is_lagging(const struct kz_core *core)
 {
     uint64_t threshold = core->options.pending_max; /* A larger gap cannot be merely in flight. */
-    if (core->behind_told) threshold /= 2;
+    if (core->notified_behind) threshold /= 2;
     return kz_driver_told_commit(core->driver) > core->applied + threshold;
 }
 
@@ -179,7 +179,7 @@ static bool is_left_behind(struct kz_core *core, struct kz_health *out)
     if (core->role == KZ_LEADER) return false;
     uint64_t leader_commit = kz_driver_told_commit(core->driver);
     out->behind = leader_commit > core->applied ? leader_commit - core->applied : 0;
-    if (core->own.disk_stands) {
+    if (core->own.disk_stalled) {
         append_text(out,
                     "stands: node %llu's disk is full, so it cannot store the leader's entries; it "
                     "will catch up when an operator frees disk space",

@@ -17,7 +17,7 @@ static uint64_t hash_of(const struct kz_inflight *inflight, const uint8_t *reque
 
 bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE])
 {
-    struct kz_index_search search = kz_index_look(&inflight->places, hash_of(inflight, request));
+    struct kz_index_search search = kz_index_look(&inflight->slots, hash_of(inflight, request));
     uint32_t slot;
     while ((slot = kz_index_next(&search)) != KZ_NO_SLOT)
         if (memcmp(inflight->ring[slot].request, request, KZ_ID_SIZE) == 0) return true;
@@ -36,7 +36,7 @@ void kz_inflight_init(struct kz_inflight *inflight, uint32_t capacity, uint64_t 
 {
     KZ_ASSERT(capacity > 0 && capacity <= UINT32_C(1) << 24);
     *inflight = (struct kz_inflight){.capacity = capacity, .seed = seed};
-    kz_index_init(&inflight->places, &kz_allocator_system);
+    kz_index_init(&inflight->slots, &kz_allocator_system);
     inflight->ring = kz_memory_resize(NULL, capacity * sizeof(inflight->ring[0]));
 }
 
@@ -55,7 +55,7 @@ void kz_inflight_finish(struct kz_inflight *inflight)
         free(deferred);
     }
     free(inflight->ring);
-    kz_index_finish(&inflight->places);
+    kz_index_finish(&inflight->slots);
 }
 
 struct kz_submission *kz_submission_create(kz_link link, uint64_t tag, uint16_t count)
@@ -113,7 +113,7 @@ void kz_inflight_add(struct kz_inflight *inflight, const struct kz_waiter *waite
     inflight->ring[slot] = *waiter;
     count_actor(inflight, waiter, 1);
     if (kz_has_request(waiter->request))
-        kz_index_add(&inflight->places, hash_of(inflight, waiter->request), slot);
+        kz_index_add(&inflight->slots, hash_of(inflight, waiter->request), slot);
 }
 
 const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight)
@@ -132,7 +132,7 @@ static struct kz_waiter remove_waiter(struct kz_inflight *inflight, uint32_t slo
 {
     const struct kz_waiter *waiter = &inflight->ring[slot];
     if (kz_has_request(waiter->request))
-        kz_index_remove(&inflight->places, hash_of(inflight, waiter->request), slot);
+        kz_index_remove(&inflight->slots, hash_of(inflight, waiter->request), slot);
     count_actor(inflight, waiter, -1);
     inflight->waiters--;
     return *waiter;

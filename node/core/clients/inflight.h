@@ -76,7 +76,7 @@ struct kz_inflight {
     uint32_t capacity;
     uint32_t actors; /* The number of waiters that change an actor. */
     uint32_t changing[KZ_CHANGING_COUNTERS];
-    struct kz_index places; /* A hash index from request ids to slots in `ring`. */
+    struct kz_index slots; /* A hash index from request ids to slots in `ring`. */
     uint64_t seed;
     struct kz_deferred *first_deferred;
     struct kz_deferred *last_deferred;

@@ -42,7 +42,7 @@ static void respond(struct kz_core *core, const struct kz_change_waiting *reques
     if (link == NULL) return;
 
     changed.leader = core->leader;
-    changed.sentence = (struct kz_text){message, (uint16_t)strlen(message)};
+    changed.message = (struct kz_text){message, (uint16_t)strlen(message)};
     struct kz_writer writer = kz_links_writer(link, KZ_CHANGE_FRAME_SIZE_MAX);
     kz_changed_encode(&writer, request->tag, &changed);
     kz_links_written(&core->links, link, &writer);
@@ -104,7 +104,7 @@ void kz_changes_settle(struct kz_core *core, bool lost)
         struct kz_changed changed;
         if (is_settled(core, &waiting, lost, &changed))
             respond(core, &waiting, changed,
-                    changed.code == KZ_ANSWER_REFUSED ? waiting.sentence : "");
+                    changed.code == KZ_ANSWER_REFUSED ? waiting.message : "");
         else
             changes->waiting[kept++] = waiting;
     }
@@ -181,12 +181,12 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
 
     const struct kz_principal *principal = kz_authorization_principal(core, link);
     uint32_t actor =
-        principal->operator_number != 0 ? principal->operator_number : principal->chief_number;
+        principal->operator_number != 0 ? principal->operator_number : principal->administrator_number;
     if (is_clock_change) return accept_clock(core, actor);
 
     struct kz_membership_check_result validation;
     kz_membership_check(core, change, &validation);
-    memcpy(message, validation.sentence, sizeof(validation.sentence));
+    memcpy(message, validation.message, sizeof(validation.message));
     reason = validation.reason;
     if (reason == KZ_REASON_BEHIND || reason == KZ_REASON_CHANGING || reason == KZ_REASON_NO_LEADER)
         return retry_later(KZ_ANSWER_UNAVAILABLE, reason); /* These conditions are temporary. */
@@ -206,15 +206,15 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const str
     }
     struct kz_change_waiting request = {
         .link = link->number, .tag = frame->tag, .node = change.node};
-    request.changed = evaluate(core, link, &change, request.sentence);
+    request.changed = evaluate(core, link, &change, request.message);
 
     bool is_refused = request.changed.code == KZ_ANSWER_REFUSED;
     bool is_under_way = request.changed.index > 0 || (request.changed.code == KZ_ANSWER_APPLIED &&
                                                       change.what == KZ_CHANGE_LEADER);
     if (!is_refused && !is_under_way) {
-        respond(core, &request, request.changed, request.sentence);
+        respond(core, &request, request.changed, request.message);
     } else if (changes->waiting_count >= kz_authorization_share(core, link, KZ_CHANGES_MAX)) {
-        respond(core, &request, retry_later(KZ_ANSWER_BUSY, KZ_REASON_PENDING), request.sentence);
+        respond(core, &request, retry_later(KZ_ANSWER_BUSY, KZ_REASON_PENDING), request.message);
     } else {
         uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_round_trip_to(core, change.node);
         request.deadline_ms =

@@ -15,7 +15,7 @@ struct kz_change_waiting {
     uint64_t tag;
     /* The response to send if nothing intervenes. Its code is APPLIED or REFUSED. */
     struct kz_changed changed;
-    char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX];
+    char message[KZ_CHANGE_SENTENCE_SIZE_MAX];
     uint64_t node;        /* For a leadership transfer, the node that should become the leader. */
     uint64_t deadline_ms; /* The time by which a leadership transfer must be complete. */
     /* For a refusal, the round that must confirm this node's leadership first (see

@@ -38,7 +38,7 @@ reject(const struct validation *context, enum kz_reason reason, const char *form
 {
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(context->out->sentence, sizeof(context->out->sentence), format, arguments);
+    vsnprintf(context->out->message, sizeof(context->out->message), format, arguments);
     va_end(arguments);
     context->out->reason = reason;
     return false;
@@ -227,7 +227,7 @@ static bool check_signed(const struct validation *context)
     const struct kz_core *core = context->core;
     struct kz_changes *changes = &context->core->changes;
     uint64_t last = kz_driver_membership_index(core->driver);
-    if (kz_digests_last(core->agreement.digests) >= last) return true;
+    if (kz_digests_last(core->comparison.digests) >= last) return true;
 
     if (changes->unsigned_index != last) changes->unsigned_ms = core->now_ms;
     changes->unsigned_index = last;

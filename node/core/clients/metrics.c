@@ -47,7 +47,7 @@ static void member_metrics(const struct kz_core *core, struct kz_core_figures *o
 
 void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_metrics)
 {
-    *out_metrics = core->figures;
+    *out_metrics = core->metrics;
     raft_metrics(core, out_metrics);
     member_metrics(core, out_metrics);
     if (core->halted) out_metrics->role = 4;

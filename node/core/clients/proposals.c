@@ -161,7 +161,7 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
     };
     memcpy(waiter.request, entry->request, KZ_ID_SIZE);
     kz_inflight_add(&core->inflight, &waiter);
-    core->figures.proposals++;
+    core->metrics.proposals++;
     return later;
 }
 
@@ -201,7 +201,7 @@ static struct kz_objection find_denial(struct kz_core *core, const struct comman
 static struct kz_answer refused(struct kz_core *core, const struct command *command,
                                 const struct kz_entry *entry, struct kz_objection denial)
 {
-    core->figures.refused_without_entry++;
+    core->metrics.refused_without_entry++;
     if (denial.reason != KZ_REASON_NONE)
         kz_authorization_refused(core, command->link, entry->actor, denial.reason);
     return (struct kz_answer){.code = KZ_ANSWER_REFUSED,
@@ -214,7 +214,7 @@ static struct kz_answer refused(struct kz_core *core, const struct command *comm
  * so that they do not all return at the same time and get rejected again. */
 static struct kz_answer busy_answer(struct kz_core *core)
 {
-    uint32_t retry_ms = KZ_RETRY_MS + core->turned_away++ / REJECTIONS_PER_MS;
+    uint32_t retry_ms = KZ_RETRY_MS + core->busy_count++ / REJECTIONS_PER_MS;
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, retry_ms);
 }
 
@@ -247,7 +247,7 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     /* A newer leader might not refuse the command, and an `actor` entry in flight may change the
      * actor's key. */
     bool is_refused = denial.result != KZ_RESULT_OK;
-    bool may_change = is_refused ? denial.is_of_state && !command->confirmed
+    bool may_change = is_refused ? denial.depends_on_state && !command->confirmed
                                  : kz_inflight_changes(inflight, entry->actor);
     if (may_change) return defer(core, proposal, command, false);
     if (is_refused) return refused(core, command, entry, denial);
@@ -256,7 +256,7 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
 
     uint32_t wait_ms = kz_quota_wait_ms(&core->quota, kz_quota_actor(core, entry), proposal->time);
     if (wait_ms == 0) return append_command(core, proposal, command, entry);
-    core->figures.over_quota++;
+    core->metrics.over_quota++;
     return answer_with(KZ_ANSWER_BUSY, KZ_REASON_REFUSALS, wait_ms);
 }
 
@@ -347,7 +347,7 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct
     else if (submit->status != KZ_OK || link->pending > KZ_PENDING_PER_LINK_MAX)
         answer_all(core, submission, answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS));
     else
-        process_commands(core, proposal, submission, &commands, link, submit->verdicts);
+        process_commands(core, proposal, submission, &commands, link, submit->signature_checks);
 }
 
 /* ---- Deferred commands ---- */
@@ -435,14 +435,14 @@ static void propose_all(struct kz_core *core, const struct kz_gate *gate)
     reserve_capacity(core, &proposal, due);
 
     for (uint32_t i = 0; i < due; i++)
-        append_entry(&proposal, &core->clockwork.entries[i]);
+        append_entry(&proposal, &core->scheduled.entries[i]);
     if (has_agreed) append_entry(&proposal, &agreed);
     take_deferred(core, &proposal);
     for (uint32_t i = 0; i < core->submit_count; i++)
         take_submit(core, gate, &proposal, core->submits[i]);
     if (proposal.batch == NULL || !propose(core, &proposal)) return;
-    if (due > 0) core->clockwork.last_index = last_due;
-    if (has_agreed) core->agreement.appended_index = last_due + 1;
+    if (due > 0) core->scheduled.last_index = last_due;
+    if (has_agreed) core->comparison.appended_index = last_due + 1;
 }
 
 void kz_proposals_run(struct kz_core *core)

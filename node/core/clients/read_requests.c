@@ -141,7 +141,7 @@ static uint32_t complete_first(struct kz_core *core, struct kz_read_queue *queue
         link->pending -= lookups;
         respond(core, link, read, is_sure);
     }
-    core->figures.reads += is_sure;
+    core->metrics.reads += is_sure;
     free(read);
     return lookups;
 }
@@ -210,7 +210,7 @@ static void send_confirms(struct kz_core *core)
         kz_peers_send_pair(core, member->id, KZ_PEER_CONFIRM, pair);
     }
     core->reads.sent_ms = core->now_ms;
-    core->figures.confirm_rounds++;
+    core->metrics.confirm_rounds++;
 }
 
 /* Assigns the next round and INDEX to all reads that have no round yet. Returns true if anything
@@ -219,7 +219,7 @@ static bool begin_round(struct kz_core *core, uint64_t index)
 {
     struct kz_reads *reads = &core->reads;
     uint64_t round = reads->round + 1;
-    bool any = index > 0 && reads->ordered == round;
+    bool any = index > 0 && reads->requested_round == round;
     for (; reads->unasked != NULL; reads->unasked = reads->unasked->next) {
         reads->unasked->round = round;
         reads->unasked->index = index;
@@ -238,8 +238,8 @@ static bool begin_round(struct kz_core *core, uint64_t index)
 
 uint64_t kz_reads_order_round(struct kz_core *core)
 {
-    core->reads.ordered = core->reads.round + 1;
-    return core->reads.ordered;
+    core->reads.requested_round = core->reads.round + 1;
+    return core->reads.requested_round;
 }
 
 uint64_t kz_reads_confirmed_round(struct kz_core *core)
@@ -279,7 +279,7 @@ static void run_leader(struct kz_core *core)
     if (confirmed > reads->confirmed) {
         /* Deferred commands and changes wait for this round, but were already handled in this
          * step. */
-        core->has_more |= reads->ordered > reads->confirmed;
+        core->has_more |= reads->requested_round > reads->confirmed;
         reads->confirmed = confirmed;
     }
 

@@ -51,7 +51,7 @@ struct kz_reads {
     uint64_t round;
     uint64_t confirmed; /* On a leader, the last round that a quorum has confirmed. */
     /* On a leader, the last round that was requested with kz_reads_order_round(). */
-    uint64_t ordered;
+    uint64_t requested_round;
     uint64_t sent_ms;
     /* The term to which the rounds belong. A new term or a new leader invalidates them. */
     uint64_t term;

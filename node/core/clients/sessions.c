@@ -48,10 +48,10 @@ static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t t
         .role = principal->role,
         .has_actors = principal->has_actors,
         .is_local = link->is_local,
-        .is_behind = core->behind_told,
+        .is_behind = core->notified_behind,
     };
     if (leader_key != NULL) memcpy(fields.leader_key, leader_key, KZ_PUBLIC_KEY_SIZE);
-    link->told = *principal;
+    link->reported_principal = *principal;
     memcpy(fields.cluster, core->identity.cluster, KZ_ID_SIZE);
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);
     kz_welcome_encode(&writer, tag, &fields);
@@ -89,7 +89,7 @@ void kz_sessions_welcome_all(struct kz_core *core)
  * authorized. */
 static void refresh_principal(struct kz_core *core, struct kz_link_state *link)
 {
-    const struct kz_principal *previous = &link->told;
+    const struct kz_principal *previous = &link->reported_principal;
     const struct kz_principal *now = kz_authorization_principal(core, link);
     bool is_same = now->actor == previous->actor && now->actors == previous->actors &&
                    now->role == previous->role && now->has_actors == previous->has_actors;
@@ -101,12 +101,12 @@ void kz_sessions_run(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING) return;
     bool is_behind = kz_health_is_behind(core);
-    bool has_changed = is_behind != core->behind_told || core->members_told != core->members_index;
-    core->behind_told = is_behind;
-    core->members_told = core->members_index;
+    bool has_changed = is_behind != core->notified_behind || core->notified_members_index != core->members_index;
+    core->notified_behind = is_behind;
+    core->notified_members_index = core->members_index;
     if (has_changed) kz_sessions_welcome_all(core);
-    if (core->actors_told == core->actors_index) return;
-    core->actors_told = core->actors_index;
+    if (core->notified_actors_index == core->actors_index) return;
+    core->notified_actors_index = core->actors_index;
     for (uint32_t i = core->links.count; i > 0;
          i--) { /* Iterate backwards, because the last link moves into the slot of a closed one. */
         struct kz_link_state *link = core->links.all[i - 1];

@@ -126,7 +126,7 @@ static void load(struct kz_core *core, struct kz_link_state *link)
     const struct kz_load_underway request = {
         .purpose = KZ_LOAD_WATCH,
         .link = link->number,
-        .order = {.first = next,
+        .request = {.first = next,
                   .count_max = left < LOAD_COUNT ? (uint32_t)left : LOAD_COUNT,
                   .size_max = LOAD_SIZE,
                   .with_results = true}};
@@ -137,7 +137,7 @@ void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *
                            struct kz_batch *batch, const uint8_t *results)
 {
     struct kz_link_state *link = kz_links_find(&core->links, load_done->link);
-    if (link == NULL || link->watch.load != load_done->order.ticket) return;
+    if (link == NULL || link->watch.load != load_done->request.ticket) return;
 
     link->watch.load = 0;
     if (batch == NULL || results == NULL || batch->first_index != link->watch.next) return;

@@ -107,7 +107,7 @@ static void sink_vote(void *context, const struct kz_vote *vote)
     core->vote = *vote;
     core->vote_changed = true;
     /* Send a new HELLO at once, so that the peers remember the vote (identity_pins.h). */
-    core->greeted_ms = 0;
+    core->hellos_checked_ms = 0;
 }
 
 static void sink_write(void *context, uint64_t drop_from, struct kz_batch *batch)
@@ -124,7 +124,7 @@ static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t 
 {
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_DRIVER,
-        .order = {.first = first, .count_max = count_max, .size_max = size_max}};
+        .request = {.first = first, .count_max = count_max, .size_max = size_max}};
     uint64_t ticket = kz_storage_load(context, &load);
     KZ_ASSERT(ticket != 0); /* There is at most one such load per peer. */
 }
@@ -220,8 +220,8 @@ static void store_first_entry(struct kz_core *core, const struct kz_membership_f
 static void log_waiting(struct kz_core *core)
 {
     const struct kz_member *self = &core->options.self;
-    if (core->join_noticed) return;
-    core->join_noticed = true;
+    if (core->is_join_logged) return;
+    core->is_join_logged = true;
     kz_core_notice(core, KZ_LEVEL_INFO,
                    "waiting_to_be_added hint=\"run: kezek member add %llu=%.*s --client %.*s\"",
                    (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,

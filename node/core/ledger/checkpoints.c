@@ -39,13 +39,13 @@
 
 void kz_checkpoints_drop_order(struct kz_core *core)
 {
-    kz_waiting_release(&core->checkpoints.order.waiting, &kz_allocator_system);
-    core->checkpoints.order.at = 0;
+    kz_waiting_release(&core->checkpoints.request.waiting, &kz_allocator_system);
+    core->checkpoints.request.at = 0;
 }
 
 static bool is_open(const struct kz_core *core)
 {
-    return core->checkpoints.point > kz_digests_last(core->agreement.digests);
+    return core->checkpoints.point > kz_digests_last(core->comparison.digests);
 }
 
 /* Returns true if the last point has got no checkpoint within KZ_LOST_POINT_MS. */
@@ -69,9 +69,9 @@ static void begin_point(struct kz_core *core)
     kz_checkpoints_drop_order(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
-    checkpoints->order.at = core->applied;
-    if (kz_digests_has_positions(core->agreement.digests, kz_machine_waiting(core->machine)))
-        kz_waiting_take(core->machine, &kz_allocator_system, &checkpoints->order.waiting);
+    checkpoints->request.at = core->applied;
+    if (kz_digests_has_positions(core->comparison.digests, kz_machine_waiting(core->machine)))
+        kz_waiting_take(core->machine, &kz_allocator_system, &checkpoints->request.waiting);
 }
 
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
@@ -102,7 +102,7 @@ static bool is_key_in_ledger(const struct kz_core *core)
 
 bool kz_checkpoints_want_point(const struct kz_core *core)
 {
-    const struct kz_digests *digests = core->agreement.digests;
+    const struct kz_digests *digests = core->comparison.digests;
     uint64_t unproven_ms = core->checkpoints.unproven_ms;
     if (!is_key_in_ledger(core)) return false;
     if (core->checkpoints.point == 0) return true;
@@ -128,7 +128,7 @@ void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
 {
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_HASH,
-        .order = {.first = first,
+        .request = {.first = first,
                   .count_max = KZ_HASHED_AT_ONCE,
                   .size_max = (size_t)KZ_HASHED_AT_ONCE * KZ_RECORD_SIZE_MAX}};
     if (core->checkpoints.load == 0) core->checkpoints.load = kz_storage_load(core, &load);

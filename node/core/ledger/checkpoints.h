@@ -17,7 +17,7 @@ struct kz_checkpoints {
      * was none. */
     uint64_t unproven_ms;
     /* The hash request of the current step. Its `at` is 0 if there is none. */
-    struct kz_hash_order order;
+    struct kz_hash_order request;
     /* The latest hashes that the host has computed. Their `at` is 0 if there are none. */
     struct kz_hashes hashes;
     /* The ticket of the load of entries that could not be hashed, or 0 if none is in progress. */

@@ -52,22 +52,22 @@ uint64_t kz_leader_preference_find(struct kz_core *core)
 bool kz_leader_preference_yield(struct kz_core *core)
 {
     uint64_t successor = kz_leader_preference_find(core);
-    if (successor == 0 || core->now_ms < core->succession.give_way_ms) return false;
-    core->succession.give_way_ms = core->now_ms + YIELD_RETRY_MS;
+    if (successor == 0 || core->now_ms < core->leader_preference.next_yield_ms) return false;
+    core->leader_preference.next_yield_ms = core->now_ms + YIELD_RETRY_MS;
     return kz_driver_transfer(core->driver, core->now_ms, successor);
 }
 
 void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node)
 {
-    core->succession.moved_to = node;
-    core->succession.moved_until = core->now_ms + MOVED_MS;
+    core->leader_preference.moved_to = node;
+    core->leader_preference.moved_until = core->now_ms + MOVED_MS;
     /* Send a new HELLO at once, so that NODE learns of the move before it leads. */
-    core->greeted_ms = 0;
+    core->hellos_checked_ms = 0;
 }
 
 bool kz_leader_preference_keeps_leader(const struct kz_core *core)
 {
-    return core->succession.moved_to != 0 && core->now_ms < core->succession.moved_until;
+    return core->leader_preference.moved_to != 0 && core->now_ms < core->leader_preference.moved_until;
 }
 
 static bool is_pinned_by_operator(const struct kz_core *core)
@@ -80,10 +80,10 @@ static bool is_pinned_by_operator(const struct kz_core *core)
 
 void kz_leader_preference_run(struct kz_core *core)
 {
-    struct kz_leader_preference *preference = &core->succession;
+    struct kz_leader_preference *preference = &core->leader_preference;
     if (core->role != KZ_LEADER || core->options.lead == KZ_LEAD_PREFER) return;
     if (core->stopping || !kz_driver_established(core->driver)) return;
-    if (core->now_ms < preference->again_ms || is_pinned_by_operator(core)) return;
+    if (core->now_ms < preference->next_transfer_ms || is_pinned_by_operator(core)) return;
 
     uint64_t successor = kz_leader_preference_find(core);
     if (successor == 0) return;
@@ -91,10 +91,10 @@ void kz_leader_preference_run(struct kz_core *core)
     if (lead <= core->options.lead) return;
 
     preference->pause_ms *= 2;
-    if (core->now_ms >= preference->again_ms + CALM_MS || preference->pause_ms < PAUSE_MS)
+    if (core->now_ms >= preference->next_transfer_ms + CALM_MS || preference->pause_ms < PAUSE_MS)
         preference->pause_ms = PAUSE_MS;
     if (preference->pause_ms > CALM_MS) preference->pause_ms = CALM_MS;
-    preference->again_ms = core->now_ms + preference->pause_ms;
+    preference->next_transfer_ms = core->now_ms + preference->pause_ms;
     kz_core_notice(
         core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"", (unsigned long long)successor,
         lead == KZ_LEAD_PREFER ? "that node has lead = prefer" : "this node has lead = never");

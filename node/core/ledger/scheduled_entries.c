@@ -12,19 +12,19 @@
 
 static bool in_flight(const struct kz_core *core)
 {
-    return core->clockwork.last_index > core->applied;
+    return core->scheduled.last_index > core->applied;
 }
 
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
 {
-    struct kz_scheduled_entries *schedule = &core->clockwork;
+    struct kz_scheduled_entries *schedule = &core->scheduled;
     if (in_flight(core) || core->now_ms < schedule->not_before_ms) return 0;
-    if (!schedule->look && time < schedule->next_due) return 0;
+    if (!schedule->may_be_due && time < schedule->next_due) return 0;
 
     if (schedule->entries == NULL)
         schedule->entries = kz_memory_resize(NULL, DUE_MAX * sizeof(schedule->entries[0]));
     uint32_t due = kz_machine_due(core->machine, time, schedule->entries, DUE_MAX);
-    schedule->look = due > 0;
+    schedule->may_be_due = due > 0;
     schedule->accepted = false;
     schedule->next_due = kz_machine_next_due(core->machine, time);
     return due;
@@ -32,14 +32,14 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
 
 bool kz_scheduled_entries_rests(const struct kz_core *core)
 {
-    return !in_flight(core) && !core->clockwork.look;
+    return !in_flight(core) && !core->scheduled.may_be_due;
 }
 
 void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,
                                   enum kz_result result)
 {
-    struct kz_scheduled_entries *schedule = &core->clockwork;
-    schedule->look |=
+    struct kz_scheduled_entries *schedule = &core->scheduled;
+    schedule->may_be_due |=
         type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
         kz_machine_is_calling(core->machine); /* Calls by wishes can be due at any hour. */
     if (!kz_type_is_clock(type)) return;

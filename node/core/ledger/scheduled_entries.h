@@ -11,7 +11,7 @@ struct kz_scheduled_entries {
     uint64_t last_index;      /* The index of the last clock entry that this node appended. */
     /* True if an entry may be due, so that the state machine must be asked. A new leader sets
      * it. */
-    bool look;
+    bool may_be_due;
     int64_t next_due; /* The wall-clock time of the next `publish` or `morning`. */
     /* The earliest time for the next attempt, after the rules refused a whole batch. */
     uint64_t not_before_ms;

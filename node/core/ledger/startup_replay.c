@@ -35,7 +35,7 @@ static void load_next(struct kz_core *core)
     uint64_t left = (with_results ? ledger->applied : ledger->last_index) + 1 - next;
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_REPLAY,
-        .order = {.first = next,
+        .request = {.first = next,
                   .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
                   .size_max = CHUNK_SIZE,
                   .with_results = with_results}};
@@ -99,9 +99,9 @@ static void finish_replay(struct kz_core *core)
 static void log_progress(struct kz_core *core)
 {
     uint64_t last = core->options.ledger.last_index;
-    if (core->now_ms < core->replay.told_ms + PROGRESS_MS) return;
+    if (core->now_ms < core->replay.logged_ms + PROGRESS_MS) return;
 
-    core->replay.told_ms = core->now_ms;
+    core->replay.logged_ms = core->now_ms;
     kz_core_notice(core, KZ_LEVEL_INFO, "replaying applied=%llu last=%llu percent=%llu",
                    (unsigned long long)core->applied, (unsigned long long)last,
                    (unsigned long long)(100 * core->applied / last));
@@ -138,7 +138,7 @@ static bool have_peers_responded(struct kz_core *core)
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].id == core->options.id) continue;
         const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
-        if (peer == NULL || !(peer->has_answered || peer->calls_us_older)) return false;
+        if (peer == NULL || !(peer->has_answered || peer->reports_rollback)) return false;
     }
     return true;
 }
@@ -150,10 +150,10 @@ void kz_startup_replay_run(struct kz_core *core)
     if (replay->next == 0) {
         replay->next = core->applied + 1;
         replay->begun_ms = core->now_ms;
-        replay->told_ms = core->now_ms;
+        replay->logged_ms = core->now_ms;
         load_next(core);
     }
-    if (!have_peers_responded(core) || !kz_core_check(core, core->older.status, &core->older))
+    if (!have_peers_responded(core) || !kz_core_check(core, core->rollback_report.status, &core->rollback_report))
         return;
     if (replay->next > core->options.ledger.last_index) finish_replay(core);
 }

@@ -101,10 +101,10 @@ static struct kz_digest_value value_of(const struct kz_entry *entry,
  * computed them. Returns false if the node has halted. */
 static bool verify_hashes(struct kz_core *core)
 {
-    struct kz_digest_value own = core->agreement.judged;
+    struct kz_digest_value own = core->comparison.verified;
     if (!kz_checkpoints_complete(core, &own)) return true;
-    if (kz_digest_values_equal(&own, &core->agreement.judged)) return true;
-    halt_against(core, &own, &core->agreement.judged);
+    if (kz_digest_values_equal(&own, &core->comparison.verified)) return true;
+    halt_against(core, &own, &core->comparison.verified);
     return false;
 }
 
@@ -113,7 +113,7 @@ static bool verify_hashes(struct kz_core *core)
 static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                          const struct kz_digest_fields *claim)
 {
-    struct kz_state_comparison *comparison = &core->agreement;
+    struct kz_state_comparison *comparison = &core->comparison;
     struct kz_digest_value own;
     comparison->stale = true;
     enum kz_digest_verdict outcome = kz_digests_judge(comparison->digests, claim, &own);
@@ -127,17 +127,17 @@ static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_e
         halt_against(core, &own, &claimed);
         return false;
     }
-    comparison->judged = claimed;
+    comparison->verified = claimed;
     return verify_hashes(core);
 }
 
 bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                                  enum kz_result result)
 {
-    struct kz_digests *digests = core->agreement.digests;
+    struct kz_digests *digests = core->comparison.digests;
     const struct kz_digest_fields claim = kz_digests_claim(entry);
     if (claim.at > 0 && !verify_entry(core, index, entry, &claim)) return false;
-    core->agreement.look |= entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
+    core->comparison.needs_evaluation |= entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
     kz_digests_note(digests, index, entry->type, result);
     kz_checkpoints_applied(core, entry);
     if (!kz_digests_is_point(digests, kz_machine_rules(core->machine))) return true;
@@ -145,7 +145,7 @@ bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const str
     uint8_t state[KZ_ID_SIZE];
     kz_machine_digest(core->machine, state);
     kz_digests_note_point(digests, kz_machine_rules(core->machine), state);
-    core->agreement.stale = true;
+    core->comparison.stale = true;
     return true;
 }
 
@@ -161,7 +161,7 @@ static bool is_voter(const struct kz_core *core, uint64_t id)
 static const struct kz_digest_value *difference(const struct kz_core *core,
                                                 const struct kz_peer *peer)
 {
-    const struct kz_digest_value *candidates[] = {&core->agreement.own, &core->agreement.judged};
+    const struct kz_digest_value *candidates[] = {&core->comparison.own, &core->comparison.verified};
     for (int i = 0; i < 2 && peer->reported.at != 0; i++) {
         if (kz_digest_values_match(&peer->reported, candidates[i]))
             return kz_digest_values_equal(&peer->reported, candidates[i]) ? NULL : candidates[i];
@@ -176,7 +176,7 @@ void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes 
         return;
     }
     core->checkpoints.hashes = *hashes;
-    core->agreement.stale = true;
+    core->comparison.stale = true;
     /* The other voters may have completed the checkpoint before these hashes were ready. */
     verify_hashes(core);
 }
@@ -190,7 +190,7 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
         return;
     }
     peer->reported = reported;
-    core->agreement.look = true;
+    core->comparison.needs_evaluation = true;
     const struct kz_digest_value *own = difference(core, peer);
     if (own == NULL) return;
     kz_core_notice(core, KZ_LEVEL_ERROR,
@@ -204,7 +204,7 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
 static void report_to(struct kz_core *core, const struct kz_peer *peer)
 {
     static const uint8_t none[KZ_SIGNATURE_SIZE];
-    const struct kz_state_comparison *comparison = &core->agreement;
+    const struct kz_state_comparison *comparison = &core->comparison;
     if (peer->dialed == NULL || !is_voter(core, peer->id)) return;
 
     uint8_t frame[KZ_PEER_SMALL_SIZE_MAX];
@@ -219,19 +219,19 @@ static void report_to(struct kz_core *core, const struct kz_peer *peer)
 
 void kz_state_comparison_run(struct kz_core *core)
 {
-    struct kz_state_comparison *comparison = &core->agreement;
+    struct kz_state_comparison *comparison = &core->comparison;
     struct kz_digest_value *own = &comparison->own;
     if (comparison->stale) {
         comparison->stale = false;
         comparison->agreed = false;
         comparison->is_signed = false;
-        comparison->look =
+        comparison->needs_evaluation =
             kz_digests_next(comparison->digests, own) && kz_checkpoints_complete(core, own);
-        if (!comparison->look) own->at = 0;
+        if (!comparison->needs_evaluation) own->at = 0;
     }
     if (own->at == 0 || !is_voter(core, core->options.id)) return;
     if (comparison->agreed && kz_checkpoints_sign(core, own))
-        comparison->is_signed = comparison->look = true;
+        comparison->is_signed = comparison->needs_evaluation = true;
     for (uint32_t i = 0; i < core->peer_count; i++)
         report_to(core, &core->peers[i]);
 }
@@ -252,7 +252,7 @@ static struct tally count_reports(struct kz_core *core)
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         tally.voters++;
-        const struct kz_digest_value *value = &core->agreement.own;
+        const struct kz_digest_value *value = &core->comparison.own;
         if (members->members[i].id != core->options.id) {
             const struct kz_peer *peer = kz_peers_find(core, members->members[i].id);
             if (peer == NULL || !kz_digest_values_match(&peer->reported, value)) continue;
@@ -277,9 +277,9 @@ static const struct kz_digest_value *majority_of(const struct tally *tally)
 
 void kz_state_comparison_evaluate(struct kz_core *core)
 {
-    struct kz_state_comparison *comparison = &core->agreement;
-    if (!comparison->look) return;
-    comparison->look = false;
+    struct kz_state_comparison *comparison = &core->comparison;
+    if (!comparison->needs_evaluation) return;
+    comparison->needs_evaluation = false;
     if (comparison->own.at == 0 || !is_voter(core, core->options.id)) return;
 
     struct tally tally = count_reports(core);
@@ -320,7 +320,7 @@ static uint32_t common_rules(struct kz_core *core)
 
 bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
 {
-    const struct kz_state_comparison *comparison = &core->agreement;
+    const struct kz_state_comparison *comparison = &core->comparison;
     if (comparison->appended_index > core->applied ||
         kz_driver_membership_index(core->driver) > core->applied)
         return false;
@@ -344,8 +344,8 @@ bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
 
 void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_metrics)
 {
-    out_metrics->digest_at = kz_digests_last(core->agreement.digests);
-    out_metrics->digests_due = kz_digests_points(core->agreement.digests);
+    out_metrics->digest_at = kz_digests_last(core->comparison.digests);
+    out_metrics->digests_due = kz_digests_points(core->comparison.digests);
     for (uint32_t i = 0; i < core->peer_count; i++)
         out_metrics->digest_differs += difference(core, &core->peers[i]) != NULL;
     out_metrics->rules = kz_machine_rules(core->machine);

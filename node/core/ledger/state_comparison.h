@@ -17,13 +17,13 @@ struct kz_state_comparison {
     struct kz_digest_value own;
     /* The value in the last `checkpoint` or `digest` entry that was checked. Its `at` is 0 if there
      * is none. */
-    struct kz_digest_value judged;
+    struct kz_digest_value verified;
     /* The index of the last `checkpoint`, `barrier` or `version` entry that this leader
      * appended. */
     uint64_t appended_index;
     bool stale; /* True if `own` must be recomputed. */
     /* True if a report or `own` has changed, so that the next step must compare them. */
-    bool look;
+    bool needs_evaluation;
     /* True if a majority of the voters has reported the value `own`. */
     bool agreed;
     bool is_signed; /* True if this node has signed `own`. */

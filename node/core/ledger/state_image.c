@@ -157,7 +157,7 @@ void kz_core_image_take(struct kz_core *core, struct kz_core_image *image)
     const struct image_header *header = &image->header;
 
     core->machine = image->machine;
-    core->agreement.digests = image->digests;
+    core->comparison.digests = image->digests;
     core->machine_seed = image->seed;
     core->image_size = image->size;
     core->applied = header->index;
@@ -188,7 +188,7 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
     kz_image_writer_init(&writer, context, write, core->machine_seed);
     kz_image_write(&writer, TAG_HEADER, &header, sizeof header);
     kz_image_write(&writer, TAG_MEMBERS, core->members.record, core->members.record_size);
-    kz_digests_save(core->agreement.digests, TAG_DIGESTS, &writer);
+    kz_digests_save(core->comparison.digests, TAG_DIGESTS, &writer);
     kz_machine_save(core->machine, &writer);
     return kz_image_writer_finish(&writer);
 }

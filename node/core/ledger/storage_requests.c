@@ -25,37 +25,37 @@ void kz_storage_init(struct kz_core *core, uint64_t applied)
 {
     core->results.ring = kz_memory_resize(NULL, RESULTS_RING);
     memset(core->results.ring, KZ_RESULT_NONE, RESULTS_RING);
-    core->results.ordered = applied;
+    core->results.requested = applied;
     core->results.stored = applied;
 }
 
 void kz_storage_finish(struct kz_core *core)
 {
-    for (uint32_t i = 0; i < core->storing.write_count; i++)
-        kz_batch_release(core->storing.writes[i].batch);
-    free(core->storing.writes);
-    free(core->storing.orders);
+    for (uint32_t i = 0; i < core->storage.write_count; i++)
+        kz_batch_release(core->storage.writes[i].batch);
+    free(core->storage.writes);
+    free(core->storage.write_requests);
     free(core->results.ring);
 }
 
 void kz_storage_begin_step(struct kz_core *core)
 {
-    core->storing.order_count = 0;
-    core->storing.load_order_count = 0;
+    core->storage.write_request_count = 0;
+    core->storage.load_request_count = 0;
 }
 
 /* ---- Writes ---- */
 
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
-    struct kz_storage *storing = &core->storing;
-    storing->orders = kz_memory_room(storing->orders, storing->order_count,
-                                     &storing->order_capacity, sizeof(storing->orders[0]));
+    struct kz_storage *storing = &core->storage;
+    storing->write_requests = kz_memory_room(storing->write_requests, storing->write_request_count,
+                                     &storing->write_request_capacity, sizeof(storing->write_requests[0]));
     storing->writes = kz_memory_room(storing->writes, storing->write_count,
                                      &storing->write_capacity, sizeof(storing->writes[0]));
     if (batch != NULL) kz_batch_retain(batch);
     uint64_t ticket = ++storing->last_ticket;
-    storing->orders[storing->order_count++] =
+    storing->write_requests[storing->write_request_count++] =
         (struct kz_write_order){.ticket = ticket, .drop_from = drop_from, .batch = batch};
     storing->writes[storing->write_count++] =
         (struct kz_write_underway){.ticket = ticket, .batch = batch};
@@ -63,11 +63,11 @@ void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch 
 
 static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
 {
-    core->own.disk_stands = is_stalled;
+    core->own.disk_stalled = is_stalled;
     if (full == core->own.disk_full) return;
 
     core->own.disk_full = full;
-    core->storing.looked_ms = core->now_ms;
+    core->storage.probed_ms = core->now_ms;
     if (full) {
         kz_core_notice(
             core, KZ_LEVEL_ERROR,
@@ -80,7 +80,7 @@ static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
 
 struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_storage *storing = &core->storing;
+    struct kz_storage *storing = &core->storage;
     struct kz_batch *last = NULL;
     uint32_t done = 0;
     while (done < storing->write_count && storing->writes[done].ticket <= event->ticket) {
@@ -161,9 +161,9 @@ uint64_t kz_storage_full_node(struct kz_core *core)
         if (member->role != KZ_VOTER) continue;
         const struct kz_peer_state *state = state_of(core, member->id);
         with_space += state == NULL || !state->disk_full;
-        storing += state != NULL && !state->disk_stands;
+        storing += state != NULL && !state->disk_stalled;
         if (full == 0 && state != NULL && state->disk_full) full = member->id;
-        if (stalled == 0 && state != NULL && state->disk_stands) stalled = member->id;
+        if (stalled == 0 && state != NULL && state->disk_stalled) stalled = member->id;
     }
     if (with_space < majority) return full;
     return storing < majority ? stalled : 0;
@@ -190,14 +190,14 @@ bool kz_storage_lacks_reserve(const struct kz_core *core)
 
 void kz_storage_check(struct kz_core *core)
 {
-    struct kz_storage *storing = &core->storing;
+    struct kz_storage *storing = &core->storage;
     check_memory(core);
     bool full = core->own.disk_full || core->own.memory_full;
     if (full && kz_driver_established(core->driver)) kz_leader_preference_yield(core);
     if (!core->own.disk_full) return;
 
-    if (storing->write_count > 0 || core->now_ms - storing->looked_ms < PROBE_MS) return;
-    storing->looked_ms = core->now_ms;
+    if (storing->write_count > 0 || core->now_ms - storing->probed_ms < PROBE_MS) return;
+    storing->probed_ms = core->now_ms;
     kz_storage_write(core, 0, NULL);
 }
 
@@ -206,8 +206,8 @@ void kz_storage_check(struct kz_core *core)
 void kz_storage_result(struct kz_core *core, uint64_t index, enum kz_result result)
 {
     struct kz_results *results = &core->results;
-    KZ_ASSERT(index - results->ordered < RESULTS_RING);
-    if (index == results->ordered + 1) results->waiting_since_ms = core->now_ms;
+    KZ_ASSERT(index - results->requested < RESULTS_RING);
+    if (index == results->requested + 1) results->waiting_since_ms = core->now_ms;
     results->ring[index % RESULTS_RING] = (uint8_t)result;
 }
 
@@ -220,57 +220,57 @@ bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *o
 
 void kz_storage_flush(struct kz_core *core, bool now)
 {
-    struct kz_storage *storing = &core->storing;
+    struct kz_storage *storing = &core->storage;
     struct kz_results *results = &core->results;
-    uint64_t count = core->applied - results->ordered;
+    uint64_t count = core->applied - results->requested;
     if (core->phase != KZ_RUNNING || count == 0) return;
-    if (storing->order_count == 0) {
+    if (storing->write_request_count == 0) {
         if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
         kz_storage_write(core, 0, NULL);
     }
-    struct kz_write_order *order = &storing->orders[storing->order_count - 1];
-    uint64_t first = results->ordered + 1;
+    struct kz_write_order *order = &storing->write_requests[storing->write_request_count - 1];
+    uint64_t first = results->requested + 1;
     order->result_first = first;
     order->result_count = (uint32_t)count;
     order->results = kz_memory_resize(NULL, count);
     for (uint64_t i = 0; i < count; i++)
         order->results[i] = results->ring[(first + i) % RESULTS_RING];
     storing->writes[storing->write_count - 1].results_end = core->applied + 1;
-    results->ordered = core->applied;
+    results->requested = core->applied;
 }
 
 /* ---- Loads ---- */
 
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load)
 {
-    struct kz_storage *storing = &core->storing;
+    struct kz_storage *storing = &core->storage;
     struct kz_load_underway *slot = storing->loads;
     const struct kz_load_underway *end = slot + KZ_LOADS_MAX;
     if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
-    while (slot < end && slot->order.ticket != 0)
+    while (slot < end && slot->request.ticket != 0)
         slot++;
-    if (slot == end || storing->load_order_count == KZ_LOADS_MAX) return 0;
+    if (slot == end || storing->load_request_count == KZ_LOADS_MAX) return 0;
 
     *slot = *load;
-    slot->order.ticket = ++storing->last_load;
-    storing->load_orders[storing->load_order_count++] = slot->order;
-    return slot->order.ticket;
+    slot->request.ticket = ++storing->last_load;
+    storing->load_requests[storing->load_request_count++] = slot->request;
+    return slot->request.ticket;
 }
 
 struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket)
 {
-    struct kz_load_underway *load = core->storing.loads;
-    while (load->order.ticket != ticket) {
+    struct kz_load_underway *load = core->storage.loads;
+    while (load->request.ticket != ticket) {
         load++;
-        KZ_ASSERT(load < core->storing.loads + KZ_LOADS_MAX);
+        KZ_ASSERT(load < core->storage.loads + KZ_LOADS_MAX);
     }
     return load;
 }
 
 void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load)
 {
-    struct kz_storage *storing = &core->storing;
-    KZ_ASSERT(storing->load_order_count < KZ_LOADS_MAX); /* Each slot has at most one request. */
+    struct kz_storage *storing = &core->storage;
+    KZ_ASSERT(storing->load_request_count < KZ_LOADS_MAX); /* Each slot has at most one request. */
     load->waits = false;
-    storing->load_orders[storing->load_order_count++] = load->order;
+    storing->load_requests[storing->load_request_count++] = load->request;
 }

@@ -33,7 +33,7 @@ enum kz_load_purpose {
 
 struct kz_load_underway {
     /* The request to the host. Its ticket is 0 if this slot is unused. */
-    struct kz_load_order order;
+    struct kz_load_order request;
     enum kz_load_purpose purpose;
     kz_link link;               /* For KZ_LOAD_WATCH, the watcher's connection. */
     uint64_t peer;              /* For KZ_LOAD_PEER, the peer's id. */
@@ -52,13 +52,13 @@ struct kz_storage {
     uint32_t write_count;
     uint32_t write_capacity;
     struct kz_load_underway loads[KZ_LOADS_MAX];
-    struct kz_write_order *orders; /* The write requests of the current step. */
-    uint32_t order_count;
-    uint32_t order_capacity;
-    struct kz_load_order load_orders[KZ_LOADS_MAX]; /* The load requests of the current step. */
-    uint32_t load_order_count;
+    struct kz_write_order *write_requests; /* The write requests of the current step. */
+    uint32_t write_request_count;
+    uint32_t write_request_capacity;
+    struct kz_load_order load_requests[KZ_LOADS_MAX]; /* The load requests of the current step. */
+    uint32_t load_request_count;
     /* The time at which an empty write last probed the full disk for free space. */
-    uint64_t looked_ms;
+    uint64_t probed_ms;
 };
 
 /* The results of the most recently applied entries, kept for the next write and for watchers. */
@@ -66,7 +66,7 @@ struct kz_results {
     /* A ring buffer of results, indexed by the entry's index modulo the buffer's size. */
     uint8_t *ring;
     /* The last index whose result is durable or has been passed to the host for writing. */
-    uint64_t ordered;
+    uint64_t requested;
     uint64_t stored; /* The last index whose result is durable. */
     uint64_t waiting_since_ms;
 };

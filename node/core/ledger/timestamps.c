@@ -99,10 +99,10 @@ int64_t kz_timestamps_off(const struct kz_core *core)
 static bool has_persisted(const struct kz_core *core, struct kz_lasting *condition, bool holds)
 {
     if (!holds) *condition = (struct kz_lasting){0};
-    if (!holds || condition->is_told) return false;
+    if (!holds || condition->is_logged) return false;
     if (condition->since_ms == 0) condition->since_ms = core->now_ms;
-    condition->is_told = core->now_ms - condition->since_ms >= PERSIST_MS;
-    return condition->is_told;
+    condition->is_logged = core->now_ms - condition->since_ms >= PERSIST_MS;
+    return condition->is_logged;
 }
 
 static void log_clock_offsets(struct kz_core *core)

@@ -8,7 +8,7 @@
 /* Tracks a condition that is logged only if it persists. */
 struct kz_lasting {
     uint64_t since_ms; /* The time since which the condition holds, or 0 if it does not hold. */
-    bool is_told;
+    bool is_logged;
 };
 
 /* Returns the timestamp of the last entry. */

@@ -19,7 +19,7 @@ static uint64_t hash_of(kz_link number)
 void kz_links_init(struct kz_links *links)
 {
     *links = (struct kz_links){0};
-    kz_index_init(&links->places, &kz_allocator_system);
+    kz_index_init(&links->slots, &kz_allocator_system);
 }
 
 static void destroy(struct kz_link_state *link)
@@ -33,7 +33,7 @@ void kz_links_finish(struct kz_links *links)
     for (uint32_t i = 0; i < links->count; i++)
         destroy(links->all[i]);
     free(links->all);
-    kz_index_finish(&links->places);
+    kz_index_finish(&links->slots);
     free(links->dirty);
     free(links->watching);
     free(links->outgoing);
@@ -46,16 +46,16 @@ struct kz_link_state *kz_links_add(struct kz_links *links, kz_link number, enum 
     links->all =
         kz_memory_room(links->all, links->count, &links->capacity, sizeof(struct kz_link_state *));
     struct kz_link_state *link = kz_memory_resize(NULL, sizeof(*link));
-    *link = (struct kz_link_state){.number = number, .kind = kind, .place = links->count};
+    *link = (struct kz_link_state){.number = number, .kind = kind, .slot = links->count};
     links->all[links->count++] = link;
-    kz_index_add(&links->places, hash_of(number), link->place);
+    kz_index_add(&links->slots, hash_of(number), link->slot);
     links->clients += kind == KZ_LINK_CLIENT;
     return link;
 }
 
 struct kz_link_state *kz_links_find(const struct kz_links *links, kz_link number)
 {
-    struct kz_index_search search = kz_index_look(&links->places, hash_of(number));
+    struct kz_index_search search = kz_index_look(&links->slots, hash_of(number));
     uint32_t place;
     while ((place = kz_index_next(&search)) != KZ_NO_SLOT)
         if (links->all[place]->number == number) return links->all[place];
@@ -65,33 +65,33 @@ struct kz_link_state *kz_links_find(const struct kz_links *links, kz_link number
 void kz_links_remove(struct kz_links *links, struct kz_link_state *link)
 {
     struct kz_link_state *last = links->all[--links->count];
-    kz_index_remove(&links->places, hash_of(link->number), link->place);
+    kz_index_remove(&links->slots, hash_of(link->number), link->slot);
     if (last != link) {
-        kz_index_remove(&links->places, hash_of(last->number), last->place);
-        kz_index_add(&links->places, hash_of(last->number), link->place);
-        links->all[link->place] = last;
-        last->place = link->place;
+        kz_index_remove(&links->slots, hash_of(last->number), last->slot);
+        kz_index_add(&links->slots, hash_of(last->number), link->slot);
+        links->all[link->slot] = last;
+        last->slot = link->slot;
     }
     if (link->dirty > 0) links->dirty[link->dirty - 1] = NULL;
     links->clients -= link->kind == KZ_LINK_CLIENT;
     if (link->watch.next > 0) {
         struct kz_link_state *last_watching = links->watching[--links->watchers];
-        links->watching[link->watch.place] = last_watching;
-        last_watching->watch.place = link->watch.place;
+        links->watching[link->watch.slot] = last_watching;
+        last_watching->watch.slot = link->watch.slot;
     }
     destroy(link);
 }
 
 void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t next, uint64_t tag)
 {
-    uint32_t place = link->watch.place;
+    uint32_t place = link->watch.slot;
     if (link->watch.next == 0) {
         links->watching = kz_memory_room(links->watching, links->watchers,
                                          &links->watching_capacity, sizeof(struct kz_link_state *));
         place = links->watchers++;
         links->watching[place] = link;
     }
-    link->watch = (struct kz_watch){.next = next, .tag = tag, .place = place};
+    link->watch = (struct kz_watch){.next = next, .tag = tag, .slot = place};
 }
 
 /* ---- Send buffers ---- */
@@ -113,7 +113,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
     KZ_ASSERT(!writer->failed && writer->first == link->bytes + link->size);
     link->size += kz_writer_size(writer);
     if (link->kind == KZ_LINK_CLIENT) link->unread += kz_writer_size(writer);
-    link->tell_drained = link->unread >= KZ_CLIENT_QUEUE_HIGH;
+    link->report_drained = link->unread >= KZ_CLIENT_QUEUE_HIGH;
     if (link->dirty > 0) return;
 
     links->dirty = kz_memory_room(links->dirty, links->dirty_count, &links->dirty_capacity,
@@ -127,11 +127,11 @@ static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
     links->outgoing = kz_memory_room(links->outgoing, links->outgoing_count,
                                      &links->outgoing_capacity, sizeof(links->outgoing[0]));
     links->outgoing[links->outgoing_count++] =
-        (struct kz_outgoing){link->number, link->bytes, link->size, link->tell_drained};
+        (struct kz_outgoing){link->number, link->bytes, link->size, link->report_drained};
     link->bytes = NULL;
     link->size = 0;
     link->capacity = 0;
-    link->tell_drained = false;
+    link->report_drained = false;
 }
 
 void kz_links_close(struct kz_links *links, struct kz_link_state *link)

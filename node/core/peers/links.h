@@ -25,7 +25,7 @@ struct kz_watch {
     uint64_t tag;
     uint64_t load;  /* The ticket of the load in progress, or 0 if there is none. */
     bool caught_up; /* True if the client was notified that it has caught up. */
-    uint32_t place; /* The index of this link in kz_links.watching. */
+    uint32_t slot; /* The index of this link in kz_links.watching. */
     /* True if the client already has the entry `next`, whose leaf hash is `last`. The hashes are
      * compared once this node has that entry. */
     bool has_next;
@@ -50,7 +50,7 @@ struct kz_principal {
     uint32_t operator_number;
     /* The lowest number of an administrator of all territories with this key, or 0 if there is
      * none. */
-    uint32_t chief_number;
+    uint32_t administrator_number;
     uint8_t role;    /* The role of `actor`. */
     uint8_t rights;  /* The combined rights (enum kz_right) of all actors with this key. */
     bool has_actors; /* True if the ledger has any actors. */
@@ -62,14 +62,14 @@ struct kz_link_state {
     const uint8_t *key;             /* The remote side's public key. The host owns the memory. */
     bool is_local;                  /* True if the remote side is on this machine. */
     uint8_t key_hash[KZ_HASH_SIZE]; /* The hash of `key`, in the form that an `actor` entry uses. */
-    struct kz_principal asker;
-    struct kz_principal told; /* The principal that the last WELCOME reported to the client. */
+    struct kz_principal principal;
+    struct kz_principal reported_principal; /* The principal that the last WELCOME reported to the client. */
     /* True if the remote side's hello was accepted or, on a dialed link, if this node's hello was
      * sent. */
     bool greeted;
     /* On a client's link, the newest message version that the client supports. */
     uint32_t version;
-    bool tell_drained;
+    bool report_drained;
     /* The number of bytes sent to a client since the host last reported that its send queue had
      * drained. */
     size_t unread;
@@ -77,7 +77,7 @@ struct kz_link_state {
     uint64_t peer;
     /* The number of this client's commands and query lookups that wait for an answer. */
     uint32_t pending;
-    uint32_t place; /* The index of this link in kz_links.all. */
+    uint32_t slot; /* The index of this link in kz_links.all. */
     /* The index of this link in kz_links.dirty plus 1, or 0 if it has nothing to send. */
     uint32_t dirty;
     /* The number of messages sent on a dialed link, or received on an accepted link. */
@@ -94,7 +94,7 @@ struct kz_links {
     struct kz_link_state **all; /* All links, without gaps and in no particular order. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_index places; /* A hash index from link numbers to indexes in `all`. */
+    struct kz_index slots; /* A hash index from link numbers to indexes in `all`. */
     /* The links that have data to send, in the order of their first writes. */
     struct kz_link_state **dirty;
     uint32_t dirty_count;

@@ -88,11 +88,11 @@ static void dial(struct kz_core *core, const struct kz_membership_fields *member
 void kz_members_on_told(struct kz_core *core, uint64_t index,
                         const struct kz_membership_fields *members)
 {
-    if (members->count == 0 || index <= core->members_index || index <= core->told_index) return;
+    if (members->count == 0 || index <= core->members_index || index <= core->reported_members_index) return;
 
     struct kz_membership_fields next = *members;
     add_missing(&next, &core->dialed.fields);
-    core->told_index = index;
+    core->reported_members_index = index;
     dial(core, &next);
 }
 
@@ -114,7 +114,7 @@ void kz_members_follow(struct kz_core *core)
 
     if (core->now_ms >= core->candidate_until_ms) core->candidate = 0;
     const struct kz_member *candidate = kz_member_find(&core->dialed.fields, core->candidate);
-    if (core->told_index > core->members_index) {
+    if (core->reported_members_index > core->members_index) {
         add_missing(&next, kz_core_members(core));
     } else {
         kz_members_known(core, &next);

@@ -66,7 +66,7 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
                             (hello->state.disk_full ? FLAG_DISK_FULL : 0) |
                             (hello->state.synchronized ? FLAG_SYNCHRONIZED : 0) |
                             (hello->state.memory_full ? FLAG_MEMORY_FULL : 0) |
-                            (hello->state.disk_stands ? FLAG_DISK_STALLED : 0) |
+                            (hello->state.disk_stalled ? FLAG_DISK_STALLED : 0) |
                             index_of_lead(hello->state.lead) << LEAD_SHIFT |
                             (hello->state.keeps_leader ? FLAG_KEEPS_LEADER : 0));
     kz_write_u8(writer, hello->state.rules);
@@ -96,7 +96,7 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     uint8_t flags = kz_read_u8(&reader);
     hello.state.empty = (flags & FLAG_EMPTY) != 0;
     hello.state.disk_full = (flags & FLAG_DISK_FULL) != 0;
-    hello.state.disk_stands = (flags & FLAG_DISK_STALLED) != 0;
+    hello.state.disk_stalled = (flags & FLAG_DISK_STALLED) != 0;
     hello.state.memory_full = (flags & FLAG_MEMORY_FULL) != 0;
     hello.state.synchronized = (flags & FLAG_SYNCHRONIZED) != 0;
     hello.state.lead = leads[(flags & FLAGS_LEAD) >> LEAD_SHIFT];

@@ -142,7 +142,7 @@ struct kz_peer_state {
     bool disk_full;
     /* True if the reserved space is exhausted too, so that the node cannot store the leader's
      * entries. */
-    bool disk_stands;
+    bool disk_stalled;
     bool memory_full; /* True if the node's state has reached `state_bytes_max`. */
     /* True if the node's kernel reports its wall clock as synchronized. */
     bool synchronized;

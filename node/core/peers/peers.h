@@ -29,7 +29,7 @@ struct kz_peer {
     /* True if the node at the peer's address presented a key that is not the member's. */
     bool has_other_key;
     /* True if the peer reports that this node's data directory was rolled back. */
-    bool calls_us_older;
+    bool reports_rollback;
     /* The peer address and the client address that the node reports in its hello. */
     struct kz_text peer;
     struct kz_text client;

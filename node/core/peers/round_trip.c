@@ -130,8 +130,8 @@ static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
         uint32_t last_ms = distance->trips_ms[(distance->count - 1) % KZ_ROUND_TRIP_SAMPLES];
         if (last_ms > now_ms) now_ms = last_ms;
     }
-    if (now_ms < CONGESTED_MS / 2) distance->full_looks = 0;
-    if (now_ms < CONGESTED_MS || ++distance->full_looks != CONGESTED_CHECKS) return;
+    if (now_ms < CONGESTED_MS / 2) distance->congested_checks = 0;
+    if (now_ms < CONGESTED_MS || ++distance->congested_checks != CONGESTED_CHECKS) return;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "link_full peer=%llu round_trip_ms=%u hint=\"the link between this node and "
                    "node %llu is congested, so the follower receives entries late. Add bandwidth\"",
@@ -145,9 +145,9 @@ static void warn_if_voter_far(struct kz_core *core)
     const struct kz_peer *last = last_of_majority(core);
     uint32_t least_ms = core->options.election_timeout_ms;
     uint32_t needed_ms = last != NULL ? KZ_ELECTION_TRIPS * last->distance.usual_ms : 0;
-    if (core->role != KZ_LEADER) core->is_far_told = false;
-    if (core->role != KZ_LEADER || core->is_far_told || needed_ms <= least_ms) return;
-    core->is_far_told = true;
+    if (core->role != KZ_LEADER) core->is_far_voter_logged = false;
+    if (core->role != KZ_LEADER || core->is_far_voter_logged || needed_ms <= least_ms) return;
+    core->is_far_voter_logged = true;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
                    "need the vote of node %llu, and writes stop for about %u.%u s. With more "

@@ -32,7 +32,7 @@ struct kz_round_trip {
     /* How long the timed request had waited when the last message from the peer arrived, or 0 if no
      * request is waiting. */
     uint32_t waited_ms;
-    uint32_t full_looks; /* The number of consecutive checks that found the link congested. */
+    uint32_t congested_checks; /* The number of consecutive checks that found the link congested. */
 };
 
 /* Records that a clock request was sent. IS_FIRST is true for the first request on a new link,

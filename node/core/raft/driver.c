@@ -165,7 +165,7 @@ uint64_t kz_driver_commit_index(const struct kz_driver *driver)
 
 uint64_t kz_driver_told_commit(const struct kz_driver *driver)
 {
-    return driver->told_commit;
+    return driver->leader_commit;
 }
 
 bool kz_driver_established(const struct kz_driver *driver)

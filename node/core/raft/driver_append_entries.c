@@ -94,7 +94,7 @@ void kz_feeds_reset(struct kz_driver *driver)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];
-        *feed = (struct kz_feed){.peer = feed->peer, .heard = feed->heard, .broken = true};
+        *feed = (struct kz_feed){.peer = feed->peer, .received_ms = feed->received_ms, .broken = true};
     }
 }
 
@@ -151,7 +151,7 @@ static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
 
 static bool is_silent(const struct kz_driver *driver, const struct kz_feed *feed)
 {
-    return driver->now - feed->heard >= driver->raft.election_timeout;
+    return driver->now - feed->received_ms >= driver->raft.election_timeout;
 }
 
 void kz_feed_append(struct kz_driver *driver, const struct raft_message *message)

@@ -147,7 +147,7 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
     if (status == KZ_OK && batch != NULL)
         status = validate_entries(driver, message, batch, limits, error);
     if (status == KZ_OK) {
-        driver->told_commit = append->leader_commit;
+        driver->leader_commit = append->leader_commit;
         step_message(driver, message, batch);
         return KZ_OK;
     }
@@ -264,7 +264,7 @@ enum kz_status kz_driver_receive(struct kz_driver *driver, uint64_t now, uint64_
                             (unsigned long long)peer, frame->type, kz_status_text(status));
     }
     struct kz_feed *feed = kz_feed_of(driver, peer);
-    if (feed != NULL) feed->heard = now;
+    if (feed != NULL) feed->received_ms = now;
     uint64_t term = kz_get_u64(frame->body); /* Every Raft message begins with its term. */
     if (term > raft_current_term(&driver->raft) + KZ_TERMS_AHEAD_MAX)
         status = malformed(error, peer, "its term is implausibly far ahead of this node's");

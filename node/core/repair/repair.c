@@ -65,7 +65,7 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
         return;
     }
     const struct kz_load_underway load = {
-        .order = {.first = fetch.index,
+        .request = {.first = fetch.index,
                   .count_max = fetch.count,
                   .size_max = (size_t)fetch.count * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX),
                   .with_results = fetch.results,
@@ -98,7 +98,7 @@ static void respond_damaged(struct kz_core *core, struct kz_load_underway *load,
     bool of_results = fault->damage == KZ_DAMAGE_RESULTS;
     if (of_results == fetch->results && (!of_results || fault->index == fetch->index))
         respond(core, load->peer, fetch, KZ_FETCHED_DAMAGED, NULL, 0);
-    load->order.ticket = 0;
+    load->request.ticket = 0;
 }
 
 /* ---- The state of the current repair ---- */
@@ -112,8 +112,8 @@ void kz_repair_finish(struct kz_core *core)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        kz_batch_release(repair->helps[i].entry);
-        free(repair->helps[i].results);
+        kz_batch_release(repair->responses[i].entry);
+        free(repair->responses[i].results);
     }
     *repair = (struct kz_current_repair){0};
 }
@@ -123,7 +123,7 @@ void kz_repair_finish(struct kz_core *core)
 static struct kz_help *help_of(struct kz_current_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        struct kz_help *help = &repair->helps[i];
+        struct kz_help *help = &repair->responses[i];
         if (help->peer == 0) help->peer = peer;
         if (help->peer == peer) return help;
     }
@@ -137,8 +137,8 @@ static void end_repair(struct kz_core *core)
     uint64_t index = core->repairing.repair.fault.index;
     kz_repair_finish(core);
     for (uint32_t i = 0; i < KZ_LOADS_MAX; i++) {
-        struct kz_load_underway *load = &core->storing.loads[i];
-        if (load->order.ticket == 0 || !load->waits) continue;
+        struct kz_load_underway *load = &core->storage.loads[i];
+        if (load->request.ticket == 0 || !load->waits) continue;
         if (load->fault != index) load->times = 0;
         kz_storage_repeat_load(core, load);
     }
@@ -168,8 +168,8 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
     *repair = (struct kz_current_repair){
-        .fault = *fault, .begun_ms = core->now_ms, .told_ms = core->now_ms};
-    core->figures.damaged++;
+        .fault = *fault, .begun_ms = core->now_ms, .logged_ms = core->now_ms};
+    core->metrics.damaged++;
     kz_core_notice(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
                    (unsigned long long)fault->index, damage_name(repair));
 
@@ -177,7 +177,7 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
     if (core->phase != KZ_RUNNING || is_results_repair(repair)) return;
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
-    repair->helps[0] =
+    repair->responses[0] =
         (struct kz_help){.peer = core->options.id,
                          .state = KZ_HELP_GIVEN,
                          .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
@@ -190,7 +190,7 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
     load->fault = fault->index;
     load->waits = true;
     if (fault->damage == KZ_DAMAGE_PAGES) {
-        halt_beyond_repair(core, load->order.first);
+        halt_beyond_repair(core, load->request.first);
     } else if (load->times > TIMES_MAX) { /* Repairs do not help, so the cause lies elsewhere. */
         halt_beyond_repair(core, fault->index);
     } else if (fault->damage == KZ_DAMAGE_NONE || fault->index > kz_extent_last(core)) {
@@ -266,7 +266,7 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
         return;
     }
     struct kz_current_repair *repair = &core->repairing.repair;
-    if (repair->fault.index != fetched.fetch.index || repair->is_ordered) return;
+    if (repair->fault.index != fetched.fetch.index || repair->is_writing) return;
     const struct kz_peer_fetch asked = fetch_of(core, repair);
     if (fetched.fetch.count != asked.count || fetched.fetch.term != asked.term) return;
     struct kz_help *help = help_of(repair, peer->id);
@@ -325,7 +325,7 @@ static struct tally count_responses(const struct kz_core *core, struct kz_curren
 static const struct kz_help *choose(const struct kz_core *core, struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        const struct kz_help *help = &repair->helps[i];
+        const struct kz_help *help = &repair->responses[i];
         if (help->state != KZ_HELP_GIVEN) continue;
         const struct tally responses = count_responses(core, repair, help);
         bool is_over = responses.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
@@ -339,12 +339,12 @@ static const struct kz_help *choose(const struct kz_core *core, struct kz_curren
 static void request_write(struct kz_core *core, struct kz_current_repair *repair,
                           const struct kz_help *help)
 {
-    repair->is_ordered = true;
-    repair->giver = help->peer;
-    core->repairing.order = (struct kz_repair_order){
-        core->repairing.order.ticket + 1,
+    repair->is_writing = true;
+    repair->source = help->peer;
+    core->repairing.request = (struct kz_repair_order){
+        core->repairing.request.ticket + 1,
         {.index = repair->fault.index, .entry = help->entry, .results = help->results}};
-    core->repairing.order_count = 1;
+    core->repairing.request_count = 1;
 }
 
 /* Returns true if so many voters lack the entry that no majority can have stored it, which means
@@ -411,8 +411,8 @@ static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair
 static void log_waiting(struct kz_core *core, struct kz_current_repair *repair,
                         const struct tally *responses)
 {
-    if (core->now_ms - repair->told_ms < LOG_MS) return;
-    repair->told_ms = core->now_ms;
+    if (core->now_ms - repair->logged_ms < LOG_MS) return;
+    repair->logged_ms = core->now_ms;
     kz_core_notice(core, KZ_LEVEL_WARNING,
                    "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
                    (unsigned long long)repair->fault.index, damage_name(repair), responses->silent,
@@ -425,7 +425,7 @@ static void log_waiting(struct kz_core *core, struct kz_current_repair *repair,
 void kz_repair_run(struct kz_core *core)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
-    if (repair->fault.index == 0 || repair->is_ordered) return;
+    if (repair->fault.index == 0 || repair->is_writing) return;
     const struct kz_help *help = choose(core, repair);
     const struct tally responses = count_responses(core, repair, NULL);
     if (help != NULL) {
@@ -443,14 +443,14 @@ void kz_repair_run(struct kz_core *core)
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
-    KZ_ASSERT(repair->is_ordered && event->ticket == core->repairing.order.ticket);
-    repair->is_ordered = false;
+    KZ_ASSERT(repair->is_writing && event->ticket == core->repairing.request.ticket);
+    repair->is_writing = false;
     switch (event->status) {
     case KZ_OK:
         kz_core_notice(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
                        (unsigned long long)repair->fault.index, damage_name(repair),
-                       (unsigned long long)repair->giver);
-        core->figures.repaired++;
+                       (unsigned long long)repair->source);
+        core->metrics.repaired++;
         end_repair(core);
         break;
     /* The entry was dropped. The waiting loads will find any corruption that remains. */

@@ -43,21 +43,21 @@ struct kz_help {
 struct kz_current_repair {
     /* The corruption being repaired. Its index is 0 if no repair is in progress. */
     struct kz_fault fault;
-    bool is_ordered; /* True while the host is writing the repair. */
-    uint64_t giver;  /* The id of the node whose copy is being written. */
+    bool is_writing; /* True while the host is writing the repair. */
+    uint64_t source;  /* The id of the node whose copy is being written. */
     uint64_t begun_ms;
     uint64_t asked_ms; /* The time of the last request to the peers, or 0 if none was sent. */
-    uint64_t told_ms;  /* The time of the last log message about this repair. */
+    uint64_t logged_ms;  /* The time of the last log message about this repair. */
     /* The time since which further waiting cannot help, or 0 if it still can. */
     uint64_t hopeless_ms;
-    struct kz_help helps[KZ_MEMBERS_MAX];
+    struct kz_help responses[KZ_MEMBERS_MAX];
 };
 
 struct kz_repair {
     struct kz_current_repair repair;
     /* The most recent repair request. It belongs to the current step if the count below is 1. */
-    struct kz_repair_order order;
-    uint32_t order_count;
+    struct kz_repair_order request;
+    uint32_t request_count;
 };
 
 void kz_repair_finish(struct kz_core *core);

@@ -32,7 +32,7 @@ void kz_scrub_run(struct kz_core *core)
     uint64_t left = core->results.stored + 1 - scrub->next;
     const struct kz_load_underway load = {
         .purpose = KZ_LOAD_SCRUB,
-        .order = {.first = scrub->next,
+        .request = {.first = scrub->next,
                   .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
                   .size_max = CHUNK_SIZE,
                   .with_results = true}};
@@ -44,7 +44,7 @@ void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *loa
                         const struct kz_batch *batch)
 {
     struct kz_scrub *scrub = &core->scrub;
-    KZ_ASSERT(scrub->ticket == load->order.ticket);
+    KZ_ASSERT(scrub->ticket == load->request.ticket);
     scrub->ticket = 0;
     if (batch == NULL) {
         scrub->due_ms = core->now_ms + RETRY_MS;
@@ -54,6 +54,6 @@ void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *loa
     if (core->now_ms > scrub->due_ms + RETRY_MS) scrub->due_ms = core->now_ms;
     scrub->due_ms += pace(core, batch->count, batch->size);
     if (scrub->next <= core->results.stored) return;
-    core->figures.scrub_passes++;
-    core->figures.scrub_last_ms = core->wall_ms;
+    core->metrics.scrub_passes++;
+    core->metrics.scrub_last_ms = core->wall_ms;
 }

@@ -70,11 +70,11 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         kz_core_image_take(core, options->image);
     } else {
         core->machine = kz_machine_create(options->allocator, options->seed);
-        core->agreement.digests = kz_state_comparison_digests(&core->options);
+        core->comparison.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
     /* Once the node runs, this value makes it check the clients that connected during startup. */
-    core->actors_told = UINT64_MAX;
+    core->notified_actors_index = UINT64_MAX;
     core->dial_changed = true;
 }
 
@@ -114,10 +114,10 @@ void kz_core_destroy(struct kz_core *core)
     kz_inflight_finish(&core->inflight);
     kz_driver_destroy(core->driver);
     kz_storage_finish(core);
-    kz_digests_destroy(core->agreement.digests);
+    kz_digests_destroy(core->comparison.digests);
     kz_machine_destroy(core->machine);
     kz_links_finish(&core->links);
-    free(core->clockwork.entries);
+    free(core->scheduled.entries);
     free(core->submits);
     free(core);
 }
@@ -126,7 +126,7 @@ void kz_core_destroy(struct kz_core *core)
 
 static void on_leader_found(struct kz_core *core)
 {
-    if (core->leader != core->succession.moved_to) core->succession.moved_to = 0;
+    if (core->leader != core->leader_preference.moved_to) core->leader_preference.moved_to = 0;
     kz_core_notice(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu",
                    (unsigned long long)core->leader, (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
@@ -140,10 +140,10 @@ static void on_leader_found(struct kz_core *core)
  * must not run again, because its appended entries are still in flight. */
 static void begin_to_lead(struct kz_core *core)
 {
-    core->figures.elections++;
-    core->clockwork.look = true;
-    core->clockwork.last_index = 0; /* Earlier entries have been applied or dropped by now. */
-    core->agreement.appended_index = 0;
+    core->metrics.elections++;
+    core->scheduled.may_be_due = true;
+    core->scheduled.last_index = 0; /* Earlier entries have been applied or dropped by now. */
+    core->comparison.appended_index = 0;
     core->stamped = kz_driver_last_time(core->driver);
 }
 
@@ -207,7 +207,7 @@ static void run_stopping(struct kz_core *core)
     if (!core->stopping) return;
     bool drained = kz_inflight_count(&core->inflight) == 0 && !waits_for_successor(core);
     if (drained) kz_storage_flush(core, true);
-    drained = drained && core->storing.write_count == 0;
+    drained = drained && core->storage.write_count == 0;
     core->stopped = drained || core->now_ms >= core->stop_deadline_ms;
 }
 
@@ -248,17 +248,17 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     KZ_ASSERT(!core->halted || core->halt_due_ms > core->now_ms);
     core->now_ms = now_ms;
     core->wall_ms = wall_ms;
-    core->notice_count = 0;
+    core->log_event_count = 0;
     core->submit_count = 0;
-    core->turned_away = 0;
+    core->busy_count = 0;
     core->has_more = false;
-    core->repairing.order_count = 0;
+    core->repairing.request_count = 0;
     core->identity_changed = false;
     core->vote_changed = false;
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
     /* The host now owns the previous request. */
-    core->checkpoints.order = (struct kz_hash_order){.at = 0};
+    core->checkpoints.request = (struct kz_hash_order){.at = 0};
 }
 
 /* Returns the time of the next step. The core runs at least once per heartbeat interval, which is
@@ -268,7 +268,7 @@ static uint64_t next_wake_time(const struct kz_core *core)
     uint64_t beat_ms = core->now_ms + core->options.heartbeat_ms;
     if (core->has_more) return core->now_ms;
     if (core->phase != KZ_RUNNING) return beat_ms;
-    if (core->applied < kz_driver_committed(core->driver) || core->agreement.look)
+    if (core->applied < kz_driver_committed(core->driver) || core->comparison.needs_evaluation)
         return core->now_ms;
     uint64_t deadline_ms = kz_driver_deadline(core->driver);
     return deadline_ms < beat_ms ? deadline_ms : beat_ms;
@@ -280,12 +280,12 @@ static void drop_step(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->links.outgoing_count; i++)
         free(core->links.outgoing[i].bytes);
-    for (uint32_t i = 0; i < core->storing.order_count; i++)
-        free(core->storing.orders[i].results);
+    for (uint32_t i = 0; i < core->storage.write_request_count; i++)
+        free(core->storage.write_requests[i].results);
     core->links.outgoing_count = 0;
-    core->storing.order_count = 0;
-    core->storing.load_order_count = 0;
-    core->repairing.order_count = 0;
+    core->storage.write_request_count = 0;
+    core->storage.load_request_count = 0;
+    core->repairing.request_count = 0;
     core->vote_changed = false;
     kz_checkpoints_drop_order(core);
 }
@@ -297,19 +297,19 @@ static void end_step(struct kz_core *core, struct kz_update *out)
     *out = (struct kz_update){
         .identity = core->identity_changed ? &core->identity : NULL,
         .vote = core->vote_changed ? &core->vote : NULL,
-        .writes = core->storing.orders,
-        .write_count = core->storing.order_count,
+        .writes = core->storage.write_requests,
+        .write_count = core->storage.write_request_count,
         .outgoing = core->links.outgoing,
         .outgoing_count = core->links.outgoing_count,
-        .loads = core->storing.load_orders,
-        .load_count = core->storing.load_order_count,
-        .repairs = &core->repairing.order,
-        .repair_count = core->repairing.order_count,
-        .hash = core->checkpoints.order,
+        .loads = core->storage.load_requests,
+        .load_count = core->storage.load_request_count,
+        .repairs = &core->repairing.request,
+        .repair_count = core->repairing.request_count,
+        .hash = core->checkpoints.request,
         .closes = core->links.closes,
         .close_count = core->links.close_count,
-        .notices = core->notices,
-        .notice_count = core->notice_count,
+        .log_events = core->log_events,
+        .log_event_count = core->log_event_count,
         .dial = core->dial_changed ? &core->dialed.fields : NULL,
         .wake_ms = core->halted ? core->halt_due_ms : next_wake_time(core),
         .stopped = core->stopped,

@@ -177,10 +177,10 @@ static void on_loaded(struct kz_core *core, const struct kz_event *event)
     }
     const struct kz_load_underway load = *slot;
     struct kz_batch *batch = event->status == KZ_OK ? event->batch : NULL;
-    slot->order.ticket = 0;
+    slot->request.ticket = 0;
     switch (load.purpose) {
     case KZ_LOAD_DRIVER:
-        kz_driver_loaded(core->driver, core->now_ms, load.order.first, batch);
+        kz_driver_loaded(core->driver, core->now_ms, load.request.first, batch);
         break;
     case KZ_LOAD_WATCH: kz_watchers_on_loaded(core, &load, batch, event->results); break;
     case KZ_LOAD_REPLAY: kz_startup_replay_on_loaded(core, batch, event->results); break;
@@ -202,7 +202,7 @@ static struct kz_link_state *add_link(struct kz_core *core, const struct kz_even
     struct kz_link_state *link = kz_links_add(&core->links, event->link, kind);
     link->key = event->key;
     link->is_local = event->is_local;
-    link->asker.as_of = UINT64_MAX; /* The principal is looked up when it is first needed. */
+    link->principal.as_of = UINT64_MAX; /* The principal is looked up when it is first needed. */
     if (kind == KZ_LINK_CLIENT) kz_key_hash(link->key, link->key_hash);
     return link;
 }

@@ -323,7 +323,7 @@ static bool majority_reports_rollback(const struct kz_core *core)
     const struct kz_membership_fields *members = kz_core_members(core);
     unsigned reports = 0;
     for (uint32_t i = 0; i < core->peer_count; i++)
-        reports += core->peers[i].calls_us_older && kz_member_votes(members, core->peers[i].id);
+        reports += core->peers[i].reports_rollback && kz_member_votes(members, core->peers[i].id);
     return reports > kz_member_voters(members) / 2;
 }
 
@@ -345,13 +345,13 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
                        (int)message.size, message.bytes);
         return;
     }
-    peer->calls_us_older = true;
+    peer->reports_rollback = true;
     if (majority_reports_rollback(core)) kz_pins_spoil_mark(core);
-    if (core->older.status == KZ_OK) {
-        kz_error_set(&core->older, KZ_MISMATCH, "node %llu refuses this node: %.*s",
+    if (core->rollback_report.status == KZ_OK) {
+        kz_error_set(&core->rollback_report, KZ_MISMATCH, "node %llu refuses this node: %.*s",
                      (unsigned long long)peer->id, (int)message.size, message.bytes);
     }
-    if (core->phase != KZ_REPLAYING) kz_core_check(core, core->older.status, &core->older);
+    if (core->phase != KZ_REPLAYING) kz_core_check(core, core->rollback_report.status, &core->rollback_report);
 }
 
 /* A refusal counts only if this node has sent its hello on LINK. Until then the remote side may be
@@ -447,9 +447,9 @@ static void disconnect_removed(struct kz_core *core)
 
 void kz_peer_admission_run(struct kz_core *core)
 {
-    bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->greeted_ms >= HELLO_INTERVAL_MS;
+    bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->hellos_checked_ms >= HELLO_INTERVAL_MS;
     if (is_due) {
-        core->greeted_ms = core->now_ms;
+        core->hellos_checked_ms = core->now_ms;
         disconnect_removed(core);
     }
     for (uint32_t i = 0; i < core->peer_count; i++) {

@@ -22,7 +22,7 @@ struct connection {
     char input[READ_SIZE];
     char head[256]; /* The status line and the headers of the response. */
     char *body;     /* The body of the response, allocated with malloc(). */
-    LIST_ENTRY(connection) place;
+    LIST_ENTRY(connection) list_entry;
 };
 
 /* ---- Closing a connection ---- */
@@ -32,8 +32,8 @@ static void on_handle_closed(uv_handle_t *handle)
     struct connection *connection = handle->data;
 
     if (--connection->handles > 0) return;
-    LIST_REMOVE(connection, place);
-    connection->admin->visitor_count--;
+    LIST_REMOVE(connection, list_entry);
+    connection->admin->connection_count--;
     free(connection->body);
     free(connection);
 }
@@ -148,12 +148,12 @@ static void on_connection(uv_stream_t *listener, int status)
     connection->tcp.data = connection->timer.data = connection;
     connection->handles = 2;
     connection->admin = admin;
-    LIST_INSERT_HEAD(&admin->visitors, connection, place);
-    admin->visitor_count++;
+    LIST_INSERT_HEAD(&admin->connections, connection, list_entry);
+    admin->connection_count++;
 
     uv_timer_start(&connection->timer, on_timer, KZ_ADMIN_HEADER_MS, 0);
     if (uv_accept(listener, (uv_stream_t *)&connection->tcp) != 0 ||
-        admin->visitor_count > KZ_ADMIN_CONNECTIONS_MAX ||
+        admin->connection_count > KZ_ADMIN_CONNECTIONS_MAX ||
         uv_read_start((uv_stream_t *)&connection->tcp, on_allocate, on_read) != 0)
         close_connection(connection);
 }
@@ -173,7 +173,7 @@ void kz_admin_stop(struct kz_admin *admin)
 {
     if (admin->listener.data == NULL) return;
     uv_close((uv_handle_t *)&admin->listener, NULL);
-    for (struct connection *connection = LIST_FIRST(&admin->visitors); connection != NULL;
-         connection = LIST_NEXT(connection, place))
+    for (struct connection *connection = LIST_FIRST(&admin->connections); connection != NULL;
+         connection = LIST_NEXT(connection, list_entry))
         close_connection(connection);
 }

@@ -15,8 +15,8 @@ struct kz_admin {
     /* Writes the page at PATH to OUT. Returns the HTTP status, which is 404 for an unknown path. */
     unsigned (*write_page)(void *context, const char *path, FILE *out);
     uv_tcp_t listener;
-    LIST_HEAD(connections, connection) visitors;
-    unsigned visitor_count;
+    LIST_HEAD(connections, connection) connections;
+    unsigned connection_count;
 };
 
 /* Starts listening on ADDRESS. The caller must have set `context` and `write_page`.

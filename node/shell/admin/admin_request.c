@@ -27,7 +27,7 @@ static const llhttp_settings_t settings = {.on_url = on_url,
 
 void kz_admin_request_init(struct kz_admin_request *request)
 {
-    *request = (struct kz_admin_request){.heard = 0};
+    *request = (struct kz_admin_request){.received_size = 0};
     llhttp_init(&request->parser, HTTP_REQUEST, &settings);
     request->parser.data = request;
 }
@@ -37,8 +37,8 @@ unsigned kz_admin_request_feed(struct kz_admin_request *request, const char *byt
     llhttp_t *parser = &request->parser;
     llhttp_errno_t result = llhttp_execute(parser, bytes, size);
 
-    request->heard += size;
-    if (request->heard > KZ_ADMIN_HEADER_SIZE_MAX) return 431;
+    request->received_size += size;
+    if (request->received_size > KZ_ADMIN_HEADER_SIZE_MAX) return 431;
     if (result == HPE_OK) return 0;
     if (result != HPE_PAUSED || parser->http_major != 1 || parser->http_minor > 1) return 400;
     if (parser->method != HTTP_GET) return 405;

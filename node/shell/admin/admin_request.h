@@ -10,7 +10,7 @@
 
 struct kz_admin_request {
     llhttp_t parser;
-    size_t heard; /* The number of bytes received so far. */
+    size_t received_size; /* The number of bytes received so far. */
     char path[KZ_ADMIN_PATH_SIZE_MAX + 1];
     size_t path_size;
 };

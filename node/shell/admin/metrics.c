@@ -66,7 +66,7 @@ static void write_denials(const struct kz_core_figures *core, FILE *out)
                  "Commands, queries and membership changes that failed authorization, by reason.");
     for (unsigned i = 0; i < KZ_REASON_END; i++) {
         if (reasons[i] == NULL) continue;
-        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reasons[i], core->refused_askers[i]);
+        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reasons[i], core->authorization_failures[i]);
     }
 }
 

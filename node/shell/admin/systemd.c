@@ -40,13 +40,13 @@ static bool notify(const char *state)
 
 void kz_systemd_tell(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied)
 {
-    char text[sizeof systemd->told];
+    char text[sizeof systemd->last_message];
 
     systemd->waited_s += has_applied && !health->ready;
     bool has_started = health->ready || systemd->is_new || systemd->waited_s > WAIT_MAX_S;
     (void)snprintf(text, sizeof text, "%sSTATUS=%s\n", has_started ? "READY=1\n" : "",
                    health->text);
-    if (strcmp(text, systemd->told) != 0 && notify(text)) memcpy(systemd->told, text, sizeof text);
+    if (strcmp(text, systemd->last_message) != 0 && notify(text)) memcpy(systemd->last_message, text, sizeof text);
 }
 
 void kz_systemd_tell_stopping(void)

@@ -9,7 +9,7 @@ struct kz_systemd {
     bool is_new; /* True if the node started with an empty ledger. */
     /* The seconds that the node has not been ready since it finished replaying its ledger. */
     unsigned waited_s;
-    char told[KZ_HEALTH_SIZE_MAX + 32]; /* The last message that was sent. */
+    char last_message[KZ_HEALTH_SIZE_MAX + 32]; /* The last message that was sent. */
 };
 
 /* Sends the text of HEALTH as the service's status line if it has changed. Call this once a second;

@@ -23,7 +23,7 @@ static void run(void *context)
 
         if (STAILQ_EMPTY(&worker->taken)) return; /* The worker is stopping, and no job is left. */
         while ((job = STAILQ_FIRST(&worker->taken)) != NULL) {
-            STAILQ_REMOVE_HEAD(&worker->taken, place);
+            STAILQ_REMOVE_HEAD(&worker->taken, queue_entry);
             job->work(worker->context, job);
             kz_worker_done(worker, job);
         }
@@ -40,7 +40,7 @@ static void complete_jobs(uv_async_t *async)
     STAILQ_CONCAT(&done, &worker->done);
     uv_mutex_unlock(&worker->mutex);
     while ((job = STAILQ_FIRST(&done)) != NULL) {
-        STAILQ_REMOVE_HEAD(&done, place);
+        STAILQ_REMOVE_HEAD(&done, queue_entry);
         job->on_done(worker->context, job);
     }
 }
@@ -80,7 +80,7 @@ void kz_worker_give(struct kz_worker *worker, struct kz_job *job, kz_job_step *w
 {
     *job = (struct kz_job){.work = work, .on_done = on_done};
     uv_mutex_lock(&worker->mutex);
-    STAILQ_INSERT_TAIL(&worker->waiting, job, place);
+    STAILQ_INSERT_TAIL(&worker->waiting, job, queue_entry);
     uv_mutex_unlock(&worker->mutex);
     uv_cond_signal(&worker->wanted);
 }
@@ -88,7 +88,7 @@ void kz_worker_give(struct kz_worker *worker, struct kz_job *job, kz_job_step *w
 void kz_worker_done(struct kz_worker *worker, struct kz_job *job)
 {
     uv_mutex_lock(&worker->mutex);
-    STAILQ_INSERT_TAIL(&worker->done, job, place);
+    STAILQ_INSERT_TAIL(&worker->done, job, queue_entry);
     uv_mutex_unlock(&worker->mutex);
     uv_async_send(&worker->async);
 }

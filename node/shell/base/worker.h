@@ -25,7 +25,7 @@ typedef void kz_job_step(void *context, struct kz_job *job);
 
 /* The header of a job. It must be the first member of every job struct. */
 struct kz_job {
-    STAILQ_ENTRY(kz_job) place;
+    STAILQ_ENTRY(kz_job) queue_entry;
     kz_job_step *work;    /* Runs on the worker thread. */
     kz_job_step *on_done; /* Runs afterwards on the loop thread, which then owns the job again. */
 };

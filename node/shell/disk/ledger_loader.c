@@ -11,7 +11,7 @@
 
 struct load {
     struct kz_job job;
-    struct kz_load_order order;
+    struct kz_load_order request;
     enum kz_status status;
     struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
@@ -24,7 +24,7 @@ struct load {
  * into the load's size limit. */
 static void examine(struct kz_log *log, struct load *load)
 {
-    const struct kz_load_order *request = &load->order;
+    const struct kz_load_order *request = &load->request;
     uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
     uint32_t count = request->count_max < fits ? request->count_max : (uint32_t)fits;
     struct kz_error error = {.text = ""};
@@ -39,7 +39,7 @@ static void read_entries(void *context, struct kz_job *job)
 {
     const struct kz_loader *loader = context;
     struct load *load = (struct load *)job;
-    const struct kz_load_order *request = &load->order;
+    const struct kz_load_order *request = &load->request;
 
     load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
                                &load->batch, &load->error);
@@ -61,17 +61,17 @@ static void on_loaded(void *context, struct kz_job *job)
 
     if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
         loader->failures++;
-        if (!load->order.is_quiet)
+        if (!load->request.is_quiet)
             kz_logger_write(KZ_LEVEL_WARNING, "read_failed first=%llu reason=\"%s\"",
-                            (unsigned long long)load->order.first, load->error.text);
+                            (unsigned long long)load->request.first, load->error.text);
     }
     kz_inbox_add(loader->inbox,
                  &(struct kz_event){.type = KZ_EVENT_LOADED,
-                                    .ticket = load->order.ticket,
+                                    .ticket = load->request.ticket,
                                     .status = load->status,
                                     .fault = load->fault,
                                     .batch = load->batch,
-                                    .results = load->order.with_results ? load->results : NULL});
+                                    .results = load->request.with_results ? load->results : NULL});
     kz_inbox_keep(loader->inbox, load);
 }
 
@@ -80,7 +80,7 @@ void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *reques
     struct load *load =
         kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
 
-    load->order = *request;
+    load->request = *request;
     kz_worker_give(&loader->worker, &load->job, read_entries, on_loaded);
 }
 
@@ -88,7 +88,7 @@ void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *reques
 
 struct hashing {
     struct kz_job job;
-    struct kz_hash_order order;
+    struct kz_hash_order request;
     struct kz_hashes hashes;
     enum kz_status status;
     struct kz_error error;
@@ -100,7 +100,7 @@ static void hash(void *context, struct kz_job *job)
     struct hashing *hashing = (struct hashing *)job;
 
     hashing->status =
-        kz_hashing_work(&hashing->order, loader->log, &loader->tree, &loader->hasher.is_stopping,
+        kz_hashing_work(&hashing->request, loader->log, &loader->tree, &loader->hasher.is_stopping,
                         &hashing->hashes, &hashing->error);
 }
 
@@ -111,7 +111,7 @@ static void on_hashed(void *context, struct kz_job *job)
 
     if (hashing->status != KZ_OK)
         kz_logger_write(KZ_LEVEL_WARNING, "hash_failed at=%llu reason=\"%s\"",
-                        (unsigned long long)hashing->order.at, hashing->error.text);
+                        (unsigned long long)hashing->request.at, hashing->error.text);
     kz_inbox_add(loader->inbox,
                  &(struct kz_event){.type = KZ_EVENT_HASHED, .hashes = &hashing->hashes});
     kz_inbox_keep(loader->inbox, hashing);
@@ -121,7 +121,7 @@ void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *reques
 {
     struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
 
-    hashing->order = *request;
+    hashing->request = *request;
     kz_worker_give(&loader->hasher, &hashing->job, hash, on_hashed);
 }
 

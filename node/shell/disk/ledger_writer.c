@@ -14,7 +14,7 @@
 struct write {
     struct kz_job job;
     /* The first write of the group, extended with the results of all its writes. */
-    struct kz_write_order order;
+    struct kz_write_order request;
     uint64_t ticket; /* The ticket of the last write in the group. */
     uint32_t count;
     uint64_t entries;
@@ -26,14 +26,14 @@ struct write {
     uint64_t append_ns; /* The duration of the write, excluding any wait for free space. */
     uint64_t syncs;
     uint64_t used_bytes;
-    bool has_room;
+    bool has_space;
     struct kz_readers readers;
 };
 
 /* A maintenance job: a repair, or a flush of the write-ahead log to LMDB. */
 struct maintenance {
     struct kz_job job;
-    struct kz_repair_order order;
+    struct kz_repair_order request;
     enum kz_status status;
     struct kz_error error;
     /* The failures that the ledger survived since the previous flush. */
@@ -50,7 +50,7 @@ static void report_write(void *context, struct kz_job *job)
     struct write *write = (struct write *)job;
     struct kz_event event = {.type = KZ_EVENT_STORED,
                              .ticket = write->ticket,
-                             .status = write->has_room ? KZ_OK : KZ_NO_SPACE,
+                             .status = write->has_space ? KZ_OK : KZ_NO_SPACE,
                              .used_bytes = write->used_bytes};
 
     if (write->status != KZ_OK) {
@@ -61,7 +61,7 @@ static void report_write(void *context, struct kz_job *job)
         kz_logger_write(KZ_LEVEL_ERROR, "write_failed ticket=%llu reason=\"%s\"",
                         (unsigned long long)write->ticket, write->error.text);
     }
-    kz_disk_metrics_note_readers(writer->figures, &write->readers);
+    kz_disk_metrics_note_readers(writer->metrics, &write->readers);
     kz_inbox_add(writer->inbox, &event);
     free(write);
 }
@@ -69,7 +69,7 @@ static void report_write(void *context, struct kz_job *job)
 static void on_written(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct kz_disk_figures *metrics = writer->figures;
+    struct kz_disk_figures *metrics = writer->metrics;
     struct write *write = (struct write *)job;
 
     if (write->status == KZ_OK) {
@@ -91,7 +91,7 @@ static void on_written(void *context, struct kz_job *job)
 static bool fits(const struct write *write, size_t size, const struct kz_job *next)
 {
     if (next == NULL || next->work != write->job.work || write->count == GROUP_MAX) return false;
-    const struct kz_write_order *request = &((const struct write *)next)->order;
+    const struct kz_write_order *request = &((const struct write *)next)->request;
     if (request->drop_from != 0) return false;
     return request->batch == NULL || size + request->batch->size <= KZ_WRITE_GROUP_SIZE;
 }
@@ -114,7 +114,7 @@ static void add_results(struct kz_write_order *request, const struct kz_write_or
 static uint32_t gather(struct write *write, struct kz_jobs *jobs,
                        const struct kz_batch *out_batches[static GROUP_MAX])
 {
-    const struct kz_batch *batch = write->order.batch;
+    const struct kz_batch *batch = write->request.batch;
     uint32_t batch_count = 0;
     size_t size = 0;
 
@@ -126,11 +126,11 @@ static uint32_t gather(struct write *write, struct kz_jobs *jobs,
         }
         if (!fits(write, size, STAILQ_FIRST(jobs))) return batch_count;
         struct write *next = (struct write *)STAILQ_FIRST(jobs);
-        STAILQ_REMOVE_HEAD(jobs, place);
-        batch = next->order.batch;
+        STAILQ_REMOVE_HEAD(jobs, queue_entry);
+        batch = next->request.batch;
         write->ticket = next->ticket;
-        add_results(&write->order, &next->order);
-        free(next->order.results);
+        add_results(&write->request, &next->request);
+        free(next->request.results);
         free(next);
     }
 }
@@ -141,7 +141,7 @@ static void report_no_space(struct kz_ledger_writer *writer, const struct write 
     struct write *report = kz_memory_resize(NULL, sizeof *report);
 
     *report = (struct write){.job.on_done = report_write,
-                             .ticket = write->order.ticket,
+                             .ticket = write->request.ticket,
                              .status = KZ_NO_SPACE,
                              .error = write->error,
                              .readers = writer->readers};
@@ -154,8 +154,8 @@ static void check_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
 {
     uint64_t now_ms = uv_hrtime() / 1000000;
 
-    if (now_ms - writer->looked_ms < period_ms) return;
-    writer->looked_ms = now_ms;
+    if (now_ms - writer->readers_checked_ms < period_ms) return;
+    writer->readers_checked_ms = now_ms;
     (void)kz_readers_look(kz_log_store(writer->log), &writer->readers, NULL);
 }
 
@@ -180,29 +180,29 @@ static void write_group(void *context, struct kz_job *job)
     struct write *write = (struct write *)job;
     const struct kz_batch *batches[GROUP_MAX];
     uint32_t batch_count = gather(write, &writer->worker.taken, batches);
-    const struct kz_log_write group = {.drop_from = write->order.drop_from,
+    const struct kz_log_write group = {.drop_from = write->request.drop_from,
                                        .batches = batches,
                                        .batch_count = batch_count,
-                                       .result_first = write->order.result_first,
-                                       .results = write->order.results,
-                                       .result_count = write->order.result_count};
+                                       .result_first = write->request.result_first,
+                                       .results = write->request.results,
+                                       .result_count = write->request.result_count};
 
     /* After a failure, nothing more is written, because it would leave a gap in the ledger. */
     if (writer->broken == KZ_OK) writer->broken = append(writer, &group, write);
     write->status = writer->broken;
     write->syncs = kz_log_sync_count(writer->log);
     write->used_bytes = kz_log_used_bytes(writer->log);
-    write->has_room = kz_log_has_room(writer->log);
+    write->has_space = kz_log_has_room(writer->log);
     write->readers = writer->readers;
-    free(write->order.results);
+    free(write->request.results);
 }
 
 void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *request)
 {
     struct write *write = kz_memory_resize(NULL, sizeof *write);
 
-    *write = (struct write){.order = *request, .ticket = request->ticket};
-    writer->figures->waiting++;
+    *write = (struct write){.request = *request, .ticket = request->ticket};
+    writer->metrics->waiting++;
     kz_worker_give(&writer->worker, &write->job, write_group, on_written);
 }
 
@@ -216,7 +216,7 @@ static void repair(void *context, struct kz_job *job)
     maintenance->status = writer->broken;
     if (maintenance->status == KZ_OK)
         maintenance->status =
-            kz_log_repair(writer->log, &maintenance->order.repair, &maintenance->error);
+            kz_log_repair(writer->log, &maintenance->request.repair, &maintenance->error);
     if (maintenance->status == KZ_IO || maintenance->status == KZ_POISONED)
         writer->broken = maintenance->status;
 }
@@ -226,14 +226,14 @@ static void on_repaired(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
-    if (maintenance->status == KZ_IO) writer->figures->failures++;
+    if (maintenance->status == KZ_IO) writer->metrics->failures++;
     if (maintenance->error.text[0] != '\0') {
         kz_logger_write(KZ_LEVEL_WARNING, "repair_failed index=%llu reason=\"%s\"",
-                        (unsigned long long)maintenance->order.repair.index,
+                        (unsigned long long)maintenance->request.repair.index,
                         maintenance->error.text);
     }
     kz_inbox_add(writer->inbox, &(struct kz_event){.type = KZ_EVENT_REPAIRED,
-                                                   .ticket = maintenance->order.ticket,
+                                                   .ticket = maintenance->request.ticket,
                                                    .status = maintenance->status});
     free(maintenance);
 }
@@ -242,7 +242,7 @@ void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_re
 {
     struct maintenance *maintenance = kz_memory_zeroed(sizeof *maintenance);
 
-    maintenance->order = *request;
+    maintenance->request = *request;
     kz_worker_give(&writer->worker, &maintenance->job, repair, on_repaired);
 }
 
@@ -264,20 +264,20 @@ static void on_flushed(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
-    writer->is_settling = false;
-    kz_disk_metrics_note_warnings(writer->figures, &maintenance->warnings);
+    writer->is_flushing = false;
+    kz_disk_metrics_note_warnings(writer->metrics, &maintenance->warnings);
     if (maintenance->status != KZ_OK && maintenance->status != KZ_NO_SPACE &&
         maintenance->status != KZ_POISONED) {
         kz_logger_write(KZ_LEVEL_ERROR, "write_failed reason=\"%s\"", maintenance->error.text);
-        writer->figures->failures++;
+        writer->metrics->failures++;
     }
     free(maintenance);
 }
 
 void kz_ledger_writer_settle(struct kz_ledger_writer *writer)
 {
-    if (writer->is_settling) return;
-    writer->is_settling = true;
+    if (writer->is_flushing) return;
+    writer->is_flushing = true;
     kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
                    on_flushed);
 }
@@ -297,14 +297,14 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
             error.text);
     }
     kz_log_take_warnings(writer->log, &warnings);
-    kz_disk_metrics_note_warnings(writer->figures, &warnings);
+    kz_disk_metrics_note_warnings(writer->metrics, &warnings);
     return status != KZ_IO && warnings.count == 0;
 }
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
                             struct kz_inbox *inbox, struct kz_disk_figures *metrics)
 {
-    *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .figures = metrics};
+    *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .metrics = metrics};
     metrics->used_bytes = kz_log_used_bytes(log);
     kz_worker_start(&writer->worker, loop, "kezekd-write", writer);
 }

@@ -25,15 +25,15 @@ struct kz_ledger_writer {
     struct kz_worker worker;
     struct kz_log *log;
     struct kz_inbox *inbox;
-    struct kz_disk_figures *figures;
+    struct kz_disk_figures *metrics;
     /* True while a job to flush the write-ahead log is pending, which can be a long time if the
      * disk is full. */
-    bool is_settling;
+    bool is_flushing;
 
     /* Only the disk thread uses the following members. */
     enum kz_status broken; /* The status of the first write that failed permanently, or KZ_OK. */
     struct kz_readers readers;
-    uint64_t looked_ms; /* The monotonic time of the last check for readers. */
+    uint64_t readers_checked_ms; /* The monotonic time of the last check for readers. */
 };
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,

@@ -16,9 +16,9 @@ void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what
 
     if (took_ms < metrics->election_timeout_ms / 2) return;
     metrics->slow_syncs++;
-    if (metrics->slow_told_ms != 0 && now_ms - metrics->slow_told_ms < KZ_SLOW_SYNC_AGAIN_MS)
+    if (metrics->slow_logged_ms != 0 && now_ms - metrics->slow_logged_ms < KZ_SLOW_SYNC_AGAIN_MS)
         return;
-    metrics->slow_told_ms = now_ms;
+    metrics->slow_logged_ms = now_ms;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "slow_sync what=%s took_ms=%" PRIu64 " election_timeout_ms=%" PRIu64
                     " hint=\"no leader can be elected if most nodes' disks are this slow: raise "
@@ -48,9 +48,9 @@ void kz_disk_metrics_note_readers(struct kz_disk_figures *metrics, const struct 
     if (found->held_bytes < KZ_HELD_PAGES_SIZE) return;
 
     uint64_t now_ms = uv_hrtime() / 1000000;
-    if (metrics->holder != 0 && now_ms - metrics->holder_told_ms < KZ_HELD_PAGES_AGAIN_MS) return;
+    if (metrics->holder != 0 && now_ms - metrics->holder_logged_ms < KZ_HELD_PAGES_AGAIN_MS) return;
     metrics->holder = found->process;
-    metrics->holder_told_ms = now_ms;
+    metrics->holder_logged_ms = now_ms;
     kz_logger_write(KZ_LEVEL_WARNING,
                     "pages_held process=%" PRId64 " bytes=%" PRIu64
                     " hint=\"this process keeps a read transaction open on the ledger, so every "

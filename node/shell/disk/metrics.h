@@ -25,10 +25,10 @@ struct kz_disk_figures {
     /* The following members control when warnings are logged. */
     uint64_t election_timeout_ms;
     /* The monotonic time of the last `slow_sync` warning, or 0 if there was none. */
-    uint64_t slow_told_ms;
+    uint64_t slow_logged_ms;
     /* The process id in the last `pages_held` warning, or 0 if no pages are held. */
     int64_t holder;
-    uint64_t holder_told_ms;
+    uint64_t holder_logged_ms;
 };
 
 /* Counts a sync, and logs a warning, if it took at least half the election timeout. A vote must be

@@ -11,7 +11,7 @@
 static void refuse(struct link *link, const char *message)
 {
     kz_link_say(link, message);
-    link->sockets->figures.refused++;
+    link->sockets->metrics.refused++;
     kz_logger_write_untrusted("connection_refused reason=\"%s\"", message);
     kz_link_drop(link);
 }
@@ -22,14 +22,14 @@ static void refuse(struct link *link, const char *message)
  * is closed. */
 static void evict_silent_peer(struct kz_sockets *sockets, const struct link *link)
 {
-    bool is_full = sockets->figures.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
+    bool is_full = sockets->metrics.open[KZ_SOCKET_PEER] >= KZ_PEER_CONNECTIONS_MAX;
     struct link *oldest = NULL;
     struct link *neighbour = NULL;
     unsigned neighbours = 0;
 
     for (struct link *other = LIST_FIRST(&sockets->accepted); other != NULL;
          other = LIST_NEXT(other, accepted)) {
-        if (other->has_spoken) continue;
+        if (other->has_first_frame) continue;
         oldest = other;
         if (other->origin != link->origin) continue;
         neighbour = other;
@@ -54,7 +54,7 @@ static uint32_t count_from(const struct kz_sockets *sockets, uint64_t origin)
  * connected long enough to complete its handshake. */
 static const char *check_limits(struct kz_sockets *sockets, const struct link *link)
 {
-    const uint32_t *open = sockets->figures.open;
+    const uint32_t *open = sockets->metrics.open;
 
     if (link->kind == KZ_SOCKET_PEER) {
         evict_silent_peer(sockets, link);
@@ -83,7 +83,7 @@ static void on_connection(uv_stream_t *listener, int status)
     }
     struct link *link = kz_link_create(sockets, kind);
     if (link == NULL) {
-        sockets->is_behind[kind] = true;
+        sockets->is_accept_pending[kind] = true;
         kz_logger_write_untrusted("accept_waits reason=\"too many connections are closing\"");
         return;
     }
@@ -104,8 +104,8 @@ static void on_connection(uv_stream_t *listener, int status)
 void kz_accept_catch_up(struct kz_sockets *sockets)
 {
     for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
-        if (!sockets->is_behind[kind]) continue;
-        sockets->is_behind[kind] = false;
+        if (!sockets->is_accept_pending[kind]) continue;
+        sockets->is_accept_pending[kind] = false;
         on_connection((uv_stream_t *)&sockets->listeners[kind], 0);
     }
 }

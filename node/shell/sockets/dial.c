@@ -143,11 +143,11 @@ static void dial_by_name(struct dialed_peer *peer, struct target *target)
     uint64_t now_ms = uv_now(peer->sockets->options.loop);
 
     if (target->lookup == NULL) {
-        target->lookup = begin_lookup(&target->address, peer->tries / peer->place_count);
-        target->looked_ms = now_ms;
+        target->lookup = begin_lookup(&target->address, peer->tries / peer->target_count);
+        target->lookup_ms = now_ms;
     }
     collect_lookup(peer, target);
-    if (target->lookup != NULL && now_ms < target->looked_ms + KZ_DIAL_MS) {
+    if (target->lookup != NULL && now_ms < target->lookup_ms + KZ_DIAL_MS) {
         uv_timer_start(&peer->timer, on_timer, LOOKUP_POLL_MS, 0);
         return;
     }
@@ -161,7 +161,7 @@ static void dial_by_name(struct dialed_peer *peer, struct target *target)
 
 static void dial(struct dialed_peer *peer)
 {
-    struct target *target = &peer->places[peer->tries % peer->place_count];
+    struct target *target = &peer->targets[peer->tries % peer->target_count];
 
     if (target->address.is_name) {
         dial_by_name(peer, target);
@@ -192,9 +192,9 @@ static void remove_peer(struct dialed_peer *peer)
     struct link *link = peer->link;
 
     uv_timer_stop(&peer->timer);
-    for (unsigned i = 0; i < peer->place_count; i++)
-        release(peer->places[i].lookup);
-    peer->place_count = 0;
+    for (unsigned i = 0; i < peer->target_count; i++)
+        release(peer->targets[i].lookup);
+    peer->target_count = 0;
     peer->id = 0;
     peer->link = NULL;
     if (link == NULL) return;
@@ -207,7 +207,7 @@ static void remove_peer(struct dialed_peer *peer)
 /* Returns true if PEER is one of MEMBERS and its address is unchanged. */
 static bool is_among(const struct dialed_peer *peer, const struct kz_membership_fields *members)
 {
-    const char *text = peer->places[0].address.text;
+    const char *text = peer->targets[0].address.text;
 
     for (uint8_t i = 0; i < members->count; i++) {
         const struct kz_text *address = &members->members[i].peer;
@@ -241,11 +241,11 @@ static void add_peer(struct kz_sockets *sockets, const struct kz_member *member)
     peer->id = member->id;
     peer->wait_ms = KZ_DIAL_AGAIN_MS;
     peer->tries = 0;
-    peer->places[0] = target;
-    peer->place_count = 1;
+    peer->targets[0] = target;
+    peer->target_count = 1;
     const struct kz_roster_member *other = kz_roster_find(sockets->options.cluster, member->id);
     if (other != NULL && strcmp(other->peer.text, target.address.text) != 0)
-        peer->places[peer->place_count++] = (struct target){.address = other->peer};
+        peer->targets[peer->target_count++] = (struct target){.address = other->peer};
     dial(peer);
 }
 

@@ -49,7 +49,7 @@ static void on_link_closed(uv_handle_t *handle)
     link->sockets->link_count--;
     kz_link_destroy_handshake(link->handshake);
     kz_tls_destroy(link->tls);
-    free(link->own_words.bytes);
+    free(link->tls_control.bytes);
     free(link->rest);
     free(link);
 }
@@ -59,11 +59,11 @@ void kz_link_leave(struct link *link)
     struct kz_sockets *sockets = link->sockets;
 
     if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
-    sockets->figures.open[link->kind]--;
+    sockets->metrics.open[link->kind]--;
     if (link->kind == KZ_SOCKET_PEER) LIST_REMOVE(link, accepted);
-    if (link->computed != NULL) atomic_store(&link->computed->is_given_up, true);
+    if (link->computed != NULL) atomic_store(&link->computed->is_cancelled, true);
     link->computed = NULL;
-    if (!link->has_spoken) sockets->silent[link->kind]--;
+    if (!link->has_first_frame) sockets->silent[link->kind]--;
     if (link->kind == KZ_SOCKET_CLIENT) sockets->origins[link->slot] = 0;
     if (link->state == LINK_HANDSHAKE) return;
     kz_inbox_add(sockets->options.inbox,
@@ -85,14 +85,14 @@ const char *kz_link_overdue(const struct link *link, uint64_t now)
         return "timed out waiting for you to read the data sent to you";
     }
     if (link->kind == KZ_SOCKET_DIALED && link->state == LINK_OPEN) return NULL;
-    if (!link->has_spoken && now - link->opened_ms > KZ_HANDSHAKE_MS) {
+    if (!link->has_first_frame && now - link->opened_ms > KZ_HANDSHAKE_MS) {
         return "no HELLO was received within 3 seconds";
     }
     if (link->partial_ms != 0 && !link->is_full && now - link->partial_ms > KZ_FRAME_MS) {
         return "a message was not complete within 10 seconds";
     }
     if (link->kind != KZ_SOCKET_CLIENT) return NULL;
-    uint64_t clients = link->sockets->figures.open[KZ_SOCKET_CLIENT];
+    uint64_t clients = link->sockets->metrics.open[KZ_SOCKET_CLIENT];
     uint64_t clients_max = link->sockets->options.connections_max;
     uint64_t idle_ms = clients * 10 >= clients_max * SCARCE_TENTHS ? KZ_IDLE_SCARCE_MS : KZ_IDLE_MS;
     if (now - link->active_ms > idle_ms) return "the connection was idle; connect again";

@@ -34,7 +34,7 @@ struct kz_handshake {
     enum kz_status status;
     struct kz_error error;
     /* Set when the link is closed, so that the thread skips the computation. */
-    atomic_bool is_given_up;
+    atomic_bool is_cancelled;
 };
 
 enum link_state {
@@ -65,24 +65,24 @@ struct link {
     struct kz_handshake *computed;  /* The handshake while the handshake thread has it, or NULL. */
     struct kz_tls *tls;             /* The TLS session, or NULL until the handshake is complete. */
     /* TLS control messages, which are sent before the next application data. */
-    struct kz_tls_output own_words;
+    struct kz_tls_output tls_control;
 
     uint8_t *rest; /* The received bytes of an incomplete frame, or NULL. */
     size_t rest_size;
 
     /* True if the other side is on this machine. Valid once the link is open. */
     bool is_local;
-    bool has_spoken; /* True once a complete frame has arrived. */
+    bool has_first_frame; /* True once a complete frame has arrived. */
     /* True after a malformed frame. Input is ignored until the core closes the link. */
-    bool is_deaf;
-    bool tells_drained; /* True if the core is waiting for KZ_EVENT_DRAINED. */
+    bool ignores_input;
+    bool reports_drained; /* True if the core is waiting for KZ_EVENT_DRAINED. */
     /* True from when the send queue exceeds its high-water mark until it falls to its low-water
      * mark. The link is not read during that time. */
     bool is_full;
     uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
     uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
     uint64_t active_ms; /* The time at which bytes were last sent or received. */
-    uint64_t heard_ms;  /* For a peer, the last time at which TCP was not retransmitting. */
+    uint64_t acknowledged_ms;  /* For a peer, the last time at which TCP was not retransmitting. */
     /* The time since which a frame or TLS record has been incomplete, or 0 if none is. */
     uint64_t partial_ms;
     uint64_t full_ms; /* The time at which `is_full` was set. */
@@ -97,7 +97,7 @@ struct target {
     struct kz_address address;
     /* The pending lookup of the host name, or NULL. An earlier attempt may have started it. */
     struct lookup *lookup;
-    uint64_t looked_ms; /* The time at which the lookup started. */
+    uint64_t lookup_ms; /* The time at which the lookup started. */
     /* The last resolved address. Its family is AF_UNSPEC until a lookup succeeds. */
     struct sockaddr_storage found;
     /* True if the last lookup failed, so that the warning is not logged again. */
@@ -110,8 +110,8 @@ struct dialed_peer {
     uv_timer_t timer; /* The timer for the next connection attempt. */
     uint64_t id;      /* The peer's node id, or 0 if this slot is free. */
     /* The address from the ledger, followed by the address from --cluster if it differs. */
-    struct target places[2];
-    unsigned place_count;
+    struct target targets[2];
+    unsigned target_count;
     /* The number of failed attempts. After each one, the next address is tried. */
     unsigned tries;
     struct link *link; /* The current connection, or NULL between attempts. */
@@ -122,7 +122,7 @@ struct dialed_peer {
 
 struct kz_sockets {
     struct kz_sockets_options options;
-    struct kz_sockets_figures figures;
+    struct kz_sockets_figures metrics;
     struct link **slots;
     /* For each slot, the address key of its client link, or 0 if it holds no client. */
     uint64_t *origins;
@@ -135,14 +135,14 @@ struct kz_sockets {
     LIST_HEAD(links, link) accepted;
     /* The shared read buffer for encrypted input, of KZ_READ_SIZE bytes. */
     uint8_t *arrived;
-    struct kz_tls_output sealed; /* The shared buffer for encrypted output. */
+    struct kz_tls_output encrypted; /* The shared buffer for encrypted output. */
     struct kz_tls_context *tls;
-    struct kz_worker greeter; /* The thread that computes TLS handshakes. */
+    struct kz_worker handshake_worker; /* The thread that computes TLS handshakes. */
     uv_timer_t sweep;
     uv_tcp_t listeners[2]; /* The listeners, indexed by KZ_SOCKET_CLIENT and KZ_SOCKET_PEER. */
     /* For each listener, true if a connection is waiting for a free slot. libuv accepts no further
      * connection until that one is accepted. */
-    bool is_behind[2];
+    bool is_accept_pending[2];
     struct dialed_peer peers[KZ_MEMBERS_MAX];
 };
 

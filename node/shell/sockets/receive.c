@@ -13,10 +13,10 @@ static void add_frame(struct link *link, const struct kz_frame *frame)
 {
     struct kz_sockets *sockets = link->sockets;
 
-    if (!link->has_spoken) sockets->silent[link->kind]--;
-    link->has_spoken = true;
+    if (!link->has_first_frame) sockets->silent[link->kind]--;
+    link->has_first_frame = true;
     link->partial_ms = 0;
-    sockets->figures.frames++;
+    sockets->metrics.frames++;
     sockets->options.inbox->frames_size += frame->body_size;
     kz_inbox_add(sockets->options.inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
                                                             .link = link->number,
@@ -31,8 +31,8 @@ static void reject_input(struct link *link, enum kz_status status)
 {
     struct kz_sockets *sockets = link->sockets;
 
-    sockets->figures.bad_frames++;
-    link->is_deaf = true;
+    sockets->metrics.bad_frames++;
+    link->ignores_input = true;
     kz_inbox_add(
         sockets->options.inbox,
         &(struct kz_event){.type = KZ_EVENT_BAD_FRAME, .link = link->number, .status = status});
@@ -82,11 +82,11 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     size_t capacity = size + RECORD_SIZE;
     size_t plain_size = 0;
 
-    if (link->state != LINK_OPEN || link->is_deaf) return;
+    if (link->state != LINK_OPEN || link->ignores_input) return;
     link->active_ms = uv_now(sockets->options.loop);
     uint8_t *memory = kz_memory_resize(NULL, link->rest_size + capacity);
     if (link->rest_size > 0) memcpy(memory, link->rest, link->rest_size);
-    enum kz_status status = kz_tls_read(link->tls, &input, &link->own_words,
+    enum kz_status status = kz_tls_read(link->tls, &input, &link->tls_control,
                                         memory + link->rest_size, capacity, &plain_size, &error);
     if (status != KZ_OK) {
         char from[KZ_ORIGIN_TEXT_SIZE];
@@ -105,8 +105,8 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     } else {
         free(memory);
     }
-    sockets->figures.bytes_in += plain_size;
-    if (inbox->frames_size >= KZ_TURN_SIZE) sockets->options.on_enough(sockets->options.context);
+    sockets->metrics.bytes_in += plain_size;
+    if (inbox->frames_size >= KZ_TURN_SIZE) sockets->options.on_inbox_full(sockets->options.context);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)

@@ -41,8 +41,8 @@ static void check_drained(struct link *link)
         kz_link_drained(link, uv_now(sockets->options.loop));
         kz_link_read_start(link);
     }
-    if (link->tells_drained) {
-        link->tells_drained = false;
+    if (link->reports_drained) {
+        link->reports_drained = false;
         kz_inbox_add(sockets->options.inbox,
                      &(struct kz_event){.type = KZ_EVENT_DRAINED, .link = link->number});
     }
@@ -53,7 +53,7 @@ static void on_written(uv_write_t *request, int status)
     struct queued_write *write = (struct queued_write *)request;
     struct link *link = request->handle->data;
 
-    if (!kz_link_is_peer(link)) link->sockets->figures.client_queued_bytes -= write->size;
+    if (!kz_link_is_peer(link)) link->sockets->metrics.client_queued_bytes -= write->size;
     free(write);
     if (status < 0) {
         kz_link_drop(link);
@@ -70,15 +70,15 @@ static void queue(struct link *link, const uint8_t *bytes, size_t size)
 
     write->size = size;
     memcpy(write->bytes, bytes, size);
-    link->sockets->figures.queued_writes++;
+    link->sockets->metrics.queued_writes++;
     if (uv_write(&write->request, (uv_stream_t *)&link->tcp, &rest, 1, on_written) != 0) {
         free(write);
         kz_link_drop(link);
         return;
     }
     struct marks marks = marks_of(link);
-    if (!kz_link_is_peer(link)) link->sockets->figures.client_queued_bytes += size;
-    bool is_over = link->sockets->figures.client_queued_bytes > KZ_CLIENT_QUEUES_SIZE;
+    if (!kz_link_is_peer(link)) link->sockets->metrics.client_queued_bytes += size;
+    bool is_over = link->sockets->metrics.client_queued_bytes > KZ_CLIENT_QUEUES_SIZE;
     if (queued(link) > marks.limit || (is_over && !kz_link_is_peer(link))) {
         kz_link_drop(link);
     } else if (queued(link) > marks.high && !link->is_full) {
@@ -107,8 +107,8 @@ void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size)
 /* Sends the pending TLS control messages, and then the encrypted application data. */
 static void send_encrypted(struct link *link)
 {
-    struct kz_tls_output *encrypted = &link->sockets->sealed;
-    struct kz_tls_output *control = &link->own_words;
+    struct kz_tls_output *encrypted = &link->sockets->encrypted;
+    struct kz_tls_output *control = &link->tls_control;
 
     if (control->size > 0) kz_link_send_raw(link, control->bytes, control->size);
     free(control->bytes);
@@ -123,10 +123,10 @@ void kz_link_send(struct link *link, const uint8_t *bytes, size_t size)
 {
     bool is_encrypted = true;
 
-    link->sockets->figures.bytes_out += size;
+    link->sockets->metrics.bytes_out += size;
     for (size_t at = 0; at < size && is_encrypted && link->state == LINK_OPEN; at += CHUNK_SIZE) {
         size_t chunk_size = size - at < CHUNK_SIZE ? size - at : CHUNK_SIZE;
-        is_encrypted = kz_tls_write(link->tls, bytes + at, chunk_size, &link->sockets->sealed);
+        is_encrypted = kz_tls_write(link->tls, bytes + at, chunk_size, &link->sockets->encrypted);
         send_encrypted(link);
     }
     if (!is_encrypted) kz_link_end(link); /* The TLS session has ended. */
@@ -147,7 +147,7 @@ void kz_link_end(struct link *link)
     if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
 
     if (link->state == LINK_OPEN) {
-        kz_tls_end(link->tls, &link->sockets->sealed);
+        kz_tls_end(link->tls, &link->sockets->encrypted);
         send_encrypted(link);
         if (link->state == LINK_CLOSED) return;
     }

@@ -80,8 +80,8 @@ static bool is_unreachable(struct link *link, uint64_t now)
     if (link->kind == KZ_SOCKET_CLIENT) return false;
     if (uv_fileno((const uv_handle_t *)&link->tcp, &file) != 0) return false;
     if (getsockopt(file, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
-    if (info.tcpi_retransmits == 0) link->heard_ms = now;
-    return now - link->heard_ms > KZ_PEER_UNHEARD_MS;
+    if (info.tcpi_retransmits == 0) link->acknowledged_ms = now;
+    return now - link->acknowledged_ms > KZ_PEER_UNHEARD_MS;
 }
 
 static void sweep_link(struct link *link, uint64_t now)
@@ -95,7 +95,7 @@ static void sweep_link(struct link *link, uint64_t now)
         (has_begun && is_unreachable(link, now))) {
         kz_link_drop(link);
     } else if (message != NULL) {
-        link->sockets->figures.timed_out++;
+        link->sockets->metrics.timed_out++;
         kz_link_say(link, message);
         kz_link_end(link);
     }
@@ -127,7 +127,7 @@ struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
     uv_timer_init(options->loop, &sockets->sweep);
     sockets->sweep.data = sockets;
     uv_timer_start(&sockets->sweep, on_sweep, KZ_SWEEP_MS, KZ_SWEEP_MS);
-    kz_worker_start(&sockets->greeter, options->loop, "kezekd-tls", sockets);
+    kz_worker_start(&sockets->handshake_worker, options->loop, "kezekd-tls", sockets);
     for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
         uv_tcp_init(options->loop, &sockets->listeners[kind]);
         sockets->listeners[kind].data = sockets;
@@ -139,13 +139,13 @@ struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options)
 void kz_sockets_stop(struct kz_sockets *sockets)
 {
     for (int kind = KZ_SOCKET_CLIENT; kind <= KZ_SOCKET_PEER; kind++) {
-        sockets->is_behind[kind] = false;
+        sockets->is_accept_pending[kind] = false;
         uv_close((uv_handle_t *)&sockets->listeners[kind], NULL);
     }
     kz_sockets_dial(sockets, &(struct kz_membership_fields){.count = 0}, 0);
     for (uint32_t i = 0; i < sockets->slot_count; i++)
         if (sockets->slots[i] != NULL) kz_link_end(sockets->slots[i]);
-    kz_worker_finish(&sockets->greeter);
+    kz_worker_finish(&sockets->handshake_worker);
 }
 
 void kz_sockets_destroy(struct kz_sockets *sockets)
@@ -153,7 +153,7 @@ void kz_sockets_destroy(struct kz_sockets *sockets)
     free(sockets->slots);
     free(sockets->origins);
     free(sockets->arrived);
-    free(sockets->sealed.bytes);
+    free(sockets->encrypted.bytes);
     kz_tls_context_destroy(sockets->tls);
     free(sockets);
 }
@@ -163,7 +163,7 @@ void kz_sockets_send(struct kz_sockets *sockets, const struct kz_outgoing *outgo
     struct link *link = kz_link_find(sockets, outgoing->link);
 
     if (link != NULL && link->state == LINK_OPEN) {
-        link->tells_drained |= outgoing->tell_drained;
+        link->reports_drained |= outgoing->report_drained;
         kz_link_send(link, outgoing->bytes, outgoing->size);
     }
     free(outgoing->bytes);
@@ -177,5 +177,5 @@ void kz_sockets_close(struct kz_sockets *sockets, kz_link number)
 
 void kz_sockets_figures(const struct kz_sockets *sockets, struct kz_sockets_figures *out_metrics)
 {
-    *out_metrics = sockets->figures;
+    *out_metrics = sockets->metrics;
 }

@@ -38,7 +38,7 @@ struct kz_sockets_options {
     void *context;
     /* Called when the inbox holds KZ_TURN_SIZE bytes of frames, so that the core runs a step
      * now. */
-    void (*on_enough)(void *context);
+    void (*on_inbox_full)(void *context);
 };
 
 struct kz_sockets_figures {

@@ -15,7 +15,7 @@
 
 void kz_tls_handshake_compute(struct kz_handshake *handshake, struct kz_tls_context *context)
 {
-    if (atomic_load(&handshake->is_given_up)) return;
+    if (atomic_load(&handshake->is_cancelled)) return;
     if (handshake->tls == NULL) handshake->tls = kz_tls_create(context, handshake->side);
     if (handshake->tls == NULL) {
         handshake->status = kz_error_set(&handshake->error, KZ_NO_MEMORY, "no memory for TLS");
@@ -31,7 +31,7 @@ static void compute(void *context, struct kz_job *job)
 
     (void)setpriority(PRIO_PROCESS, 0,
                       HANDSHAKE_NICE); /* On Linux, this affects only this thread. */
-    if (!sockets->greeter.is_stopping)
+    if (!sockets->handshake_worker.is_stopping)
         kz_tls_handshake_compute((struct kz_handshake *)job, sockets->tls);
 }
 
@@ -41,7 +41,7 @@ static void refuse(struct link *link, const char *reason)
 {
     char from[KZ_ORIGIN_TEXT_SIZE];
 
-    link->sockets->figures.bad_handshakes++;
+    link->sockets->metrics.bad_handshakes++;
     kz_logger_write_untrusted("tls_refused port=%s from=%s reason=\"%s\"",
                               kz_link_is_peer(link) ? "peer" : "client",
                               kz_remote_address_text(link, from), reason);
@@ -62,7 +62,7 @@ static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
     link->computed = handshake;
-    kz_worker_give(&link->sockets->greeter, &handshake->job, compute, on_computed);
+    kz_worker_give(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
 }
 
 /* Passes the received bytes to the handshake, and stops reading until they have been processed. */
@@ -155,9 +155,9 @@ void kz_tls_handshake_begin(struct link *link)
     struct kz_handshake *handshake = kz_memory_zeroed(sizeof *handshake);
 
     link->state = LINK_HANDSHAKE;
-    link->opened_ms = link->active_ms = link->heard_ms = uv_now(sockets->options.loop);
+    link->opened_ms = link->active_ms = link->acknowledged_ms = uv_now(sockets->options.loop);
     sockets->silent[link->kind]++;
-    sockets->figures.open[link->kind]++;
+    sockets->metrics.open[link->kind]++;
     if (link->kind == KZ_SOCKET_PEER) LIST_INSERT_HEAD(&sockets->accepted, link, accepted);
     uv_tcp_nodelay(&link->tcp, 1);
     uv_tcp_keepalive(&link->tcp, 1, 60);

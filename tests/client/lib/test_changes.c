@@ -150,7 +150,7 @@ static void a_refusal_has_its_sentence(void **state)
     } cases[] = {
         {{.code = KZ_ANSWER_REFUSED,
           .reason = KZ_REASON_MEMBERS,
-          .sentence = {"node 1 is the only voter", 24}},
+          .message = {"node 1 is the only voter", 24}},
          KEZEK_REFUSED,
          NULL,
          "node 1 is the only voter"},
@@ -186,7 +186,7 @@ static void a_time_that_is_over_says_what_is_known(void **state)
     tell(tag, (struct kz_changed){.code = KZ_ANSWER_UNAVAILABLE,
                                   .reason = KZ_REASON_BEHIND,
                                   .retry_ms = 2 * TIMEOUT,
-                                  .sentence = {"node 4 has 3 of 9 entries", 25}});
+                                  .message = {"node 4 has 3 of 9 entries", 25}});
     scripted_pass(&script, TIMEOUT);
     assert_string_equal(got.changed.text, "no answer in 10000 ms: node 4 has 3 of 9 entries");
     assert_true(got.changed.retry_ms > 0);

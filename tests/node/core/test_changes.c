@@ -53,9 +53,9 @@ static void addresses_and_numbers_are_given_once(void **state)
             kz_sim_await_changed(&client, kz_sim_change(&client, &cases[i]), 5000, &changed));
         assert_int_equal(changed.code, KZ_ANSWER_REFUSED);
         assert_int_equal(changed.reason, KZ_REASON_MEMBERS);
-        assert_true(changed.sentence.size > 0);
-        assert_memory_equal(changed.sentence.bytes, "node 1 is a member already", 26);
-        bool has_hint = memmem(changed.sentence.bytes, changed.sentence.size, "--replaces 1", 12);
+        assert_true(changed.message.size > 0);
+        assert_memory_equal(changed.message.bytes, "node 1 is a member already", 26);
+        bool has_hint = memmem(changed.message.bytes, changed.message.size, "--replaces 1", 12);
         assert_int_equal(has_hint, cases[i].node != 1);
         kz_sim_disconnect(&client);
     }
@@ -82,7 +82,7 @@ static void a_huge_number_is_refused_since_none_could_follow_it(void **state)
         assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &add), 5000, &changed));
         assert_int_equal(changed.code, KZ_ANSWER_REFUSED);
         assert_int_equal(changed.reason, KZ_REASON_MEMBERS);
-        assert_memory_equal(changed.sentence.bytes, "a new node's id must be one of the next 16",
+        assert_memory_equal(changed.message.bytes, "a new node's id must be one of the next 16",
                             42);
         kz_sim_disconnect(&client);
     }
@@ -149,8 +149,8 @@ static struct kz_changed move(uint64_t node, const char *peer, const char *clien
                                      .client = {client_address, (uint16_t)strlen(client_address)}};
     kz_sim_connect(&sim, &client, kz_sim_elect(&sim, 5000));
     assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &change), 5000, &changed));
-    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.sentence.size,
-             changed.sentence.bytes);
+    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size,
+             changed.message.bytes);
     kz_sim_disconnect(&client);
     return changed;
 }
@@ -191,7 +191,7 @@ static void who_was_offline_dials_a_member_where_it_is_by_now(void **state)
     uint64_t moved = move(4, "new:1", "new:2").index;
     kz_sim_start(&sim, away);
     const struct kz_core *core = sim.nodes[away].core;
-    while (core->told_index < moved)
+    while (core->reported_members_index < moved)
         kz_sim_run(&sim, 1);
     assert_true(core->members_index < moved);
     assert_memory_equal(kz_member_find(&core->dialed.fields, 4)->peer.bytes, "new:1", 5);

@@ -85,7 +85,7 @@ static void a_follower_whose_clock_is_wrong_moves_nothing(void **state)
 
     kz_sim_run(&sim, 12000);
     for (uint64_t id = 1; id <= 3; id++) {
-        assert_int_equal(sim.nodes[id].core->clock_off.is_told, id == wrong);
+        assert_int_equal(sim.nodes[id].core->clock_off.is_logged, id == wrong);
         shows(kz_sim_figures(&sim, id).clock_off_ms, id == wrong ? -500 * HOUR_MS : 0);
         shows(kz_sim_figures(&sim, id).ledger_ahead_ms, 0);
     }
@@ -104,7 +104,7 @@ static void a_majority_that_is_behind_is_told_by_all(void **state)
     for (uint64_t id = 1; id <= 3; id++) {
         shows(kz_sim_figures(&sim, id).clock_off_ms, id == leader ? 24 * HOUR_MS : 0);
         shows(kz_sim_figures(&sim, id).ledger_ahead_ms, 24 * HOUR_MS);
-        assert_true(sim.nodes[id].core->ledger_ahead.is_told);
+        assert_true(sim.nodes[id].core->ledger_ahead.is_logged);
     }
 }
 

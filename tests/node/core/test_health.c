@@ -154,11 +154,11 @@ static void a_node_that_missed_much_is_not_ready_and_keeps_nobody_else_from_it(v
     kz_sim_run(&sim, 100);
     is_not_ready(late, "behind: ");
     assert_in_range(health_of(late).behind, PENDING_MAX, 3 * PENDING_MAX);
-    assert_true(sim.nodes[late].core->behind_told);
+    assert_true(sim.nodes[late].core->notified_behind);
     assert_true(kz_sim_converge(&sim, 30000));
     is_ready(late);
     assert_int_equal(health_of(late).behind, 0);
-    assert_false(sim.nodes[late].core->behind_told);
+    assert_false(sim.nodes[late].core->notified_behind);
 }
 
 /* What it has may be as old as the answers that it waits for. */

@@ -121,7 +121,7 @@ static void watchers_are_kept_dense(void **state)
     assert_int_equal(links.watchers, 3);
     uint64_t sum = 0;
     for (uint32_t i = 0; i < 3; i++) {
-        assert_int_equal(links.watching[i]->watch.place, i);
+        assert_int_equal(links.watching[i]->watch.slot, i);
         sum += links.watching[i]->watch.next;
     }
     assert_int_equal(sum, 2 + 30 + 4);

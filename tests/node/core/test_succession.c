@@ -156,9 +156,9 @@ static void a_leader_that_was_moved_by_hand_stays(void **state)
     assert_int_equal(moves_within(2 * MINUTE_MS), 0);
     assert_int_equal(kz_sim_leader(&sim), 1);
     struct kz_core *before = sim.nodes[2].core;
-    assert_in_range(before->succession.moved_until - before->now_ms, 57 * MINUTE_MS,
+    assert_in_range(before->leader_preference.moved_until - before->now_ms, 57 * MINUTE_MS,
                     59 * MINUTE_MS);
-    before->succession.moved_until = before->now_ms;
+    before->leader_preference.moved_until = before->now_ms;
     leads_within(2, PAUSE_MS + SOON_MS);
 }
 

@@ -16,7 +16,7 @@ static struct link healthy(struct kz_sockets *sockets, enum kz_socket_kind kind)
     return (struct link){.sockets = sockets,
                          .kind = kind,
                          .state = LINK_OPEN,
-                         .has_spoken = true,
+                         .has_first_frame = true,
                          .opened_ms = NOW,
                          .full_ms = NOW,
                          .active_ms = NOW};
@@ -56,8 +56,8 @@ static void every_time_is_allowed_to_the_last_millisecond_and_not_beyond(void **
         struct link link = healthy(&sockets, table[i].kind);
         uint64_t since = NOW - table[i].age;
 
-        sockets.figures.open[KZ_SOCKET_CLIENT] = table[i].clients;
-        link.has_spoken = !table[i].silent;
+        sockets.metrics.open[KZ_SOCKET_CLIENT] = table[i].clients;
+        link.has_first_frame = !table[i].silent;
         link.is_full = table[i].full;
         memcpy((char *)&link + table[i].field, &since, sizeof since);
         const char *sentence = kz_link_overdue(&link, NOW);
@@ -127,7 +127,7 @@ static void clients_get_the_descriptors_that_the_others_leave(void **state)
 static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
 {
     (void)state;
-    struct kz_sockets sockets = {.figures.open[KZ_SOCKET_PEER] = 1};
+    struct kz_sockets sockets = {.metrics.open[KZ_SOCKET_PEER] = 1};
     struct link link = healthy(&sockets, KZ_SOCKET_PEER);
     link.state = LINK_HANDSHAKE;
     LIST_INSERT_HEAD(&sockets.accepted, &link, accepted);

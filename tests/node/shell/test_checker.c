@@ -197,8 +197,8 @@ static void check_order(uint32_t threads)
         assert_int_equal(event->type, KZ_EVENT_FRAME);
         assert_int_equal(event->link, LINK);
         assert_int_equal(event->frame.tag, i + 1);
-        assert_int_equal(event->verdicts[0], verdict);
-        assert_int_equal(event->verdicts[i == 0 ? 99 : i - 1], verdict);
+        assert_int_equal(event->signature_checks[0], verdict);
+        assert_int_equal(event->signature_checks[i == 0 ? 99 : i - 1], verdict);
     }
     assert_int_equal(shell.checker.size, 0);
     finish();
@@ -223,7 +223,7 @@ static void only_signatures_of_known_clients_are_checked(void **state)
     assert_int_equal(shell.inbox.count, 3);
     for (unsigned i = 0; i < 3; i++) {
         assert_int_equal(shell.inbox.events[i].status, KZ_OK);
-        assert_null(shell.inbox.events[i].verdicts);
+        assert_null(shell.inbox.events[i].signature_checks);
     }
     finish();
 }
@@ -272,8 +272,8 @@ static void what_a_closed_link_sent_is_not_checked(void **state)
     kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.inbox.count, 1); /* the end, which the core hears of */
     await(3);
-    assert_int_equal(shell.inbox.events[1].verdicts[0], KZ_CHECK_WRONG);
-    assert_int_equal(shell.inbox.events[2].verdicts[0], KZ_CHECK_RIGHT);
+    assert_int_equal(shell.inbox.events[1].signature_checks[0], KZ_CHECK_WRONG);
+    assert_int_equal(shell.inbox.events[2].signature_checks[0], KZ_CHECK_RIGHT);
     kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.checker.size, 0);
     finish();

@@ -109,14 +109,14 @@ static void touched_memory_is_there_and_keeps_its_contents(void **state)
 {
     (void)state;
     const size_t size = (size_t)4 << 20;
-    struct kz_arena_touched touched = {.pieces = 1};
+    struct kz_arena_touched touched = {.chunks = 1};
     unsigned char pages[1024] = {0};
     uint8_t *first = kz_arena_map(arena, size);
     uint8_t *second = kz_arena_map(arena, size);
     memset(second, 7, size / 2);
     while (kz_arena_touch(arena, &touched))
         continue;
-    assert_int_equal(touched.pieces, 2);
+    assert_int_equal(touched.chunks, 2);
     assert_int_equal(mincore(second, size, pages), 0);
     for (size_t i = 0; i < size / 4096; i++)
         assert_int_equal(pages[i] & 1, 1);
@@ -133,7 +133,7 @@ static void all_is_taken_back(void **state)
         assert_non_null(kz_arena_map(arena, (size_t)1 << 28));
         allocate(1000);
         kz_arena_reset(arena);
-        assert_int_equal(atomic_load(&arena->piece_count), 0);
+        assert_int_equal(atomic_load(&arena->chunk_count), 0);
     }
     assert_true(is_all(allocate(4096), 4096, 0));
 }

@@ -95,11 +95,11 @@ static void fill_field(struct random_entry *random, const struct kz_field *field
 {
     void *member = (uint8_t *)entry + field->offset;
 
-    const struct kz_field_type *form = &kz_forms[field->form];
+    const struct kz_field_type *form = &kz_forms[field->type];
 
-    switch (field->form) {
+    switch (field->type) {
     case KZ_FIELD_TYPE_ENUM:
-        *(uint8_t *)member = (uint8_t)kz_random_below(random, field->words->count);
+        *(uint8_t *)member = (uint8_t)kz_random_below(random, field->names->count);
         break;
     case KZ_FIELD_TYPE_TIME:
         if (field->optional)
@@ -116,7 +116,7 @@ static void fill_field(struct random_entry *random, const struct kz_field *field
         if (form->size > 8)
             fill(random, member, form->size);
         else
-            kz_field_type_set(field->form, member, between(random, form->min, form->max));
+            kz_field_type_set(field->type, member, between(random, form->min, form->max));
         break;
     }
 }

@@ -19,11 +19,11 @@ static void print_field(FILE *page, const struct kz_field *field, unsigned offse
 {
     print_number(page, 6, offset);
     print_number(page, 4, kz_field_size(field));
-    (void)fprintf(page, "%-18s %s", field->name, kz_forms[field->form].name);
+    (void)fprintf(page, "%-18s %s", field->name, kz_forms[field->type].name);
     if (field->since > 0) (void)fprintf(page, ", since version %u", field->since);
-    if (field->form == KZ_FIELD_TYPE_ENUM) {
+    if (field->type == KZ_FIELD_TYPE_ENUM) {
         (void)fputs(": ", page);
-        page_words(page, field->words);
+        page_words(page, field->names);
     }
     (void)fputs("\n", page);
 }

@@ -202,7 +202,7 @@ static const char *check_plans(const struct kz_machine *machine)
         for (int set = 0; set < KZ_WAITING_SETS; set++)
             wanted += kz_place_at(machine, slot)->wanted[set].count;
     }
-    if (plans != machine->plans.count) return "the plans are not the applications'";
+    if (plans != machine->preferences.count) return "the plans are not the applications'";
     return wishes == wanted ? NULL : "places are wanted by others than those who wait";
 }
 

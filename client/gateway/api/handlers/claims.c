@@ -71,7 +71,7 @@ static struct kz_write *finish(struct claim *claim)
 /* Sends the response for a claim whose wish at offset AT succeeded with entry INDEX. */
 static void succeed(struct claim *claim, unsigned at, uint64_t index)
 {
-    const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->mirror);
     struct kz_application_view application = {.number = 0};
     uint32_t kindergarten = claim->wishes[at];
 
@@ -111,7 +111,7 @@ static void fail(struct claim *claim, const char *code)
     struct kz_call *call = claim->write->call;
     const struct kz_view view = kz_call_view(call);
     struct kz_gateway *gateway = call->gateway;
-    struct kz_problem problem = {.word = code};
+    struct kz_problem problem = {.code = code};
 
     kz_rate_limit_count(gateway->limits, KZ_LIMIT_CLAIMS, &claim->application,
                         sizeof claim->application, uv_now(gateway->loop));
@@ -221,7 +221,7 @@ static void try_wish(struct claim *claim)
         .type = "claim",
         .application = claim->application,
         .kindergarten = kindergarten,
-        .code = call->asker.code,
+        .code = call->principal.code,
         .independent = true,
     };
     memcpy(claim->command.request, claim->requests[claim->at], KZ_ID_SIZE);
@@ -332,7 +332,7 @@ static struct claim *add(struct kz_claims *claims, struct kz_write *write, uint6
 static void on_signed(struct kz_write *write)
 {
     struct kz_call *call = write->call;
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view application = {.number = 0};
 
     (void)kz_machine_application(machine, call->numbers[0], &application);
@@ -354,7 +354,7 @@ void kz_post_claim(struct kz_call *call)
         kz_signed_submit(call, KZ_CLAIM, on_signed);
         return;
     }
-    if (!call->asker.is_family) {
+    if (!call->principal.is_family) {
         kz_reply_word(call, "unauthorized",
                       "Authorization: Receipt followed by the family code is required");
         return;
@@ -368,7 +368,7 @@ void kz_post_claim(struct kz_call *call)
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     struct kz_problem problem = {
-        .word = "too_many",
+        .code = "too_many",
         .detail =
             "the limit is one claim at a time and 20 refused claims per minute for an application",
         .retry_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_CLAIMS, &application,

@@ -16,7 +16,7 @@
 
 static void on_actor_added(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
     struct kz_actor_fields actor;
     bool is_found = kz_machine_actor(machine, write->number, &actor);
 
@@ -50,7 +50,7 @@ static const char *read_device(const json_t *body, struct kezek_command *command
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
-    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
     struct kz_actor_fields actor;
 
     for (uint32_t ordinal = 1; kz_machine_actor_at(machine, ordinal, &actor); ordinal++)
@@ -62,7 +62,7 @@ static uint32_t next_number(const struct kz_gateway *gateway)
 static bool find_same(const struct kz_gateway *gateway, const struct kezek_command *command,
                       struct kz_actor_fields *out_actor)
 {
-    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
 
     out_actor->number = 0;
     while (kz_machine_next_actor_of_key(machine, command->key_hash, out_actor->number, out_actor)) {
@@ -142,7 +142,7 @@ void kz_post_demo_clock(struct kz_call *call)
     if (write_clock_file(gateway->demo_clock_file, instant, &error) == KZ_OK) {
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
-        kz_mirror_note_disk_error(gateway->follower, &error);
+        kz_mirror_note_disk_error(gateway->mirror, &error);
         kz_reply_word(call, "busy", "the demonstration's clock file cannot be written");
     }
 }

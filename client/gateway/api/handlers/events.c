@@ -48,7 +48,7 @@ struct kz_events {
     struct listener *listeners;
     uint32_t count;
     /* Whether the mirror had diverged from the cluster's ledger at the last tick. */
-    bool is_apart;
+    bool has_diverged;
     uint64_t states_ms; /* The time at which state events were last sent. */
     /* The territory of the cached `list`, which is the last list built in this tick. */
     uint32_t list_territory;
@@ -79,7 +79,7 @@ static bool send_event(struct listener *listener, const char *name, const char *
 {
     const struct kz_gateway *gateway = listener->events->gateway;
     uint64_t last =
-        listener->next_index > 0 ? listener->next_index - 1 : kz_mirror_applied(gateway->follower);
+        listener->next_index > 0 ? listener->next_index - 1 : kz_mirror_applied(gateway->mirror);
     size_t capacity = strlen(data) + 100;
     char *text = kz_allocator_system.allocate(NULL, capacity);
     int size =
@@ -131,7 +131,7 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
  * disconnected. */
 static bool send_entries(struct listener *listener)
 {
-    struct kz_mirror *mirror = listener->events->gateway->follower;
+    struct kz_mirror *mirror = listener->events->gateway->mirror;
     const struct kz_machine *machine = kz_mirror_machine(mirror);
     struct kz_told summary[BATCH_MAX];
     char text[BATCH_MAX * 400];
@@ -199,7 +199,7 @@ static bool send_position(struct listener *listener)
 {
     const struct kz_call call = {.gateway = listener->events->gateway,
                                  .language = listener->language};
-    const struct kz_machine *machine = kz_mirror_machine(call.gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call.gateway->mirror);
     struct kz_application_view now;
 
     if (listener->application == 0 ||
@@ -219,11 +219,11 @@ static bool send_position(struct listener *listener)
  * wrong. */
 static void report_divergence(struct kz_events *events)
 {
-    bool has_diverged = kz_mirror_apart(events->gateway->follower, NULL) != KZ_OK;
+    bool has_diverged = kz_mirror_apart(events->gateway->mirror, NULL) != KZ_OK;
     struct listener *next;
 
-    if (has_diverged == events->is_apart) return;
-    events->is_apart = has_diverged;
+    if (has_diverged == events->has_diverged) return;
+    events->has_diverged = has_diverged;
     for (struct listener *listener = events->listeners; listener != NULL; listener = next) {
         next = listener->next;
         (void)send_event(listener, "again", "{}");
@@ -257,12 +257,12 @@ static void on_timer(uv_timer_t *timer)
 
 void kz_events_take(struct kz_events *events, const struct kz_mirror_entry *entry)
 {
-    kz_recent_take(events->recent, kz_mirror_machine(events->gateway->follower), entry);
+    kz_recent_take(events->recent, kz_mirror_machine(events->gateway->mirror), entry);
 }
 
 bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_summary)
 {
-    return kz_recent_read(events->recent, events->gateway->follower, index, out_summary, 1) == 1;
+    return kz_recent_read(events->recent, events->gateway->mirror, index, out_summary, 1) == 1;
 }
 
 /* ---- The handler ---- */
@@ -295,7 +295,7 @@ void kz_get_events(struct kz_call *call)
     }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
-        if (from > kz_mirror_applied(gateway->follower) + 1) {
+        if (from > kz_mirror_applied(gateway->mirror) + 1) {
             kz_reply_word(call, "not_found",
                           "Last-Event-ID: the ledger ends before this entry, because it was "
                           "restored from a backup; discard your data and start again");

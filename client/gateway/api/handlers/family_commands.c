@@ -22,8 +22,8 @@ static void refund_search(const struct kz_write *write)
 {
     const struct kz_call *call = write->call;
 
-    if (call->asker.is_staff && !write->is_repeated)
-        kz_rate_limit_forgive(call->gateway->limits, KZ_LIMIT_MISSES, call->asker.key_hash,
+    if (call->principal.is_staff && !write->is_repeated)
+        kz_rate_limit_forgive(call->gateway->limits, KZ_LIMIT_MISSES, call->principal.key_hash,
                               KZ_HASH_SIZE, uv_now(call->gateway->loop));
 }
 
@@ -85,7 +85,7 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
     uint32_t wait_ms =
         kz_rate_limit_wait_ms(gateway->limits, limit, subject, size, uv_now(gateway->loop));
     char detail[100];
-    const struct kz_problem problem = {.word = "too_many", .detail = detail, .retry_ms = wait_ms};
+    const struct kz_problem problem = {.code = "too_many", .detail = detail, .retry_ms = wait_ms};
 
     (void)snprintf(detail, sizeof detail, "the limit is %u %s",
                    kz_rate_limit_most(gateway->limits, limit), unit);
@@ -99,7 +99,7 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
  * responded with `too_many`. */
 static bool refuse_if_sender_limited(struct kz_write *write)
 {
-    const struct kz_caller *principal = &write->call->asker;
+    const struct kz_caller *principal = &write->call->principal;
     const char *address = kz_exchange_address(write->call->exchange);
 
     if (principal->is_partner)
@@ -113,7 +113,7 @@ static bool refuse_if_sender_limited(struct kz_write *write)
 static void count_application(struct kz_write *write)
 {
     const struct kz_gateway *gateway = write->call->gateway;
-    const struct kz_caller *principal = &write->call->asker;
+    const struct kz_caller *principal = &write->call->principal;
     const char *address = kz_exchange_address(write->call->exchange);
     uint64_t now_ms = uv_now(gateway->loop);
 
@@ -141,7 +141,7 @@ static void submit_application(struct kz_write *write)
                           "applications per day for one child"))
         return;
     memcpy(command.child, write->child, sizeof command.child);
-    write->judged = count_application;
+    write->on_decided = count_application;
     kz_write_submit(write, &command, on_created);
 }
 
@@ -200,7 +200,7 @@ void kz_post_find(struct kz_call *call)
         kz_reply_word(call, "invalid", "secret_hash: must be 64 hexadecimal digits");
         return;
     }
-    uint64_t number = kz_codes_find(gateway->codes, kz_mirror_machine(gateway->follower), hash);
+    uint64_t number = kz_codes_find(gateway->codes, kz_mirror_machine(gateway->mirror), hash);
     if (number == 0) {
         kz_reply_word(call, "unknown_application", "no application has this code");
     } else {
@@ -212,7 +212,7 @@ void kz_post_find(struct kz_call *call)
 
 static void on_changed(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
     struct kz_application_view application;
 
     if (!kz_machine_application(machine, write->call->numbers[0], &application)) {
@@ -235,10 +235,10 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
     command->size = sizeof *command;
     command->type = kz_enum_name(&kz_entry_type_words, type);
     command->application = call->numbers[0];
-    command->code = call->asker.code;
+    command->code = call->principal.code;
     if (json_object_get(call->body, "record") != NULL) {
         kz_signed_submit(call, type, on_changed);
-    } else if (!call->asker.is_family) {
+    } else if (!call->principal.is_family) {
         kz_reply_word(call, "unauthorized",
                       "Authorization: Receipt followed by the family code is required");
     } else {
@@ -284,8 +284,8 @@ void kz_post_wish(struct kz_call *call)
     if (!kz_view_has_wishes(&view)) {
         kz_reply_problem(
             call, &(struct kz_problem){
-                      .word = "busy",
-                      .said = "no_changes",
+                      .code = "busy",
+                      .title_key = "no_changes",
                       .detail = "wishes need newer rules; all nodes must be upgraded first"});
         return;
     }

@@ -31,10 +31,10 @@ void kz_get_readyz(struct kz_call *call)
 
     if (gateway->is_stopping) {
         reply_text(call, 503, "stopping\n");
-    } else if (kz_mirror_stopped(gateway->follower, &reason) != KZ_OK ||
-               kz_mirror_apart(gateway->follower, &reason) != KZ_OK) {
+    } else if (kz_mirror_stopped(gateway->mirror, &reason) != KZ_OK ||
+               kz_mirror_apart(gateway->mirror, &reason) != KZ_OK) {
         reply_text(call, 503, reason);
-    } else if (!kz_mirror_is_current(gateway->follower)) {
+    } else if (!kz_mirror_is_current(gateway->mirror)) {
         reply_text(
             call, 503,
             "the mirror of the ledger is not current yet; see `journalctl -u kezek-gateway`\n");
@@ -75,17 +75,17 @@ void kz_get_metrics(struct kz_call *call)
     (void)fprintf(out, "# HELP %s HTTP responses by status class.\n# TYPE %s counter\n", name,
                   name);
     for (unsigned i = 2; i < 6; i++)
-        (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->answers[i]);
+        (void)fprintf(out, "%s{status=\"%uxx\"} %" PRIu64 "\n", name, i, http->responses[i]);
     write_metric(out, "kezek_gateway_applied_index", "gauge",
                  "Index of the last entry that the gateway's mirror has applied.",
-                 kz_mirror_applied(gateway->follower));
+                 kz_mirror_applied(gateway->mirror));
     write_metric(out, "kezek_gateway_current", "gauge",
                  "1 if the gateway's mirror is up to date with the cluster, otherwise 0.",
-                 kz_mirror_is_current(gateway->follower));
+                 kz_mirror_is_current(gateway->mirror));
     write_metric(
         out, "kezek_gateway_disk_errors_total", "counter",
         "Failed reads, writes and syncs in the data directory that did not stop the gateway.",
-        kz_mirror_disk_error_count(gateway->follower));
+        kz_mirror_disk_error_count(gateway->mirror));
     (void)fclose(out);
     reply_text(call, 200, text);
     free(text);

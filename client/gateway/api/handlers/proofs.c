@@ -21,7 +21,7 @@
  * nearly all requests concern the latest checkpoint. */
 static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 {
-    struct kz_log *log = kz_mirror_log(gateway->follower);
+    struct kz_log *log = kz_mirror_log(gateway->mirror);
     struct kz_batch *batch = NULL;
     struct kz_error error;
     uint32_t size = 0;
@@ -31,7 +31,7 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     enum kz_status status = kz_log_read(log, index, 1, READ_SIZE, &batch, &error);
     if (status != KZ_OK) {
         /* An entry that is not stored yet is not an error. */
-        if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->follower, &error);
+        if (status != KZ_NOT_FOUND) kz_mirror_note_disk_error(gateway->mirror, &error);
         return 0;
     }
     gateway->proven_time = kz_record_time(kz_batch_record(batch, 0, &size));
@@ -44,8 +44,8 @@ uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_applica
                              int64_t *out_time)
 {
     const struct kz_vouched *verified = view->state == KZ_WAITING
-                                            ? kz_mirror_placed(gateway->follower)
-                                            : kz_mirror_checkpoint(gateway->follower);
+                                            ? kz_mirror_placed(gateway->mirror)
+                                            : kz_mirror_checkpoint(gateway->mirror);
     uint64_t at = verified->checkpoint.at;
 
     if (verified->entry == 0 || at < view->number) return 0;
@@ -55,7 +55,7 @@ uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_applica
 
 void kz_get_checkpoint(struct kz_call *call)
 {
-    const struct kz_vouched *verified = kz_mirror_checkpoint(call->gateway->follower);
+    const struct kz_vouched *verified = kz_mirror_checkpoint(call->gateway->mirror);
     char text[KZ_SIGNED_CHECKPOINT_SIZE];
 
     if (verified->entry == 0) {
@@ -75,7 +75,7 @@ void kz_get_checkpoint(struct kz_call *call)
 /* Returns true if CALL may read complete entries, which contain children's pseudonyms. */
 static bool may_read_entries(const struct kz_call *call)
 {
-    return call->gateway->gives_entries || kz_access_has_role(call, KZ_AUDITOR, 0, 0);
+    return call->gateway->has_public_entries || kz_access_has_role(call, KZ_AUDITOR, 0, 0);
 }
 
 static void reply_tile(struct kz_call *call, enum kz_status status, const void *bytes, size_t size)
@@ -95,7 +95,7 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
 
 static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
 {
-    struct kz_log *log = kz_mirror_log(call->gateway->follower);
+    struct kz_log *log = kz_mirror_log(call->gateway->mirror);
     uint8_t *bytes = kz_allocator_system.allocate(NULL, KZ_BUNDLE_SIZE_MAX);
     size_t size = 0;
     enum kz_status status = kz_tlog_bundle(log, tile, bytes, &size, NULL);
@@ -106,11 +106,11 @@ static void reply_bundle(struct kz_call *call, const struct kz_tile *tile)
 
 void kz_get_tile(struct kz_call *call)
 {
-    const struct kz_mirror *mirror = call->gateway->follower;
+    const struct kz_mirror *mirror = call->gateway->mirror;
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
     struct kz_tile tile;
 
-    if (!kz_tile_parse(call->words[0], strlen(call->words[0]), &tile)) {
+    if (!kz_tile_parse(call->texts[0], strlen(call->texts[0]), &tile)) {
         kz_reply_word(call, "not_found",
                       "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
     } else if (!tile.is_bundle) {
@@ -118,7 +118,7 @@ void kz_get_tile(struct kz_call *call)
         reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
     } else if (!may_read_entries(call)) {
         kz_reply_word(
-            call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+            call, call->principal.is_staff ? "not_allowed" : "unauthorized",
             "only auditors may read complete entries; send Authorization: Staff followed by a JWS");
     } else {
         reply_bundle(call, &tile);
@@ -181,8 +181,8 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
 {
     struct kz_gateway *gateway = call->gateway;
     const struct kz_vouched *last = view->state == KZ_CALLED
-                                        ? kz_mirror_checkpoint(gateway->follower)
-                                        : kz_mirror_placed(gateway->follower);
+                                        ? kz_mirror_checkpoint(gateway->mirror)
+                                        : kz_mirror_placed(gateway->mirror);
 
     if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
         kz_reply_word(call, "wrong_state",
@@ -190,7 +190,7 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
         return;
     }
     kz_reply_problem(call,
-                     &(struct kz_problem){.word = "busy",
+                     &(struct kz_problem){.code = "busy",
                                           .detail = "the nodes have not signed this position yet",
                                           .at = time_of(gateway, last->checkpoint.at),
                                           .territory = view->queue.territory});
@@ -199,7 +199,7 @@ static void refuse_proof(struct kz_call *call, const struct kz_application_view 
 void kz_get_proof(struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
-    const struct kz_machine *machine = kz_mirror_machine(gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(gateway->mirror);
     uint64_t number = call->numbers[0];
     struct kz_application_view view;
     char text[KZ_PROOF_TEXT_SIZE];
@@ -210,11 +210,11 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_word(call, "unknown_application", NULL);
         return;
     }
-    if (kz_mirror_checkpoint(gateway->follower)->entry == 0) {
+    if (kz_mirror_checkpoint(gateway->mirror)->entry == 0) {
         kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
-    if (prove(gateway->follower, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
+    if (prove(gateway->mirror, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
         refuse_proof(call, &view);
         return;
     }
@@ -226,7 +226,7 @@ void kz_get_proof(struct kz_call *call)
         kz_reply_public(call, response);
         return;
     }
-    if (kz_mirror_prove_entry(gateway->follower, number, text, NULL) == KZ_OK)
+    if (kz_mirror_prove_entry(gateway->mirror, number, text, NULL) == KZ_OK)
         (void)json_object_set_new(response, "entry", json_string(text));
     kz_reply(call, 200, response);
 }

@@ -19,15 +19,15 @@
  * response is sent when the last result arrives. */
 struct batch {
     struct kz_call *call;
-    const uint8_t *who; /* The hash of the key whose rate limit is charged. */
+    const uint8_t *subject; /* The hash of the key whose rate limit is charged. */
     size_t count;
     size_t waiting;
     bool is_busy; /* True if the pseudonym server was busy or unavailable for any of the numbers. */
     struct item {
         struct batch *batch;
-        bool is_there;
+        bool has_pseudonym;
         uint8_t child[KZ_PSEUDONYM_SIZE];
-    } ones[NUMBERS_MAX];
+    } items[NUMBERS_MAX];
 };
 
 static void reply(struct batch *batch)
@@ -37,9 +37,9 @@ static void reply(struct batch *batch)
     json_t *children = json_array();
 
     for (size_t i = 0; i < batch->count; i++) {
-        const struct item *item = &batch->ones[i];
+        const struct item *item = &batch->items[i];
         (void)json_array_append_new(
-            children, item->is_there
+            children, item->has_pseudonym
                           ? json_string(kz_hex_write(item->child, sizeof item->child, hex))
                           : json_null());
     }
@@ -60,11 +60,11 @@ static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
     struct batch *batch = item->batch;
     const struct kz_gateway *gateway = batch->call->gateway;
 
-    item->is_there = answer == KZ_PSEUDONYM_OK;
+    item->has_pseudonym = answer == KZ_PSEUDONYM_OK;
     memcpy(item->child, child, sizeof item->child);
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
-    if (!item->is_there)
-        kz_rate_limit_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->who, KZ_HASH_SIZE,
+    if (!item->has_pseudonym)
+        kz_rate_limit_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->subject, KZ_HASH_SIZE,
                               uv_now(gateway->loop));
     if (--batch->waiting == 0) reply(batch);
 }
@@ -75,12 +75,12 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers, cons
     size_t count = json_array_size(numbers);
 
     batch->call = call;
-    batch->who = subject;
+    batch->subject = subject;
     batch->count = batch->waiting = count;
     for (size_t i = 0; i < count; i++) { /* The last result frees the batch. */
-        batch->ones[i].batch = batch;
+        batch->items[i].batch = batch;
         kz_pseudonyms_ask(call->gateway->pseudonyms, json_string_value(json_array_get(numbers, i)),
-                          on_pseudonym, &batch->ones[i]);
+                          on_pseudonym, &batch->items[i]);
     }
 }
 
@@ -91,7 +91,7 @@ static bool charge_rate_limit(struct kz_call *call, const uint8_t *subject, size
     const struct kz_gateway *gateway = call->gateway;
     char detail[100];
     const struct kz_problem problem = {
-        .word = "too_many",
+        .code = "too_many",
         .detail = detail,
         .retry_ms = kz_rate_limit_take(gateway->limits, KZ_LIMIT_PSEUDONYMS, subject, KZ_HASH_SIZE,
                                        (uint32_t)count, uv_now(gateway->loop)),
@@ -117,7 +117,7 @@ static bool is_string_list(const json_t *numbers)
 void kz_post_pseudonyms(struct kz_call *call)
 {
     const json_t *numbers = json_object_get(call->body, "iin");
-    const struct kz_caller *principal = &call->asker;
+    const struct kz_caller *principal = &call->principal;
     const uint8_t *subject = principal->is_partner ? principal->partner : principal->key_hash;
 
     if (!principal->is_partner && !principal->is_staff) {
@@ -182,13 +182,13 @@ static json_t *describe(const struct kz_machine *machine,
 
 void kz_post_known(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view application;
     size_t count = 0;
     uint64_t number = 0;
 
     if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+        kz_reply_word(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
                       "only administrators of this territory may use this endpoint");
         return;
     }

@@ -56,7 +56,7 @@ void kz_get_config(struct kz_call *call)
              json_pack("{ss ss sb sf sI}", "version", KZ_VERSION, "cluster",
                        kz_hex_write(cluster, sizeof cluster, text), "demo", (int)gateway->is_demo,
                        "clock_rate", kz_cluster_clock_rate(gateway->clock), "rules",
-                       (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->follower))));
+                       (json_int_t)kz_machine_rules(kz_mirror_machine(gateway->mirror))));
 }
 
 /* Responds with the localized texts for the codes that appear in other responses, so that partners
@@ -98,7 +98,7 @@ void kz_get_request(struct kz_call *call)
     struct kz_told summary;
     uint64_t index;
 
-    if (!kz_write_read_id(call->words[0], key)) {
+    if (!kz_write_read_id(call->texts[0], key)) {
         kz_reply_word(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
     } else if (!find_request(&view, key, &index, &result)) {
         kz_reply_word(call, "not_found",
@@ -171,7 +171,7 @@ void kz_get_order(struct kz_call *call)
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
-        kz_enum_name_find(&kz_kind_words, call->words[2], strlen(call->words[2]), &queue.kind);
+        kz_enum_name_find(&kz_kind_words, call->texts[2], strlen(call->texts[2]), &queue.kind);
     if (!is_queue) {
         kz_reply_word(call, "not_found", "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
         return;
@@ -187,7 +187,7 @@ void kz_get_order(struct kz_call *call)
     const struct kz_catalogue *catalogue = NULL;
     if (kz_http_request_field(call->request, "as", text, sizeof text)) {
         is_csv = strcmp(text, "csv") == 0;
-        if (call->names_language && call->language != KZ_ENGLISH)
+        if (call->has_explicit_language && call->language != KZ_ENGLISH)
             catalogue = call->gateway->catalogues[call->language];
     }
     if (is_csv) {
@@ -214,7 +214,7 @@ void kz_get_bulletins(struct kz_call *call)
 void kz_get_application(struct kz_call *call)
 {
     uint64_t number = call->numbers[0];
-    bool is_anonymous = !call->asker.is_family && !call->asker.is_staff;
+    bool is_anonymous = !call->principal.is_family && !call->principal.is_staff;
     char text[KZ_APPLICATION_TEXT_SIZE];
     size_t size = kz_application_write(call, number,
                                        !is_anonymous && kz_access_sees_family(call, number), text);
@@ -238,7 +238,7 @@ void kz_get_forecast(struct kz_call *call)
     } else if (application.state != KZ_WAITING) {
         kz_reply_word(call, "wrong_state", "only a waiting application has a forecast");
     } else {
-        (void)kz_mirror_steps(call->gateway->follower, application.queue, &steps, &count);
+        (void)kz_mirror_steps(call->gateway->mirror, application.queue, &steps, &count);
         kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));
     }
 }

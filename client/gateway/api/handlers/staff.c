@@ -19,16 +19,16 @@
 /* Returns true if the request has a staff signature. Otherwise responds with `unauthorized`. */
 static bool require_staff(struct kz_call *call)
 {
-    if (!call->asker.is_staff)
+    if (!call->principal.is_staff)
         kz_reply_word(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
-    return call->asker.is_staff;
+    return call->principal.is_staff;
 }
 
 /* ---- Devices ---- */
 
 void kz_get_staff(struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
     char hash[2 * KZ_HASH_SIZE + 1];
     char id[2 * KZ_ID_SIZE + 1];
@@ -42,11 +42,11 @@ void kz_get_staff(struct kz_call *call)
     }
     json_t *actors = json_array();
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor))
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
         if (actor.role != KZ_ROLE_NONE) (void)json_array_append_new(actors, kz_view_actor(&actor));
     kz_reply(call, 200,
              json_pack("{ss ss sI so}", "key_hash",
-                       kz_hex_write(call->asker.key_hash, KZ_HASH_SIZE, hash), "cluster",
+                       kz_hex_write(call->principal.key_hash, KZ_HASH_SIZE, hash), "cluster",
                        kz_hex_write(cluster, sizeof cluster, id), "clock",
                        (json_int_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, "actors", actors));
 }
@@ -55,11 +55,11 @@ void kz_get_staff(struct kz_call *call)
  * UINT32_MAX if it is not an administrator. */
 static uint32_t territory_of_administrator(const struct kz_call *call)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
     uint32_t territory = UINT32_MAX;
 
-    while (kz_machine_next_actor_of_key(machine, call->asker.key_hash, actor.number, &actor))
+    while (kz_machine_next_actor_of_key(machine, call->principal.key_hash, actor.number, &actor))
         if (actor.role == KZ_ADMINISTRATOR && actor.territory < territory)
             territory = actor.territory;
     return territory;
@@ -113,7 +113,7 @@ void kz_get_actors(struct kz_call *call)
 
 static void on_actor(struct kz_write *write)
 {
-    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
     struct kz_signed command;
     struct kz_actor_fields actor;
 
@@ -205,7 +205,7 @@ static bool may_guess(struct kz_call *call, const void *subject, size_t size)
     }
     uint32_t wait_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_MISSES, subject, size,
                                              uv_now(gateway->loop));
-    const struct kz_problem problem = {.word = "too_many",
+    const struct kz_problem problem = {.code = "too_many",
                                        .detail =
                                            "the limit is 50 non-matching identity numbers per day",
                                        .retry_ms = wait_ms};
@@ -245,7 +245,7 @@ static bool require_pseudonym(struct kz_call *call, enum kz_pseudonym_answer ans
 
 static bool is_child(const struct kz_call *call, uint64_t application, const uint8_t *child)
 {
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
 
     return kz_machine_application(machine, application, &view) &&
@@ -258,7 +258,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
     char hex[2 * KZ_PSEUDONYM_SIZE + 1];
     uint64_t number = 0;
@@ -273,7 +273,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
         (void)json_array_append_new(list, kz_application_read(call, number, is_own));
         is_found = is_found || is_own;
     }
-    if (!is_found) count_miss(call, call->asker.key_hash, KZ_HASH_SIZE);
+    if (!is_found) count_miss(call, call->principal.key_hash, KZ_HASH_SIZE);
     kz_reply(call, 200,
              json_pack("{ss so}", "child", kz_hex_write(child, KZ_PSEUDONYM_SIZE, hex),
                        "applications", list));
@@ -282,8 +282,8 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
 /* Returns true if the principal is a clerk or an administrator, in any territory. */
 static bool is_clerk(const struct kz_call *call)
 {
-    return kz_access_is_known(call, call->asker.key_hash, KZ_CLERK) ||
-           kz_access_is_known(call, call->asker.key_hash, KZ_ADMINISTRATOR);
+    return kz_access_is_known(call, call->principal.key_hash, KZ_CLERK) ||
+           kz_access_is_known(call, call->principal.key_hash, KZ_ADMINISTRATOR);
 }
 
 void kz_post_search(struct kz_call *call)
@@ -291,7 +291,7 @@ void kz_post_search(struct kz_call *call)
     if (!require_staff(call)) return;
     if (!is_clerk(call)) {
         kz_reply_word(call, "not_allowed", "only clerks may use this endpoint");
-    } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
+    } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_searched);
     }
 }
@@ -309,7 +309,7 @@ static void on_compared(void *data, enum kz_pseudonym_answer answer,
 
 void kz_post_compare(struct kz_call *call)
 {
-    if (!call->asker.is_family && !call->asker.is_staff) {
+    if (!call->principal.is_family && !call->principal.is_staff) {
         kz_reply_word(call, "unauthorized",
                       "Authorization: a family code or a staff JWS is required");
     } else if (!kz_access_sees_family(call, call->numbers[0])) {
@@ -339,7 +339,7 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
         kz_signed_submit(call, KZ_ENROL, on_enrolled);
         return;
     }
-    count_miss(call, call->asker.key_hash, KZ_HASH_SIZE);
+    count_miss(call, call->principal.key_hash, KZ_HASH_SIZE);
     kz_reply_word(call, "other_child", NULL);
 }
 
@@ -349,7 +349,7 @@ void kz_post_enrol(struct kz_call *call)
 {
     struct kz_signed command;
     const char *failure = kz_signed_read(call, KZ_ENROL, &command);
-    const struct kz_machine *machine = kz_mirror_machine(call->gateway->follower);
+    const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
 
     if (failure != NULL) {
@@ -368,7 +368,7 @@ void kz_post_enrol(struct kz_call *call)
                      kz_access_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
     if (!may_enrol && view.state == KZ_REFERRED) {
         kz_reply_word(call, "not_allowed", "the child is referred to another kindergarten");
-    } else if (may_guess(call, call->asker.key_hash, KZ_HASH_SIZE)) {
+    } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_enrol_compared);
     }
 }

@@ -26,12 +26,12 @@ static void on_response(void *data, const char *line)
 /* Forwards CALL's body to the notifier, with ACTION as the member `do`, and relays the response. */
 static void forward(struct kz_call *call, const char *action)
 {
-    struct kz_ipc_client *notifier = call->gateway->messages;
+    struct kz_ipc_client *notifier = call->gateway->notifier;
     json_t *request = call->body == NULL ? json_object() : json_copy(call->body);
 
     (void)json_object_set_new(request, "do", json_string(action));
     (void)json_object_set_new(request, "application", json_integer((json_int_t)call->numbers[0]));
-    (void)json_object_set_new(request, "code", json_string(call->asker.code));
+    (void)json_object_set_new(request, "code", json_string(call->principal.code));
     char *line = json_dumps(request, JSON_COMPACT);
     json_decref(request);
     if (notifier == NULL) {
@@ -46,7 +46,7 @@ static void forward(struct kz_call *call, const char *action)
 
 static void forward_for_family(struct kz_call *call, const char *action)
 {
-    if (call->asker.is_family) {
+    if (call->principal.is_family) {
         forward(call, action);
     } else {
         kz_reply_word(call, "unauthorized",

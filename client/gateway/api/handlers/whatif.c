@@ -52,13 +52,13 @@ void kz_post_trial(struct kz_call *call)
     struct kz_local local;
 
     if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_word(call, call->asker.is_staff ? "not_allowed" : "unauthorized",
+        kz_reply_word(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
                       "only administrators of this territory may use this endpoint");
     } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
         kz_reply_word(call, "unknown_territory", NULL);
     } else {
         char *line = make_line(call);
-        if (line != NULL && !kz_whatif_launcher_begin(call->gateway->trials, line, strlen(line),
+        if (line != NULL && !kz_whatif_launcher_begin(call->gateway->whatif, line, strlen(line),
                                                       on_simulated, call))
             kz_reply_word(call, "busy", "another what-if simulation is running; retry later");
         free(line);

@@ -358,8 +358,8 @@ static void check_each_field(const struct golden *golden)
     for (unsigned i = 0; i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
         json_t *json = json_loads(golden->line, 0, NULL);
-        bool optional = (field->form == KZ_FIELD_TYPE_TIME && field->optional) ||
-                        field->since > 0 || field->form == KZ_FIELD_TYPE_MEMBERS;
+        bool optional = (field->type == KZ_FIELD_TYPE_TIME && field->optional) ||
+                        field->since > 0 || field->type == KZ_FIELD_TYPE_MEMBERS;
 
         (void)json_object_del(json, field->name);
         assert_int_equal(parse_json(json), optional ? KZ_OK : KZ_MALFORMED);

@@ -21,16 +21,16 @@ static void fill(enum kz_item item, unsigned seed, union kz_item_view *view)
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_field *field = &table->fields[i].field;
         uint8_t *at = (uint8_t *)view + field->offset;
-        const struct kz_field_type *form = &kz_forms[field->form];
+        const struct kz_field_type *form = &kz_forms[field->type];
         seed = seed * 1103515245 + 12345;
-        if (field->form == KZ_FIELD_TYPE_ENUM)
-            *at = (uint8_t)(seed / 65536 % field->words->count);
+        if (field->type == KZ_FIELD_TYPE_ENUM)
+            *at = (uint8_t)(seed / 65536 % field->names->count);
         else if (form->size == 0)
             *(struct kz_text *)(void *)at = (struct kz_text){"Балапан", (uint16_t)(2 * (seed % 8))};
         else if (form->size > 8)
             memset(at, (int)seed, form->size);
         else
-            kz_field_type_set(field->form, at, form->is_number ? seed % 200 : seed % 2);
+            kz_field_type_set(field->type, at, form->is_number ? seed % 200 : seed % 2);
     }
 }
 
@@ -263,14 +263,14 @@ static void libkezeks_members_have_the_sizes_of_their_forms(void **state)
     for (enum kz_item item = 0; item < KZ_ITEM_END; item++) {
         for (unsigned i = 0; i < kz_items[item].count; i++) {
             const struct kz_item_field *it = &kz_items[item].fields[i];
-            const struct kz_field_type *form = &kz_forms[it->field.form];
+            const struct kz_field_type *form = &kz_forms[it->field.type];
             if (it->size == 0) continue;
-            if (it->field.form == KZ_FIELD_TYPE_ENUM)
+            if (it->field.type == KZ_FIELD_TYPE_ENUM)
                 assert_int_equal(it->size, sizeof(const char *));
             else if (form->size == 0)
                 assert_true(
                     it->size >
-                    (it->field.form == KZ_FIELD_TYPE_TEXT ? it->field.max : KZ_ADDRESS_SIZE_MAX));
+                    (it->field.type == KZ_FIELD_TYPE_TEXT ? it->field.max : KZ_ADDRESS_SIZE_MAX));
             else
                 assert_int_equal(it->size % form->size, 0);
         }

@@ -108,7 +108,7 @@ static void what_became_of_a_change_comes_back(void **state)
         .retry_ms = 50,
         .index = 12,
         .leader = 3,
-        .sentence = text("node 1 is the only voter"),
+        .message = text("node 1 is the only voter"),
     };
     struct kz_changed again;
     struct kz_writer writer = fresh();
@@ -122,8 +122,8 @@ static void what_became_of_a_change_comes_back(void **state)
     assert_int_equal(again.retry_ms, 50);
     assert_int_equal(again.index, 12);
     assert_int_equal(again.leader, 3);
-    assert_int_equal(again.sentence.size, changed.sentence.size);
-    assert_memory_equal(again.sentence.bytes, changed.sentence.bytes, again.sentence.size);
+    assert_int_equal(again.message.size, changed.message.size);
+    assert_memory_equal(again.message.bytes, changed.message.bytes, again.message.size);
 }
 
 static void an_unknown_word_in_an_answer_is_malformed(void **state)

@@ -6,12 +6,12 @@
 
 static void print_field(FILE *page, const struct kz_item_field *it)
 {
-    const struct kz_field_type *form = &kz_forms[it->field.form];
+    const struct kz_field_type *form = &kz_forms[it->field.type];
     if (form->is_number && it->size > form->size) (void)fprintf(page, "%u ", it->size / form->size);
     (void)fprintf(page, "`%s` %s", form->name, it->field.name);
-    if (it->field.form != KZ_FIELD_TYPE_ENUM) return;
+    if (it->field.type != KZ_FIELD_TYPE_ENUM) return;
     (void)fputs(" (", page);
-    page_words(page, it->field.words);
+    page_words(page, it->field.names);
     (void)fputs(it->field.optional ? ", else none)" : ")", page);
 }
 

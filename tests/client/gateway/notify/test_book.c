@@ -72,8 +72,8 @@ static struct kz_subscription *add(struct kz_subscription_store *book, uint64_t 
 {
     struct kz_subscription *address = kz_subscription_store_add(book, application);
     struct kz_error error;
-    address->way = (uint8_t)way;
-    address->text = strdup(text);
+    address->channel = (uint8_t)way;
+    address->address = strdup(text);
     assert_int_equal(kz_subscription_store_put(book, address, &error), KZ_OK);
     return address;
 }
@@ -95,14 +95,14 @@ static void an_address_is_these_bytes(void **state)
     struct kz_subscription read;
     struct kz_subscription address = {.number = 7,
                                       .application = 97188,
-                                      .way = KZ_WAY_MAIL,
+                                      .channel = KZ_WAY_MAIL,
                                       .language = 1,
                                       .is_confirmed = true,
-                                      .known = {.turn = 258, .last_day = 20780, .year = true},
-                                      .news = KZ_NOTIFICATION_TURN,
+                                      .notified = {.turn = 258, .last_day = 20780, .year = true},
+                                      .notification = KZ_NOTIFICATION_TURN,
                                       .outcome = KZ_OUTCOME_TOLD,
-                                      .told_at = 1796101200000,
-                                      .text = text};
+                                      .sent_at = 1796101200000,
+                                      .address = text};
     (void)state;
     memset(address.code, 0xc0, sizeof address.code);
     memset(address.token, 0x70, sizeof address.token);
@@ -119,9 +119,9 @@ static void an_address_is_these_bytes(void **state)
                                                         "0600"
                                                         "6140622e6b7a");
     assert_true(kz_subscription_decode(bytes, size, &read));
-    assert_string_equal(read.text, text);
-    assert_int_equal(read.known.turn, 258);
-    free(read.text);
+    assert_string_equal(read.address, text);
+    assert_int_equal(read.notified.turn, 258);
+    free(read.address);
     for (size_t less = 0; less < size; less++)
         assert_false(kz_subscription_decode(bytes, less, &read));
 }
@@ -145,7 +145,7 @@ static void all_comes_back_but_what_was_erased(void **state)
 
     book = open_book();
     assert_int_equal(kz_subscription_store_list(book, 5, found), 1);
-    assert_string_equal(found[0]->text, "ana@example.kz");
+    assert_string_equal(found[0]->address, "ana@example.kz");
     assert_int_equal(kz_subscription_store_list(book, 6, found), 1);
     assert_int_equal(found[0]->push_key[64], 4);
     assert_int_equal(add(book, 7, KZ_WAY_MAIL, "b@example.kz")->number, 4);
@@ -207,7 +207,7 @@ static void what_a_full_disk_did_not_take_is_written_later(void **state)
     (void)signal(SIGXFSZ, SIG_IGN);
     const struct rlimit full = {(rlim_t)facts.st_size + 20, before.rlim_max};
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &full), 0);
-    address->known.turn = 7;
+    address->notified.turn = 7;
     assert_int_equal(kz_subscription_store_note(book, address, &error), KZ_NO_SPACE);
     assert_int_equal(kz_subscription_store_tidy(book, &error),
                      KZ_OK); /* one record is no longer than before */
@@ -215,7 +215,7 @@ static void what_a_full_disk_did_not_take_is_written_later(void **state)
     kz_subscription_store_close(book);
     book = open_book();
     assert_int_equal(kz_subscription_store_list(book, 5, found), 1);
-    assert_int_equal(found[0]->known.turn, 7);
+    assert_int_equal(found[0]->notified.turn, 7);
     kz_subscription_store_close(book);
 }
 

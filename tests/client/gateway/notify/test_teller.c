@@ -41,16 +41,16 @@ static int begin(void **state)
     struct kz_error error;
     const struct kz_dispatcher_options options = {
         .loop = &loop,
-        .senders = {[KZ_WAY_MAIL] = {.send = take_letter, .most = 4}},
+        .senders = {[KZ_WAY_MAIL] = {.send = take_letter, .in_flight_max = 4}},
         .portal = "https://kezek.example.kz",
-        .look = look,
+        .current_state = look,
     };
     struct kz_dispatcher_options own = options;
     (void)state;
     (void)snprintf(directory, sizeof directory, "/tmp/kezek-teller-XXXXXX");
     if (mkdtemp(directory) == NULL || kz_subscription_store_open(directory, &book, &error) != KZ_OK)
         return -1;
-    own.book = book;
+    own.store = book;
     town = town_create();
     family = town_application(&town, KZ_GENERAL);
     (void)uv_loop_init(&loop);
@@ -60,10 +60,10 @@ static int begin(void **state)
     told[0] = '\0';
 
     address = kz_subscription_store_add(book, family);
-    address->way = KZ_WAY_MAIL;
+    address->channel = KZ_WAY_MAIL;
     address->language = 2;
     address->is_confirmed = true;
-    address->text = strdup("ana@example.kz");
+    address->address = strdup("ana@example.kz");
     (void)kz_machine_secret(town.machine, family, address->code);
     return 0;
 }
@@ -130,8 +130,8 @@ static void news_are_told_once(void **state)
     assert_non_null(strstr(notice(), "Bring the documents. Last day: 1\u00a0December\u00a02026."));
     assert_null(strstr(told, "Garden"));
     assert_string_equal(notice(), "");
-    assert_int_equal(address->news, KZ_NOTIFICATION_PLACE);
-    assert_int_equal(address->told_at, town.time);
+    assert_int_equal(address->notification, KZ_NOTIFICATION_PLACE);
+    assert_int_equal(address->sent_at, town.time);
 }
 
 /* Version 4 of the rules: the turn and the place come with one entry. */
@@ -152,7 +152,7 @@ static void a_wish_that_comes_true_is_told_as_a_place(void **state)
     assert_string_equal(notice(), "");
     call(0);
     assert_non_null(strstr(notice(), "You have a referral."));
-    assert_int_equal(address->news, KZ_NOTIFICATION_PLACE);
+    assert_int_equal(address->notification, KZ_NOTIFICATION_PLACE);
     assert_string_equal(notice(), "");
 
     entry = town_entry(KZ_REVOKE);
@@ -245,7 +245,7 @@ static void with_a_new_code_or_at_the_end_it_is_erased(void **state)
 
     family = town_application(&town, KZ_GENERAL);
     address = kz_subscription_store_add(book, family);
-    address->way = KZ_WAY_MAIL;
+    address->channel = KZ_WAY_MAIL;
     address->code[0] = 1; /* another code than the application has */
     assert_string_equal(notice(), "");
     assert_int_equal(kz_subscription_store_list(book, family, found), 0);
