@@ -42,8 +42,8 @@ static void update_term_index(struct kz_log *log, const struct kz_log_write *wri
 /* Updates the high-water mark after a write became durable. */
 static void update_high_water_mark(struct kz_log *log)
 {
-    const struct kz_reached mark = {log->transaction, log->wal.count};
-    if (kz_reached_note(&log->mark_file, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
+    const struct kz_high_water_mark mark = {log->transaction, log->wal.count};
+    if (kz_high_water_mark_write(&log->mark_file, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
 }
 
 void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings)
@@ -103,8 +103,8 @@ enum kz_status kz_log_end_change(struct kz_log_change *change, enum kz_status st
     KZ_ASSERT(number > log->transaction);
     log->transaction = number;
     log->head = change->head;
-    kz_wal_cache_begin(&log->wal_cache, &log->head);
-    kz_wal_begin(&log->wal);
+    kz_wal_cache_reset(&log->wal_cache, &log->head);
+    kz_wal_rewind(&log->wal);
     update_high_water_mark(log);
     return KZ_OK;
 }
@@ -152,7 +152,7 @@ static enum kz_status append_to_lmdb(struct kz_log *log, const struct kz_log_wri
 
 /* ---- Writing to the WAL ---- */
 
-bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
+bool kz_log_can_cache(const struct kz_log *log, const struct kz_log_write *write)
 {
     const struct kz_wal_cache *cache = &log->wal_cache;
     size_t size = cache->entries->size;
@@ -172,7 +172,7 @@ bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write)
            size <= cache->entries->capacity;
 }
 
-void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
+void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write)
 {
     update_term_index(log, write);
     kz_wal_cache_add(&log->wal_cache, write);
@@ -186,9 +186,9 @@ void kz_log_take(struct kz_log *log, const struct kz_log_write *write)
  */
 static bool may_use_wal(const struct kz_log *log, const struct kz_log_write *write)
 {
-    uint64_t reserve = kz_store_room(log->store);
+    uint64_t reserve = kz_store_reserve(log->store);
     return log->uses_wal && log->head.has_wal && !log->poisoned && !log->is_full &&
-           !is_empty(write) && kz_store_has_room(log->store) &&
+           !is_empty(write) && kz_store_has_reserve(log->store) &&
            (reserve == 0 || size_of_cache(log) + size_of_write(log, write) <= reserve / 4) &&
            (write->drop_from == 0 || write->drop_from >= kz_batch_end(log->wal_cache.entries));
 }
@@ -202,7 +202,7 @@ static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
         if (status != KZ_TOO_LARGE) log->warnings.count++;
         return false;
     }
-    kz_log_take(log, write);
+    kz_log_add_to_cache(log, write);
     log->sync_count++;
     update_high_water_mark(log);
     return true;
@@ -213,7 +213,7 @@ static bool append_to_wal(struct kz_log *log, const struct kz_log_write *write)
 enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *write,
                              struct kz_error *error)
 {
-    if (may_use_wal(log, write) && kz_log_can_take(log, write) && append_to_wal(log, write))
+    if (may_use_wal(log, write) && kz_log_can_cache(log, write) && append_to_wal(log, write))
         return KZ_OK;
     enum kz_status status = append_to_lmdb(log, write, error);
     log->is_full = status == KZ_NO_SPACE;
@@ -221,7 +221,7 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
     return status;
 }
 
-enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error)
+enum kz_status kz_log_flush_wal(struct kz_log *log, struct kz_error *error)
 {
     if (kz_wal_cache_is_empty(&log->wal_cache)) return KZ_OK;
     return kz_log_append(log, &(struct kz_log_write){.batches = NULL}, error);

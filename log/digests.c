@@ -60,7 +60,7 @@ static void resize(struct kz_digests *digests, size_t count)
     digests->results = kz_memory_resize(digests->results, digests->capacity);
 }
 
-void kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
+void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                      enum kz_result result)
 {
     KZ_ASSERT(index == digests->noted + 1);
@@ -92,7 +92,7 @@ bool kz_digests_has_moved(const struct kz_digests *digests)
 
 bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting)
 {
-    return kz_digests_has_moved(digests) || waiting <= KZ_DIGEST_WAITING;
+    return kz_digests_has_moved(digests) || waiting <= KZ_DIGEST_WAITING_MAX;
 }
 
 /* Removes the oldest COUNT points. */
@@ -102,7 +102,7 @@ static void drop_points(struct kz_digests *digests, uint32_t count)
     memmove(digests->points, point_at(digests, count), (size_t)digests->count * POINT_SIZE);
 }
 
-void kz_digests_note_point(struct kz_digests *digests, uint32_t version,
+void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
                            const uint8_t state[static KZ_ID_SIZE])
 {
     KZ_ASSERT(digests->count == 0 ||
@@ -161,14 +161,14 @@ struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry)
     return claim;
 }
 
-enum kz_digest_verdict kz_digests_judge(struct kz_digests *digests,
+enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
                                         struct kz_digest_value *out_own)
 {
     uint64_t at = claimed->at;
     if (at <= digests->last || at > digests->noted) return KZ_DIGEST_UNKNOWN;
 
-    enum kz_digest_verdict verdict = KZ_DIGEST_UNKNOWN;
+    enum kz_digest_outcome verdict = KZ_DIGEST_UNKNOWN;
     for (uint32_t i = 0; i < digests->count; i++) {
         if (kz_get_u64(point_at(digests, i)) != at) continue;
         *out_own = value_of(digests, point_at(digests, i));
@@ -195,7 +195,7 @@ bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_dig
            memcmp(a->positions, b->positions, KZ_HASH_SIZE) == 0;
 }
 
-uint64_t kz_digests_noted(const struct kz_digests *digests)
+uint64_t kz_digests_recorded_index(const struct kz_digests *digests)
 {
     return digests->noted;
 }

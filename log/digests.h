@@ -36,7 +36,7 @@
  * flight. */
 #define KZ_DIGEST_POINTS_MAX 8192
 /* If at most this many applications are waiting, every checkpoint includes their positions. */
-#define KZ_DIGEST_WAITING 10000
+#define KZ_DIGEST_WAITING_MAX 10000
 
 struct kz_digests;
 
@@ -54,7 +54,7 @@ struct kz_digest_value {
     uint8_t positions[KZ_HASH_SIZE];
 };
 
-enum kz_digest_verdict {
+enum kz_digest_outcome {
     KZ_DIGEST_RIGHT,
     KZ_DIGEST_WRONG, /* The replay computed a different value. */
     /* The claimed index is not a point, is too old, or is not after the previous digest's point. */
@@ -65,7 +65,7 @@ struct kz_digests *kz_digests_create(uint32_t interval); /* INTERVAL must be pos
 void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL. */
 
 /* Records that entry INDEX, which must be the next one, has TYPE and RESULT. O(1). */
-void kz_digests_note(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
+void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
                      enum kz_result result);
 
 /* Returns true if the last recorded entry is a point. RULES is the version of the rules in force
@@ -81,12 +81,12 @@ bool kz_digests_has_moved(const struct kz_digests *digests);
 
 /* Returns true if a checkpoint of the last recorded entry must include the positions. That is the
  * case if a `publish` or `morning` was accepted after the previous checkpoint's point, or if
- * WAITING, the number of waiting applications, is at most KZ_DIGEST_WAITING. */
+ * WAITING, the number of waiting applications, is at most KZ_DIGEST_WAITING_MAX. */
 bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting);
 
 /* Marks the last recorded entry as a point. VERSION is the version of the rules, and STATE the hash
  * of the state, after that entry. */
-void kz_digests_note_point(struct kz_digests *digests, uint32_t version,
+void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
                            const uint8_t state[static KZ_ID_SIZE]);
 
 /* Computes the value of the newest point, which the next checkpoint refers to. Returns false if
@@ -104,7 +104,7 @@ struct kz_digest_fields kz_digests_claim(const struct kz_entry *entry);
  * OUT_OWN receives the locally computed value of the point, unless the function returns
  * KZ_DIGEST_UNKNOWN. O(entries since the last digest's point).
  */
-enum kz_digest_verdict kz_digests_judge(struct kz_digests *digests,
+enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
                                         const struct kz_digest_fields *claimed,
                                         struct kz_digest_value *out_own);
 
@@ -115,7 +115,7 @@ bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_dig
 bool kz_digest_values_equal(const struct kz_digest_value *a, const struct kz_digest_value *b);
 
 /* Returns the index of the last recorded entry. */
-uint64_t kz_digests_noted(const struct kz_digests *digests);
+uint64_t kz_digests_recorded_index(const struct kz_digests *digests);
 /* Returns the index of the last digest's point, or 0 if there is no digest yet. */
 uint64_t kz_digests_last(const struct kz_digests *digests);
 /* Returns the number of points after the last digest's point. */

@@ -47,14 +47,14 @@ uint64_t kz_log_used_bytes(const struct kz_log *log)
     return kz_store_used_bytes(log->store);
 }
 
-void kz_log_keep_room(struct kz_log *log, uint64_t size)
+void kz_log_set_reserve(struct kz_log *log, uint64_t size)
 {
-    kz_store_keep_room(log->store, size);
+    kz_store_set_reserve(log->store, size);
 }
 
-bool kz_log_has_room(const struct kz_log *log)
+bool kz_log_has_reserve(const struct kz_log *log)
 {
-    return kz_store_has_room(log->store);
+    return kz_store_has_reserve(log->store);
 }
 
 uint64_t kz_log_sync_count(const struct kz_log *log)
@@ -103,8 +103,8 @@ static enum kz_status read_wal(struct kz_log *log, const char *directory, uint64
                                            .result_first = kz_log_applied_index(log) + 1,
                                            .results = record.results,
                                            .result_count = record.result_count};
-        bool fits = kz_log_can_take(log, &write);
-        if (fits) kz_log_take(log, &write);
+        bool fits = kz_log_can_cache(log, &write);
+        if (fits) kz_log_add_to_cache(log, &write);
         kz_batch_release(record.entries);
         if (!fits)
             return kz_error_set(error, KZ_CORRUPT, "%s/journal does not match the ledger",
@@ -134,10 +134,10 @@ static enum kz_status refuse_unreadable(struct kz_error *error)
 /* Adds the WAL's records to the ledger, and checks the result against the high-water mark. */
 static enum kz_status recover(struct kz_log *log, const char *directory, struct kz_error *error)
 {
-    struct kz_reached mark = {0};
+    struct kz_high_water_mark mark = {0};
     if (log->read_only && !log->head.has_wal) return KZ_OK;
 
-    enum kz_status status = kz_reached_read(directory, &mark, error);
+    enum kz_status status = kz_high_water_mark_read(directory, &mark, error);
     uint64_t records = mark.transaction == log->transaction ? mark.records : 0;
     if (status == KZ_OK && log->head.has_wal)
         status = read_wal(log, directory, records, error);
@@ -159,12 +159,12 @@ static enum kz_status load(struct kz_log *log, const char *directory, struct kz_
 
     log->transaction = kz_transaction_number(&transaction);
     status = kz_head_read(&transaction, &log->head);
-    if (status == KZ_OK) status = kz_tables_read_history(&transaction, &log->term_index);
+    if (status == KZ_OK) status = kz_tables_read_term_index(&transaction, &log->term_index);
     if (status == KZ_OK) status = kz_tables_check(&transaction, &log->head, &log->term_index);
-    kz_wal_cache_begin(&log->wal_cache, &log->head);
+    kz_wal_cache_reset(&log->wal_cache, &log->head);
     if (status == KZ_OK) status = recover(log, directory, error);
     if (status == KZ_OK && !log->read_only)
-        status = kz_reached_open(&log->mark_file, directory, error);
+        status = kz_high_water_mark_open(&log->mark_file, directory, error);
     kz_transaction_abort(&transaction);
     return status;
 }
@@ -219,7 +219,7 @@ static enum kz_status create(const char *directory, const char *path, uint64_t m
     }
     kz_store_close(store);
     if (status == KZ_OK) status = kz_directory_sync(draft, error);
-    if (status == KZ_OK) status = kz_reached_forget(directory, error);
+    if (status == KZ_OK) status = kz_high_water_mark_remove(directory, error);
     if (status == KZ_OK) status = kz_file_rename(directory, draft, path, error);
     return status;
 }
@@ -250,10 +250,10 @@ enum kz_status kz_log_open(const char *directory, enum kz_log_mode mode, uint64_
     return KZ_OK;
 }
 
-enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, struct kz_error *error)
+enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, struct kz_error *error)
 {
     /* Opening the WAL erases it, so its records must be in LMDB first. */
-    enum kz_status status = kz_log_settle(log, error);
+    enum kz_status status = kz_log_flush_wal(log, error);
     if (status == KZ_OK) status = kz_wal_open(directory, true, &log->wal, error);
     if (status == KZ_OK) {
         log->uses_wal = true;
@@ -265,7 +265,7 @@ enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory, str
 }
 
 /* The final commit marks the head as complete, so that the ledger can be opened without the WAL. */
-enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error)
+enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error)
 {
     struct kz_log_change change;
     if (!log->uses_wal || !log->head.has_wal || log->poisoned) return KZ_OK;
@@ -277,7 +277,7 @@ enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error)
 void kz_log_close(struct kz_log *log)
 {
     if (log == NULL) return;
-    (void)kz_log_end_journal(log, NULL);
+    (void)kz_log_disable_wal(log, NULL);
     kz_wal_close(&log->wal);
     kz_wal_cache_finish(&log->wal_cache);
     kz_store_close(log->store);

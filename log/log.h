@@ -98,21 +98,21 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
                              struct kz_error *error);
 
 /* Enables the write-ahead log in DIRECTORY (log/ledger/wal.h), so that a small write needs only one
- * sync. The WAL's records move to LMDB with the next large write, in kz_log_settle(), and when the
+ * sync. The WAL's records move to LMDB with the next large write, in kz_log_flush_wal(), and when the
  * log is closed. ERROR must not be NULL, because a warning is copied from it.
  * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. The log then counts a warning and continues without a
  * WAL. */
-enum kz_status kz_log_use_journal(struct kz_log *log, const char *directory,
+enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory,
                                   struct kz_error *error);
 
 /* Moves the WAL's records to LMDB. Errors: the same as for kz_log_append(). The records remain
  * durable after an error. */
-enum kz_status kz_log_settle(struct kz_log *log, struct kz_error *error);
+enum kz_status kz_log_flush_wal(struct kz_log *log, struct kz_error *error);
 
 /* Moves the WAL's records to LMDB and disables the WAL, so that DIR/ledger is complete by itself.
  * kz_log_close() also does this, but it cannot report a failure.
  * Errors: the same as for kz_log_append(). The records then stay in the WAL. */
-enum kz_status kz_log_end_journal(struct kz_log *log, struct kz_error *error);
+enum kz_status kz_log_disable_wal(struct kz_log *log, struct kz_error *error);
 
 /* Failed writes and syncs that lost no data but indicate a failing disk. They are failures of the
  * WAL, whose records went to LMDB instead, and failures of the high-water mark. */
@@ -146,11 +146,11 @@ enum kz_status kz_log_read_leaves(struct kz_log *log, uint64_t first, uint32_t c
 /* Reserves SIZE bytes of disk space, but at most an eighth of the map, for the writes that must
  * continue on a full disk: entries in flight, barriers and results. An append uses the reserve if
  * there is no other space. Call this before the first append, or nothing is reserved. */
-void kz_log_keep_room(struct kz_log *log, uint64_t size);
+void kz_log_set_reserve(struct kz_log *log, uint64_t size);
 
 /* Returns true if the whole reserve was free at the last append. If it was not, the caller should
  * accept no new commands. */
-bool kz_log_has_room(const struct kz_log *log);
+bool kz_log_has_reserve(const struct kz_log *log);
 
 /* These return the number of bytes in use in the ledger's file, and the number of synced writes
  * (LMDB commits and WAL records) since the log was opened. */

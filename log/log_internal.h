@@ -35,11 +35,11 @@ struct kz_log {
 
 /* Returns true if WRITE, which must not drop entries, continues LOG without a gap and fits into the
  * WAL cache. */
-bool kz_log_can_take(const struct kz_log *log, const struct kz_log_write *write);
+bool kz_log_can_cache(const struct kz_log *log, const struct kz_log_write *write);
 
 /* Adds WRITE to the WAL cache and the term index. WRITE must already be in the WAL, and
- * kz_log_can_take() must be true for it. */
-void kz_log_take(struct kz_log *log, const struct kz_log_write *write);
+ * kz_log_can_cache() must be true for it. */
+void kz_log_add_to_cache(struct kz_log *log, const struct kz_log_write *write);
 
 /* One write transaction on LMDB. Each begins by storing the content of the WAL cache, so its commit
  * makes all WAL records obsolete. */

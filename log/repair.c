@@ -31,7 +31,7 @@ static enum kz_status examine(struct kz_transaction *transaction, uint64_t first
     if (status != KZ_OK) return status;
 
     if (last > head.last_index) last = head.last_index;
-    status = kz_tables_read_history(transaction, &term_index);
+    status = kz_tables_read_term_index(transaction, &term_index);
     for (uint64_t index = first; index <= last && status == KZ_OK; index++) {
         status = kz_entries_find(transaction, &term_index, index);
         if (status == KZ_NOT_FOUND) *fault = (struct kz_fault){KZ_DAMAGE_ENTRY, index, 1};

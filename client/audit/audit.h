@@ -36,7 +36,7 @@ int kz_audit_root(const struct kz_audit_command *self, int count, char **argumen
 int kz_audit_compare(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments);
-int kz_audit_journal(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_findings(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_table(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_proof(const struct kz_audit_command *self, int count, char **arguments);
@@ -44,7 +44,7 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
 int kz_audit_export(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_import(const struct kz_audit_command *self, int count, char **arguments);
 int kz_audit_follow(const struct kz_audit_command *self, int count, char **arguments);
-int kz_audit_found(const struct kz_audit_command *self, int count, char **arguments);
+int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **arguments);
 
 /* ---- errors.c ---- */
 
@@ -56,7 +56,7 @@ int kz_report_error(const struct kz_error *error);
 
 /* ---- options.c ---- */
 
-/* Parses an option whose value is an index or a time (WHEN in the help) into a struct kz_point. */
+/* Parses an option whose value is an index or a time (WHEN in the help) into a struct kz_when. */
 kz_option_parse_fn kz_option_when;
 
 /* Parses the ARGUMENTS of the subcommand SELF. Returns true if the subcommand should run. Otherwise

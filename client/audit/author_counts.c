@@ -11,9 +11,9 @@ static const char *name_of(uint8_t role)
     switch (role) {
     case KZ_AUTHOR_CLOCK: return "the clock";
     case KZ_AUTHOR_CLUSTER: return "the cluster";
-    case KZ_AUTHOR_BEFORE: return "before the first actor";
+    case KZ_AUTHOR_IMPORT: return "before the first actor";
     case KZ_AUTHOR_UNKNOWN: return "an unknown actor";
-    default: return kz_enum_name(&kz_role_words, role);
+    default: return kz_enum_name(&kz_role_names, role);
     }
 }
 
@@ -30,7 +30,7 @@ static bool is_staff(uint8_t role)
 static struct kz_author author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);
-    return (struct kz_author){.actor = role == KZ_AUTHOR_BEFORE ? 0 : step->entry->actor,
+    return (struct kz_author){.actor = role == KZ_AUTHOR_IMPORT ? 0 : step->entry->actor,
                               .role = role};
 }
 

@@ -117,7 +117,7 @@ static enum kz_status note_point(struct kz_checkpoint_checks *checks,
 
     checks->next = (checks->next + 1) % POINTS_MAX;
     point->at = step->index;
-    kz_waiting_take(step->machine, &kz_allocator_system, &point->waiting);
+    kz_waiting_capture(step->machine, &kz_allocator_system, &point->waiting);
     return KZ_OK;
 }
 
@@ -141,7 +141,7 @@ static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entr
 enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error)
 {
-    const struct kz_examined examined = {.index = step->index,
+    const struct kz_verifier_entry examined = {.index = step->index,
                                          .entry = step->entry,
                                          .result = step->result,
                                          .machine = step->machine,
@@ -179,9 +179,9 @@ enum kz_status kz_checkpoint_checks_evaluate(const struct kz_checkpoint_checks *
                                              const char *cluster_file, struct kz_error *error)
 {
     const struct kz_checkpoint_verifier *verifier = kz_checkpoint_checks_verifier(checks);
-    uint64_t unvouched = kz_checkpoint_verifier_unvouched(verifier);
+    uint64_t unvouched = kz_checkpoint_verifier_untrusted_index(verifier);
     if (cluster_file == NULL) return KZ_OK;
-    if (kz_checkpoint_verifier_vouched(verifier)->entry == 0)
+    if (kz_checkpoint_verifier_last_trusted(verifier)->entry == 0)
         return kz_error_set(
             error, KZ_CORRUPT,
             "no checkpoint of this ledger is signed by a majority of the nodes in %s%s",

@@ -30,7 +30,7 @@ static const struct kz_audit_command commands[] = {
      kz_audit_findings},
     {"journal", "--data DIR [--from WHEN] [--to WHEN] [--territory N] [--lang kk|ru|en]",
      "List all entries with their time, author and effect, as CSV for a spreadsheet.",
-     kz_audit_journal},
+     kz_audit_entry_listing},
     {"report",
      "--data DIR --out FILE [--cluster-file FILE] [--csv FILE] [--lang kk|ru|en] [--from WHEN] "
      "[--to WHEN]",
@@ -52,7 +52,7 @@ static const struct kz_audit_command commands[] = {
      "[--to INDEX] [--image-every N]",
      "Keep a mirror: a verified, up-to-date copy of a running cluster's ledger.", kz_audit_follow},
     {"found", "--data DIR --cluster-id HEX --cluster 1=ADDR:PORT[#KEY],2=…",
-     "Bootstrap a cluster from an imported or restored ledger.", kz_audit_found},
+     "Bootstrap a cluster from an imported or restored ledger.", kz_audit_bootstrap},
 };
 static const size_t command_count = sizeof commands / sizeof commands[0];
 
@@ -64,7 +64,7 @@ static void print_usage(FILE *out)
         (void)fprintf(out, "  %-9s  %s\n", commands[i].name, commands[i].help);
     }
     (void)fputs("\npoint-in-time queries, as in `kezek` but with --data DIR [--at WHEN]:\n", out);
-    kz_audit_print_questions(out);
+    kz_audit_print_queries(out);
     (void)fputs("\n`kezek-audit COMMAND --help` shows a command's options.\n"
                 "\nexit codes: 0 success, 1 failed, 2 wrong usage, 4 not found,\n"
                 "            7 verification failed\n",
@@ -73,12 +73,12 @@ static void print_usage(FILE *out)
 
 static int fail_unknown_command(const char *name)
 {
-    const char *names[sizeof commands / sizeof commands[0] + KZ_QUESTIONS_MAX];
+    const char *names[sizeof commands / sizeof commands[0] + KZ_AUDIT_QUERIES_MAX];
     size_t known = 0;
     for (; known < command_count; known++)
         names[known] = commands[known].name;
-    known += kz_audit_question_names(names + known);
-    const char *nearest = kz_cli_nearest(name, names, (int)known);
+    known += kz_audit_query_names(names + known);
+    const char *nearest = kz_cli_suggest(name, names, (int)known);
     kz_report("unknown command \"%s\"; %s%s%s`kezek-audit --help` lists the commands", name,
               nearest[0] == '\0' ? "" : "did you mean \"", nearest,
               nearest[0] == '\0' ? "" : "\"? ");
@@ -117,13 +117,13 @@ static int run(int count, char **arguments)
             return commands[i].run(&commands[i], count - 2, arguments + 2);
         }
     }
-    if (kz_audit_is_question(count - 1, arguments + 1))
-        return kz_audit_question(count - 1, arguments + 1);
+    if (kz_audit_is_query(count - 1, arguments + 1))
+        return kz_audit_query(count - 1, arguments + 1);
     return fail_unknown_command(name);
 }
 
 int main(int count, char **arguments)
 {
-    kz_streams_hold();
+    kz_streams_ensure_open();
     return kz_streams_finish("kezek-audit", run(count, arguments));
 }

@@ -10,7 +10,7 @@ int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out
     struct kz_error error = {.text = ""};
     enum kz_status status = kz_source_open(path, mode, out_source, &error);
     if (status == KZ_LOCKED && mode == KZ_LOG_READ_ONLY && kz_change_index_is_open(path))
-        status = kz_source_open_growing(path, out_source, &error);
+        status = kz_source_open_live(path, out_source, &error);
     if (status == KZ_OK) return KZ_EXIT_OK;
     return kz_report_error(&error);
 }

@@ -30,8 +30,8 @@ static const char when_help[] =
 enum kz_status kz_option_when(const struct kz_option *option, const char *text,
                               struct kz_error *error)
 {
-    if (kz_point_parse(text, option->out)) return KZ_OK;
-    return kz_option_reject(option, text, KZ_POINT_FORMS, error);
+    if (kz_when_parse(text, option->out)) return KZ_OK;
+    return kz_option_reject(option, text, KZ_WHEN_FORMS, error);
 }
 
 static void print_help(const struct kz_audit_command *command)

@@ -135,10 +135,10 @@ static void write_position(uint32_t position, char out[static NUMBER_SIZE])
 }
 
 static void print_message(const struct kz_catalogue *catalogue, const char *name,
-                          const struct kz_filling *placeholders, size_t count)
+                          const struct kz_placeholder *placeholders, size_t count)
 {
     char text[TEXT_SIZE];
-    kz_catalogue_say(catalogue, "explained", name, placeholders, count, text, sizeof text);
+    kz_catalogue_format(catalogue, "explained", name, placeholders, count, text, sizeof text);
     (void)puts(text);
 }
 
@@ -151,7 +151,7 @@ static void print_move(const struct kz_catalogue *catalogue, uint64_t applicatio
     (void)snprintf(number, sizeof number, "%" PRIu64, application);
     write_position(before, from);
     write_position(after, to);
-    const struct kz_filling placeholders[] = {{"n", number}, {"before", from}, {"after", to}};
+    const struct kz_placeholder placeholders[] = {{"n", number}, {"before", from}, {"after", to}};
     print_message(catalogue, "moved", placeholders, 3);
 }
 
@@ -166,7 +166,7 @@ static int print_crossing(struct kz_log *log, const struct position_history hist
     struct crossing crossing = find_crossing(histories, &met);
     (void)snprintf(first, sizeof first, "%" PRIu64, histories[0].application);
     (void)snprintf(second, sizeof second, "%" PRIu64, histories[1].application);
-    const struct kz_filling placeholders[] = {{"y", first}, {"x", second}};
+    const struct kz_placeholder placeholders[] = {{"y", first}, {"x", second}};
     print_message(catalogue,
                   crossing.index != 0 ? "passed"
                   : met               ? "behind"

@@ -183,11 +183,11 @@ enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t t
     reader->log = log;
     reader->next_index = from;
     reader->to = to;
-    reader->applied = kind == KZ_FEED_RECORDS ? 0 : kz_log_applied_index(log);
+    reader->applied = kind == KZ_READ_AHEAD_RECORDS ? 0 : kz_log_applied_index(log);
     (void)pthread_mutex_init(&reader->mutex, NULL);
     (void)pthread_cond_init(&reader->changed, NULL);
     bool complete = true;
-    if (kind == KZ_FEED_HASHED) {
+    if (kind == KZ_READ_AHEAD_HASHED) {
         KZ_ASSERT(from == 1);
         reader->leaves = calloc(CHUNK_COUNT_MAX, sizeof *reader->leaves);
         complete = reader->leaves != NULL;
@@ -237,7 +237,7 @@ void kz_read_ahead_stop(struct kz_read_ahead *reader)
     destroy(reader);
 }
 
-enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t offset,
+enum kz_status kz_read_ahead_decode(const struct kz_batch *batch, uint32_t offset,
                              struct kz_entry *out_entry, struct kz_error *error)
 {
     uint32_t size = 0;

@@ -16,18 +16,18 @@
 struct kz_read_ahead;
 
 enum kz_read_ahead_kind {
-    KZ_FEED_RECORDS, /* Only the records, so corrupted results do not matter. */
-    KZ_FEED_RESULTS,
+    KZ_READ_AHEAD_RECORDS, /* Only the records, so corrupted results do not matter. */
+    KZ_READ_AHEAD_RESULTS,
     /* The records, their results, and the Merkle roots up to each `barrier` and up to the last
      * entry. Reading must start at entry 1. */
-    KZ_FEED_HASHED,
+    KZ_READ_AHEAD_HASHED,
 };
 
 /* Consecutive entries and their results. An entry past the applied index has KZ_RESULT_NONE. */
 struct kz_read_ahead_chunk {
     struct kz_batch *batch;
     uint8_t *results;
-    /* The Merkle roots, indexed like the entries and set only where KZ_FEED_HASHED requires one.
+    /* The Merkle roots, indexed like the entries and set only where KZ_READ_AHEAD_HASHED requires one.
      * NULL if the chunk has no such entry. */
     uint8_t (*roots)[KZ_HASH_SIZE];
 };
@@ -56,7 +56,7 @@ void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk);
  * Errors, whose messages name the entry: KZ_CORRUPT if it is not a valid record, KZ_NEWER if it has
  * a newer format.
  */
-enum kz_status kz_feed_entry(const struct kz_batch *batch, uint32_t offset,
+enum kz_status kz_read_ahead_decode(const struct kz_batch *batch, uint32_t offset,
                              struct kz_entry *out_entry, struct kz_error *error);
 
 /* Stops the thread, even if it has not finished, and frees the reader. */

@@ -33,7 +33,7 @@ static uint32_t decode_ahead(const struct kz_batch *batch, uint32_t from,
     uint32_t left = batch->count - from;
     uint32_t count = 0;
     while (count < AHEAD && count < left &&
-           kz_feed_entry(batch, from + count, &out_entries[count], NULL) == KZ_OK)
+           kz_read_ahead_decode(batch, from + count, &out_entries[count], NULL) == KZ_OK)
         count++;
     kz_machine_prefetch(machine, out_entries, count);
     return count;
@@ -65,8 +65,8 @@ static enum kz_status apply(const struct kz_replay *replay, const struct kz_read
     if (stored != KZ_RESULT_NONE && stored != outcome.result) {
         return kz_error_set(error, KZ_CORRUPT,
                             "entry %" PRIu64 " is bad: its result is %s, but the rules give %s",
-                            index, kz_enum_name(&kz_result_words, stored),
-                            kz_enum_name(&kz_result_words, outcome.result));
+                            index, kz_enum_name(&kz_result_names, stored),
+                            kz_enum_name(&kz_result_names, outcome.result));
     }
     bool has_root = chunk->roots != NULL && (entry->type == KZ_BARRIER || index == replay->to);
     struct kz_replay_step step = {
@@ -90,7 +90,7 @@ static enum kz_status apply_chunk(const struct kz_replay *replay,
     enum kz_status status = KZ_OK;
     for (uint32_t from = 0; from < chunk->batch->count && status == KZ_OK;) {
         uint32_t count = decode_ahead(chunk->batch, from, machine, entries);
-        if (count == 0) return kz_feed_entry(chunk->batch, from, &entries[0], error);
+        if (count == 0) return kz_read_ahead_decode(chunk->batch, from, &entries[0], error);
         for (uint32_t i = 0; i < count && status == KZ_OK; i++)
             status = apply(replay, chunk, from + i, &entries[i], machine, error);
         from += count;
@@ -121,7 +121,7 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
     struct kz_read_ahead *reader = NULL;
     enum kz_status status =
         kz_read_ahead_start(replay->log, 1, replay->to,
-                            replay->hash ? KZ_FEED_HASHED : KZ_FEED_RESULTS, &reader, error);
+                            replay->hash ? KZ_READ_AHEAD_HASHED : KZ_READ_AHEAD_RESULTS, &reader, error);
     if (status != KZ_OK) return status;
 
     struct kz_machine *machine = kz_replay_machine();
@@ -136,7 +136,7 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
     return KZ_OK;
 }
 
-int kz_replay_to(const char *data, const struct kz_point *point, uint32_t territory,
+int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine)
 {
     struct kz_source source;
@@ -144,7 +144,7 @@ int kz_replay_to(const char *data, const struct kz_point *point, uint32_t territ
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint64_t at = 0;
-    exit_code = kz_point_find_last(&source, point, territory, &at);
+    exit_code = kz_when_find_last(&source, point, territory, &at);
     if (exit_code == KZ_EXIT_OK) {
         struct kz_error error = {.text = ""};
         const struct kz_replay replay = {.log = source.log,

@@ -26,7 +26,7 @@ struct kz_replay_step {
 struct kz_replay {
     struct kz_log *log;
     uint64_t to;
-    bool hash;        /* True to compute Merkle roots, as with KZ_FEED_HASHED. */
+    bool hash;        /* True to compute Merkle roots, as with KZ_READ_AHEAD_HASHED. */
     const char *verb; /* The verb for the progress line, such as "verified". */
     /* An optional callback that is called after each entry. */
     enum kz_status (*on_step)(void *context, const struct kz_replay_step *step,
@@ -46,10 +46,10 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
 typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
                                           struct kz_error *error);
 
-/* Replays the ledger in the directory DATA up to POINT, which is resolved by kz_point_find_last(),
+/* Replays the ledger in the directory DATA up to POINT, which is resolved by kz_when_find_last(),
  * and stores the state in OUT_MACHINE. ON_STEP is called as in struct kz_replay. Reports any error,
  * and returns an exit code. */
-int kz_replay_to(const char *data, const struct kz_point *point, uint32_t territory,
+int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
 
 /* Returns a new state machine with a random seed for its hash tables. */

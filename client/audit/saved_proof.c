@@ -21,7 +21,7 @@ static bool is_space(char letter)
 static size_t normalize(char *text, size_t size)
 {
     size_t length = 0;
-    for (size_t i = kz_text_encoding_mark_size(text, size); i < size; i++) {
+    for (size_t i = kz_text_encoding_bom_size(text, size); i < size; i++) {
         if (text[i] != '\n') {
             text[length++] = text[i];
             continue;
@@ -76,7 +76,7 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
 {
     if (saved->path == NULL || saved->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
     const struct kz_entry_proof *proved = &saved->proof->entry;
-    /* kz_saved_proof_judge() reports this. */
+    /* kz_saved_proof_evaluate() reports this. */
     if (proved->index > kz_log_last_index(log)) return KZ_OK;
 
     uint32_t size = 0;
@@ -94,7 +94,7 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
 }
 
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
-                         const struct kz_vouched *vouched)
+                         const struct kz_verified_checkpoint *vouched)
 {
     if (saved->path == NULL || step->index != saved->proof->checkpoint.fields.at) return;
     saved->vouched = vouched->entry == 0 ? 0 : vouched->checkpoint.at;
@@ -102,8 +102,8 @@ void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_st
                      memcmp(step->root, saved->proof->checkpoint.fields.root, KZ_HASH_SIZE) != 0;
 }
 
-enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *saved, uint64_t last,
-                                    const struct kz_vouched *vouched, struct kz_error *error)
+enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
+                                    const struct kz_verified_checkpoint *vouched, struct kz_error *error)
 {
     if (saved->path == NULL) return KZ_OK;
     uint64_t at = saved->proof->checkpoint.fields.at;

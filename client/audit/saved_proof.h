@@ -38,14 +38,14 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
 /* If STEP is the entry that the proof's checkpoint refers to, compares the Merkle roots and records
  * the outcome in SAVED. */
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
-                         const struct kz_vouched *vouched);
+                         const struct kz_verified_checkpoint *vouched);
 
 /* Checks the proof against a ledger of LAST entries that has passed all other checks.
  *
  * Errors: KZ_CORRUPT if entries are missing at the end of the ledger, if the ledger has different
  * entries, or if the nodes signed two histories.
  */
-enum kz_status kz_saved_proof_judge(const struct kz_saved_proof *saved, uint64_t last,
-                                    const struct kz_vouched *vouched, struct kz_error *error);
+enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
+                                    const struct kz_verified_checkpoint *vouched, struct kz_error *error);
 
 #endif

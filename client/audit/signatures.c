@@ -66,7 +66,7 @@ static void *check_share(void *argument)
         struct signature *pending = &signatures->list[i];
         const uint8_t *text = signatures->bytes + pending->offset;
         const uint8_t *key = text + pending->text_size;
-        pending->is_right = kz_signature_is_right(key, pending->key_size, text, pending->text_size,
+        pending->is_right = kz_signature_verify(key, pending->key_size, text, pending->text_size,
                                                   key + pending->key_size);
     }
     return NULL;

@@ -42,7 +42,7 @@ static void print_hex(const char *name, const uint8_t *bytes, size_t size, const
 
 static enum kz_status print_signed(const struct kz_statement *statement, struct kz_error *error)
 {
-    const struct kz_vouched *vouched = statement->vouched;
+    const struct kz_verified_checkpoint *vouched = statement->vouched;
     const struct kz_checkpoint_fields *checkpoint = &vouched->checkpoint;
     bool by_ledger = statement->cluster_file == NULL || vouched->is_learned;
     char time[TIME_SIZE];

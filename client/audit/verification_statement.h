@@ -16,7 +16,7 @@ struct kz_statement {
     const uint8_t *root;
     /* The path of the cluster file, or NULL if the keys came from the ledger itself. */
     const char *cluster_file;
-    const struct kz_vouched *vouched;
+    const struct kz_verified_checkpoint *vouched;
 };
 
 /* Prints the statement on standard output. Errors: those of kz_log_read(). */

@@ -75,7 +75,7 @@ static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, str
 
 /* Finds the first entry at or after the local time LIMIT, or the index after the last entry if
  * there is none. Reports any error, and returns an exit code. */
-static int find(const struct kz_source *source, const struct kz_point *point, int64_t limit,
+static int find(const struct kz_source *source, const struct kz_when *point, int64_t limit,
                 uint32_t territory, uint64_t *out_index)
 {
     struct clock clock = {territory, point->utc_offset_minutes, point->has_offset};
@@ -88,7 +88,7 @@ static int find(const struct kz_source *source, const struct kz_point *point, in
         return KZ_EXIT_OK;
     uint64_t from = clock.is_fixed ? 1 : skip_to_image(source, limit, &clock);
     enum kz_status status =
-        kz_read_ahead_start(source->log, from, last, KZ_FEED_RECORDS, &reader, &error);
+        kz_read_ahead_start(source->log, from, last, KZ_READ_AHEAD_RECORDS, &reader, &error);
     if (status != KZ_OK) return kz_report_error(&error);
 
     uint64_t found = 0;
@@ -106,7 +106,7 @@ static int find(const struct kz_source *source, const struct kz_point *point, in
 /* Prints a warning if POINT is after the end of the ledger, because the ledger's last state may
  * then be outdated. A local time can be up to AHEAD_MAX ahead of UTC, so without an offset there is
  * no warning for a copy that is only a few hours too old. */
-static void warn_if_past_end(const struct kz_source *source, const struct kz_point *point)
+static void warn_if_past_end(const struct kz_source *source, const struct kz_when *point)
 {
     uint64_t next = 0;
     struct kz_error error;
@@ -117,7 +117,7 @@ static void warn_if_past_end(const struct kz_source *source, const struct kz_poi
         kz_report("the ledger ends before that time, at entry %" PRIu64, last);
 }
 
-int kz_point_find_last(const struct kz_source *source, const struct kz_point *point,
+int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
                        uint32_t territory, uint64_t *out_index)
 {
     uint64_t last = kz_log_last_index(source->log);
@@ -142,7 +142,7 @@ int kz_point_find_last(const struct kz_source *source, const struct kz_point *po
     return KZ_EXIT_OK;
 }
 
-int kz_point_find_first(const struct kz_source *source, const struct kz_point *point,
+int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
                         uint32_t territory, uint64_t *out_index)
 {
     if (point->is_time) return find(source, point, point->begin, territory, out_index);
@@ -150,7 +150,7 @@ int kz_point_find_first(const struct kz_source *source, const struct kz_point *p
     return KZ_EXIT_OK;
 }
 
-enum kz_status kz_point_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
+enum kz_status kz_when_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
                                      struct kz_error *error)
 {
     struct kz_batch *batch = NULL;

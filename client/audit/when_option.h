@@ -15,18 +15,18 @@
  * Resolving a local time may read the whole ledger. With a mirror's state images, it reads only
  * about the entries between two images.
  */
-int kz_point_find_last(const struct kz_source *source, const struct kz_point *point,
+int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
                        uint32_t territory, uint64_t *out_index);
 
-/* Finds the first entry that is not before POINT, and otherwise works like kz_point_find_last().
+/* Finds the first entry that is not before POINT, and otherwise works like kz_when_find_last().
  * The result is 1 if POINT was not given, and the index after the last entry if all entries are
  * before POINT. */
-int kz_point_find_first(const struct kz_source *source, const struct kz_point *point,
+int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
                         uint32_t territory, uint64_t *out_index);
 
 /* Finds the territory of the application that entry NUMBER of LOG created. Errors: KZ_NOT_FOUND if
  * that entry does not exist or is not an application, KZ_CORRUPT, KZ_IO. */
-enum kz_status kz_point_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
+enum kz_status kz_when_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
                                      struct kz_error *error);
 
 #endif

@@ -139,7 +139,7 @@ const char *kz_cli_explain(const char *result, const char *type)
     if (strcmp(result, "no_place") == 0 && strcmp(type, "claim") == 0) {
         return "the kindergarten has no open place for this child";
     }
-    (void)kz_enum_name_find(&kz_result_words, result, strlen(result), &number);
+    (void)kz_enum_name_find(&kz_result_names, result, strlen(result), &number);
     return kz_result_text(number);
 }
 
@@ -162,7 +162,7 @@ static bool explain_range(const struct kezek_outcome *outcome, char out[static R
     return false;
 }
 
-const char *kz_cli_why(const struct kezek_outcome *outcome, const char *type)
+const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type)
 {
     static char text[RANGE_TEXT_SIZE];
 

@@ -50,6 +50,6 @@ static int run(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    kz_streams_hold();
+    kz_streams_ensure_open();
     return kz_streams_finish("kezek", run(argc, argv));
 }

@@ -45,7 +45,7 @@ static int print(struct row_builder *builder, bool one)
     return code;
 }
 
-int kz_cli_ask(const struct cli *cli, struct kezek_question *question,
+int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                struct row_builder *builder, bool one, const char *what)
 {
@@ -76,7 +76,7 @@ int kz_cli_ask(const struct cli *cli, struct kezek_question *question,
     return code;
 }
 
-int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self,
+int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *self,
                             enum kezek_question_what what,
                             void (*add)(struct row_builder *builder,
                                         const struct kezek_answer *answer),
@@ -91,5 +91,5 @@ int kz_cli_ask_of_territory(const struct cli *cli, const struct subcommand *self
     if (!kz_cli_number_value(cli, "territory", 1, UINT32_MAX, &number)) return EXIT_USAGE;
     question.territory = (uint32_t)number;
     (void)snprintf(name, sizeof name, "territory %u", question.territory);
-    return kz_cli_ask(cli, &question, add, builder, one, name);
+    return kz_cli_query(cli, &question, add, builder, one, name);
 }

@@ -27,7 +27,7 @@ static json_t *hour_of(int32_t minutes)
 static json_t *numbers_of(const struct kz_item_field *item_field, const uint8_t *member)
 {
     json_t *numbers = json_array();
-    uint8_t size = kz_forms[item_field->field.type].size;
+    uint8_t size = kz_field_types[item_field->field.type].size;
     for (unsigned at = 0; at < item_field->size; at += size) {
         int64_t number = kz_field_type_get(item_field->field.type, member + at);
         if (number == 0) break;
@@ -41,7 +41,7 @@ static json_t *value_of(const struct cli *cli, const struct kz_item_field *item_
                         const void *source, int32_t offset_minutes)
 {
     const uint8_t *member = (const uint8_t *)source + item_field->offset;
-    const struct kz_field_type *form = &kz_forms[item_field->field.type];
+    const struct kz_field_type *form = &kz_field_types[item_field->field.type];
     const char *enum_name;
 
     switch (item_field->field.type) {

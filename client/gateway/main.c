@@ -52,11 +52,11 @@ static int run(int argc, char **argv)
     }
     if (options.check_config) return 0;
     if (command == KZ_COMMAND_KEYS) return run_keys(&options);
-    return command == KZ_COMMAND_MESSAGES ? kz_messages_run(&options) : kz_serve(&options);
+    return command == KZ_COMMAND_MESSAGES ? kz_notifier_run(&options) : kz_serve(&options);
 }
 
 int main(int argc, char **argv)
 {
-    kz_streams_hold();
+    kz_streams_ensure_open();
     return kz_streams_finish("kezek-gateway", run(argc, argv));
 }

@@ -136,7 +136,7 @@ static enum kz_status check_serve(const struct kz_gateway_options *options, stru
         return kz_error_set(error, KZ_USAGE, "--demo needs a loopback address in --listen, not %s",
                             options->listen.text);
 
-    const char *expected = kz_cors_wrong(options->origins);
+    const char *expected = kz_cors_validate(options->origins);
     if (expected == NULL) return KZ_OK;
     return kz_error_set(error, KZ_USAGE, "--origins must be %s, not \"%.60s\"", expected,
                         options->origins);

@@ -132,8 +132,8 @@ static void on_signal(uv_signal_t *signal, int number)
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
 {
     const struct service *service = context;
-    kz_events_take(service->gateway.events, entry);
-    kz_codes_take(service->gateway.codes, entry);
+    kz_events_add(service->gateway.events, entry);
+    kz_code_index_update(service->gateway.codes, entry);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -204,7 +204,7 @@ static bool listen_for_browsers(struct service *service)
         .loop = &service->loop,
         .origins = service->options->origins,
         .context = gateway,
-        .on_request = kz_router_take,
+        .on_request = kz_router_dispatch,
         .on_refused = kz_router_refuse,
     };
 
@@ -260,8 +260,8 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->cache = kz_cache_create();
     gateway->past_positions = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
-    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
-    kz_rate_limit_allow(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
                         (uint32_t)options->applications_an_hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
@@ -271,7 +271,7 @@ int kz_serve(const struct kz_gateway_options *options)
     }
     gateway->loop = &service.loop;
     gateway->events = kz_events_create(gateway);
-    gateway->codes = kz_codes_create();
+    gateway->codes = kz_code_index_create();
     gateway->whatif = kz_whatif_launcher_create(&service.loop, options->data);
     watch_signals(&service);
     raise_file_limit();
@@ -282,7 +282,7 @@ int kz_serve(const struct kz_gateway_options *options)
     if (options->messages[0] != '\0')
         gateway->notifier = kz_ipc_client_open(&service.loop, options->messages);
     gateway->claims = kz_claims_create(gateway);
-    gateway->devices = kz_devices_create();
+    gateway->devices = kz_device_activity_create();
     if (!listen_for_browsers(&service)) return 1;
     (void)uv_run(&service.loop, UV_RUN_DEFAULT);
 
@@ -291,9 +291,9 @@ int kz_serve(const struct kz_gateway_options *options)
     kz_past_positions_destroy(gateway->past_positions);
     kz_rate_limit_destroy(gateway->limits);
     kz_claims_destroy(gateway->claims);
-    kz_devices_destroy(gateway->devices);
+    kz_device_activity_destroy(gateway->devices);
     kz_events_destroy(gateway->events);
-    kz_codes_destroy(gateway->codes);
+    kz_code_index_destroy(gateway->codes);
     kz_whatif_launcher_destroy(gateway->whatif);
     kz_files_close(gateway->pages);
     json_decref(gateway->contacts);

@@ -232,7 +232,7 @@ static bool is_for_script(const char *part)
 {
     uint8_t kind;
     return (*part >= '0' && *part <= '9') ||
-           kz_enum_name_find(&kz_kind_words, part, strlen(part), &kind);
+           kz_enum_name_find(&kz_kind_names, part, strlen(part), &kind);
 }
 
 const struct kz_file *kz_files_find(const struct kz_files *files, const char *path)

@@ -23,7 +23,7 @@ static void copy_text(const struct kz_text *text, char *to, size_t capacity)
     to[size] = '\0';
 }
 
-void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size)
+void kz_copy_public_field(const struct kz_field *field, const void *from, void *to, size_t size)
 {
     const uint8_t *member = (const uint8_t *)from + field->offset;
 
@@ -49,7 +49,7 @@ static void convert_item(enum kz_item item, const void *view, void *out)
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_item_field *item_field = &table->fields[i];
         if (item_field->size > 0)
-            kz_contents_take(&item_field->field, view, (uint8_t *)out + item_field->offset,
+            kz_copy_public_field(&item_field->field, view, (uint8_t *)out + item_field->offset,
                              item_field->size);
     }
 }
@@ -99,7 +99,7 @@ struct decoder {
     struct kz_reader *reader;
     uint32_t version; /* The message version of the connection. */
     uint32_t asked;   /* The number of items that the query requested. */
-    struct kz_contents *contents;
+    struct kz_answer_storage *contents;
 };
 
 static void add_health(struct decoder *decoder, const struct kz_text *health,
@@ -184,14 +184,14 @@ static uint32_t read_count(struct decoder *decoder, const struct content *conten
     return answer->count;
 }
 
-enum kezek_code kz_contents_read(uint8_t what, uint32_t asked, uint32_t version,
-                                 struct kz_reader *reader, struct kz_contents *contents,
+enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
+                                 struct kz_reader *reader, struct kz_answer_storage *contents,
                                  struct kezek_answer *out_answer)
 {
     const struct content *content = &table[what];
     struct decoder decoder = {reader, version, asked, contents};
 
-    kz_contents_finish(contents);
+    kz_answer_storage_finish(contents);
     uint32_t count = read_count(&decoder, content, out_answer);
     if (reader->failed) return KEZEK_PROTOCOL;
     /* One extra item is allocated, so that an empty list also has a non-NULL pointer. */
@@ -203,7 +203,7 @@ enum kezek_code kz_contents_read(uint8_t what, uint32_t asked, uint32_t version,
     return kz_reader_done(reader) ? KEZEK_OK : KEZEK_PROTOCOL;
 }
 
-void kz_contents_finish(struct kz_contents *contents)
+void kz_answer_storage_finish(struct kz_answer_storage *contents)
 {
     free(contents->items);
     contents->items = NULL;

@@ -31,7 +31,7 @@ struct kezek_connection {
     uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
     struct kezek_changed changed;
-    kz_answering local_handler; /* The local query handler, or NULL if queries go to the nodes. */
+    kz_local_query_handler local_handler; /* The local query handler, or NULL if queries go to the nodes. */
     void *local_handler_data;
     uint8_t input[READ_SIZE];
 };
@@ -66,7 +66,7 @@ struct kezek_connection *kezek_connect(const struct kezek_options *options,
     return connection;
 }
 
-struct kezek_connection *kz_local_connect(kz_answering answering, void *data)
+struct kezek_connection *kz_local_connect(kz_local_query_handler answering, void *data)
 {
     struct kezek_connection *connection = calloc(1, sizeof *connection);
     if (connection == NULL) return NULL;

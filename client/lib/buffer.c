@@ -14,7 +14,7 @@ void kz_buffer_finish(struct kz_buffer *buffer)
     *buffer = (struct kz_buffer){0};
 }
 
-uint8_t *kz_buffer_room(struct kz_buffer *buffer, size_t size)
+uint8_t *kz_buffer_reserve(struct kz_buffer *buffer, size_t size)
 {
     if (buffer->capacity - buffer->end >= size) return buffer->bytes + buffer->end;
 
@@ -44,7 +44,7 @@ void kz_buffer_added(struct kz_buffer *buffer, size_t size)
 
 bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size)
 {
-    uint8_t *space = kz_buffer_room(buffer, size);
+    uint8_t *space = kz_buffer_reserve(buffer, size);
     if (space == NULL) return false;
 
     memcpy(space, bytes, size);
@@ -52,7 +52,7 @@ bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size)
     return true;
 }
 
-void kz_buffer_take(struct kz_buffer *buffer, size_t size)
+void kz_buffer_consume(struct kz_buffer *buffer, size_t size)
 {
     buffer->first += size;
     if (buffer->first == buffer->end) buffer->first = buffer->end = 0;

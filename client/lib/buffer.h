@@ -18,13 +18,13 @@ void kz_buffer_finish(struct kz_buffer *buffer);
 
 /* Returns a pointer to SIZE writable bytes at the end of the buffer, or NULL if memory runs out.
  * Call kz_buffer_added() afterwards with the number of bytes that were written. */
-uint8_t *kz_buffer_room(struct kz_buffer *buffer, size_t size);
+uint8_t *kz_buffer_reserve(struct kz_buffer *buffer, size_t size);
 void kz_buffer_added(struct kz_buffer *buffer, size_t size);
 
 /* Appends SIZE bytes. Returns false if memory runs out. */
 bool kz_buffer_add(struct kz_buffer *buffer, const void *bytes, size_t size);
 
-void kz_buffer_take(struct kz_buffer *buffer, size_t size);
+void kz_buffer_consume(struct kz_buffer *buffer, size_t size);
 
 static inline size_t kz_buffer_size(const struct kz_buffer *buffer)
 {

@@ -53,7 +53,7 @@ static void report_state(struct kezek_client *client)
         state.leader = client->welcome.leader;
         state.actor = client->welcome.actor;
         state.role =
-            client->welcome.actor == 0 ? NULL : kz_enum_name(&kz_role_words, client->welcome.role);
+            client->welcome.actor == 0 ? NULL : kz_enum_name(&kz_role_names, client->welcome.role);
         state.text = text;
         format_connected(client, &state, text, sizeof text);
     } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
@@ -96,7 +96,7 @@ void kezek_client_on_refused(struct kezek_client *client, uint64_t now_ms, const
         return;
     }
     kz_pending_advance(client, now_ms);
-    kz_link_note_trouble(client, reason == NULL ? "no connection" : reason);
+    kz_link_record_failure(client, reason == NULL ? "no connection" : reason);
     report_state(client);
 }
 
@@ -143,7 +143,7 @@ static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
         if (frame->tag == client->members_tag) {
             kz_link_on_members(client, frame);
         } else {
-            kz_questions_on_answer(client, frame);
+            kz_queries_on_answer(client, frame);
         }
         return;
     case KZ_MESSAGE_CHANGED: kz_changes_on_changed(client, frame); return;
@@ -195,7 +195,7 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
             break;
         }
         on_frame(client, &frame);
-        kz_buffer_take(&client->input, frame_size);
+        kz_buffer_consume(&client->input, frame_size);
     }
     report_state(client);
 }

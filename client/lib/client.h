@@ -173,7 +173,7 @@ struct kezek_client {
     uint64_t earliest_ms;
     uint32_t waiting; /* The number of pending requests. */
     struct watch watch;
-    struct kz_contents contents; /* The memory that the most recent answer points to. */
+    struct kz_answer_storage contents; /* The memory that the most recent answer points to. */
 };
 
 /* ---- error.c ---- */
@@ -189,7 +189,7 @@ uint32_t kz_retry_ms(enum kezek_code code);
  * the size in GIVEN is invalid or if GIVEN has nonzero bytes beyond SIZE. */
 enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct kezek_error *error);
 /* Returns the message for a node's reason code, or NULL for KZ_REASON_NONE. */
-const char *kz_why(uint8_t reason);
+const char *kz_reason_text_or_null(uint8_t reason);
 
 /* ---- tls_session.c ---- */
 
@@ -207,11 +207,11 @@ size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
 /* ---- endpoints.c ---- */
 
 /* Replaces the endpoints with the addresses of the current nodes in the trust store. */
-void kz_endpoints_take_known(struct kezek_client *client);
+void kz_endpoints_load_trusted(struct kezek_client *client);
 /* Marks the current address as failed, so that the other endpoints are tried before it. */
 void kz_endpoints_failed(struct kezek_client *client);
 /* Makes the current address the first endpoint to try in the next attempt. */
-void kz_endpoints_prefer_present(struct kezek_client *client);
+void kz_endpoints_prefer_current(struct kezek_client *client);
 /* Sets the time of the next connection attempt. */
 void kz_endpoints_schedule(struct kezek_client *client);
 
@@ -220,7 +220,7 @@ void kz_endpoints_schedule(struct kezek_client *client);
 /* Starts the TLS handshake and queues HELLO, after the adapter has connected. */
 void kz_link_open(struct kezek_client *client);
 /* Records that a connection failed, and why. */
-void kz_link_note_trouble(struct kezek_client *client, const char *reason);
+void kz_link_record_failure(struct kezek_client *client, const char *reason);
 /* Abandons the connection for REASON. The adapter is then asked to close it. */
 void kz_link_close(struct kezek_client *client, const char *reason);
 /* Resets the connection state after the adapter has closed or lost the connection. */
@@ -255,7 +255,7 @@ struct pending_request **kz_pending_find(struct pending_request **at, enum kz_me
 struct pending_request *kz_pending_take(struct kezek_client *client, struct pending_request **at);
 /* Schedules PENDING, which stays in the list, to be resent because the node responded with the
  * temporary failure CODE. The delay is RETRY_MS, or a short default if that is 0. */
-void kz_pending_again(struct kezek_client *client, struct pending_request *pending, uint8_t code,
+void kz_pending_retry(struct kezek_client *client, struct pending_request *pending, uint8_t code,
                       const char *why, uint32_t retry_ms);
 /* Returns the first request that has not been sent, or NULL if all have been sent. */
 struct pending_request *kz_pending_unsent(struct kezek_client *client);
@@ -273,7 +273,7 @@ void kz_pending_end(struct kezek_client *client, enum kezek_code code, const cha
 /* Copies FIELD from the struct FROM, which is an entry or a query result, to the member TO of a
  * public struct. The member has SIZE bytes. Enum values become names, settings become booleans, and
  * strings are NUL-terminated. A string that is too long is truncated at a character boundary. */
-void kz_contents_take(const struct kz_field *field, const void *from, void *to, size_t size);
+void kz_copy_public_field(const struct kz_field *field, const void *from, void *to, size_t size);
 
 /* ---- command_convert.c ---- */
 
@@ -296,7 +296,7 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
 
 /* ---- queries.c, membership_changes.c, watch.c ---- */
 
-void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame);
+void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);
 /* Ends the watch with KEZEK_REFUSED, because the node does not authorize this client to watch. */

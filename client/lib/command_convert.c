@@ -84,7 +84,7 @@ static bool copy_to_entry(const struct kz_field *field, const struct member *mem
         *to = *(const bool *)from ? KZ_SETTING_ON : KZ_SETTING_OFF;
         return true;
     }
-    KZ_ASSERT(member->size == kz_forms[field->type].size);
+    KZ_ASSERT(member->size == kz_field_types[field->type].size);
     memcpy(to, from, member->size);
     if (field->type == KZ_FIELD_TYPE_TIME && field->optional)
         entry->application.has_applied_at = true;
@@ -96,7 +96,7 @@ static void copy_to_command(const struct kz_field *field, const struct kz_entry 
                             struct kezek_command *command)
 {
     const struct member *member = member_of(field);
-    kz_contents_take(field, entry, (uint8_t *)command + member->offset, member->size);
+    kz_copy_public_field(field, entry, (uint8_t *)command + member->offset, member->size);
 }
 
 /* ---- Error hints ---- */
@@ -129,7 +129,7 @@ static enum kezek_code find_type(const struct kezek_command *command, uint8_t *o
 {
     const char *type = command->type == NULL ? "" : command->type;
 
-    if (!kz_enum_name_find(&kz_entry_type_words, type, strlen(type), out_type)) {
+    if (!kz_enum_name_find(&kz_entry_type_names, type, strlen(type), out_type)) {
         return kz_fail(error, KEZEK_USAGE, "\"%s\" is not an entry type", type);
     }
     if (kz_type_is_clock(*out_type) || kz_type_is_cluster(*out_type)) {
@@ -314,7 +314,7 @@ enum kezek_code kezek_entry_read(const struct kezek_entry *given, struct kezek_c
     size_t size = command.size;
     command = (struct kezek_command){
         size,
-        .type = kz_enum_name(&kz_entry_type_words, entry.type),
+        .type = kz_enum_name(&kz_entry_type_names, entry.type),
         .actor = entry.actor,
     };
     memcpy(command.request, entry.request, KZ_ID_SIZE);

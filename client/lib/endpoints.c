@@ -11,7 +11,7 @@
 #define DOUBLINGS_MAX      5
 #define REDIRECT_MS        50 /* The minimum interval between two redirects. */
 
-void kz_endpoints_take_known(struct kezek_client *client)
+void kz_endpoints_load_trusted(struct kezek_client *client)
 {
     const struct kz_trusted_cluster *cluster = &client->trust_store.cluster;
     unsigned count = 0;
@@ -113,7 +113,7 @@ void kz_endpoints_failed(struct kezek_client *client)
     if (at < client->endpoint_count) client->failed_endpoints |= 1U << at;
 }
 
-void kz_endpoints_prefer_present(struct kezek_client *client)
+void kz_endpoints_prefer_current(struct kezek_client *client)
 {
     unsigned at = find_current(client);
     if (at < client->endpoint_count) client->endpoint = at;

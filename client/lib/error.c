@@ -26,7 +26,7 @@ uint32_t kz_retry_ms(enum kezek_code code)
     return is_retryable ? RETRY_MS : 0;
 }
 
-const char *kz_why(uint8_t reason)
+const char *kz_reason_text_or_null(uint8_t reason)
 {
     return reason == KZ_REASON_NONE ? NULL : kz_reason_text(reason);
 }

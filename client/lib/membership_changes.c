@@ -13,7 +13,7 @@ struct change {
     struct pending_request pending;
     kezek_changed_callback callback;
     /* The node's latest message about why the change has not been made. */
-    char message[KZ_CHANGE_SENTENCE_SIZE_MAX + 1];
+    char message[KZ_CHANGE_MESSAGE_SIZE_MAX + 1];
     uint8_t frame[KZ_CHANGE_FRAME_SIZE_MAX];
 };
 
@@ -111,7 +111,7 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
     if (at == NULL) return; /* The request has already timed out. */
 
     struct change *change = (struct change *)*at;
-    const char *why = kz_why(response.reason);
+    const char *why = kz_reason_text_or_null(response.reason);
     if (response.message.size > 0) { /* The message is more specific than the reason code. */
         (void)snprintf(change->message, sizeof change->message, "%.*s",
                        (int)response.message.size, response.message.bytes);
@@ -122,12 +122,12 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
     if (response.code == KZ_ANSWER_REFUSED) {
         changed.code = response.reason == KZ_REASON_NO_MEMBER ? KEZEK_NOT_FOUND : KEZEK_REFUSED;
         if (response.result != KZ_RESULT_OK) {
-            changed.result = kz_enum_name(&kz_result_words, response.result);
+            changed.result = kz_enum_name(&kz_result_names, response.result);
             why = "this actor is not an operator";
         }
         if (why != NULL) (void)snprintf(changed.text, sizeof changed.text, "%s", why);
     } else if (response.code != KZ_ANSWER_APPLIED) {
-        kz_pending_again(client, *at, response.code, why, response.retry_ms);
+        kz_pending_retry(client, *at, response.code, why, response.retry_ms);
         return;
     }
     complete((struct change *)kz_pending_take(client, at), &changed);

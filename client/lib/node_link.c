@@ -44,7 +44,7 @@ void kz_link_open(struct kezek_client *client)
 
 /* If another node is up but knows no leader, the message also names that node. That is more
  * informative than this node being down, and that node can report which peers it cannot reach. */
-void kz_link_note_trouble(struct kezek_client *client, const char *reason)
+void kz_link_record_failure(struct kezek_client *client, const char *reason)
 {
     bool is_leaderless = client->leaderless[0] != '\0';
     bool is_other = is_leaderless && strcmp(client->leaderless, client->address) != 0;
@@ -61,21 +61,21 @@ void kz_link_close(struct kezek_client *client, const char *reason)
 {
     if (client->phase == PHASE_IDLE || client->phase >= PHASE_CLOSING) return;
 
-    if (client->redirect[0] == '\0') kz_link_note_trouble(client, reason);
+    if (client->redirect[0] == '\0') kz_link_record_failure(client, reason);
     client->phase = PHASE_CLOSING;
 }
 
 void kz_link_on_closed(struct kezek_client *client, const char *reason)
 {
-    if (client->phase < PHASE_CLOSING) kz_link_note_trouble(client, reason);
+    if (client->phase < PHASE_CLOSING) kz_link_record_failure(client, reason);
     client->phase = PHASE_IDLE;
     client->welcome = (struct kz_welcome){0};
     client->unanswered = 0;
     client->unanswered_submits = 0;
     client->may_pipeline = false;
     kz_session_end(client);
-    kz_buffer_take(&client->input, kz_buffer_size(&client->input));
-    kz_buffer_take(&client->output, kz_buffer_size(&client->output));
+    kz_buffer_consume(&client->input, kz_buffer_size(&client->input));
+    kz_buffer_consume(&client->output, kz_buffer_size(&client->output));
     kz_endpoints_schedule(client);
 }
 
@@ -100,8 +100,8 @@ static bool send_query(struct kezek_client *client, const struct kz_query *query
  * and returns false. */
 static bool is_trusted(struct kezek_client *client, const struct kz_welcome *welcome)
 {
-    const struct kz_met_node node = {welcome->cluster, welcome->node, client->address,
-                                     kz_tls_other_key(client->tls)};
+    const struct kz_node_identity node = {welcome->cluster, welcome->node, client->address,
+                                     kz_tls_peer_key(client->tls)};
     struct kz_error error;
 
     if (kz_trust_store_check(&client->trust_store, &node, &error) == KZ_OK) {
@@ -162,7 +162,7 @@ static void schedule_search(struct kezek_client *client)
 static void search_nearer_node(struct kezek_client *client)
 {
     client->is_searching = true;
-    kz_endpoints_prefer_present(client);
+    kz_endpoints_prefer_current(client);
     client->phase = PHASE_CLOSING;
 }
 
@@ -220,7 +220,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         return; /* The next connection repeats the query. */
     kz_item_read_members(&reader, client->welcome.version, &view);
     if (!kz_reader_done(&reader)) return;
-    const uint8_t *key = kz_tls_other_key(client->tls);
+    const uint8_t *key = kz_tls_peer_key(client->tls);
     bool is_member = false;
     for (unsigned i = 0; i < view.count; i++) {
         const struct kz_member *member = &view.members[i].member;
@@ -232,7 +232,7 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
     }
     if (!is_member) return; /* The node was removed, or the ledger has no node keys yet. */
     kz_trust_store_refresh(&client->trust_store, nodes, view.count, view.last_index);
-    if (client->has_file_endpoints) kz_endpoints_take_known(client);
+    if (client->has_file_endpoints) kz_endpoints_load_trusted(client);
 }
 
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame)

@@ -60,7 +60,7 @@ struct pending_request *kz_pending_take(struct kezek_client *client, struct pend
     return pending;
 }
 
-void kz_pending_again(struct kezek_client *client, struct pending_request *pending, uint8_t code,
+void kz_pending_retry(struct kezek_client *client, struct pending_request *pending, uint8_t code,
                       const char *why, uint32_t retry_ms)
 {
     pending->sent = false;

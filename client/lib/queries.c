@@ -79,7 +79,7 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
     const char *kind = question.kind;
     if (question.what == KEZEK_ASK_QUEUE &&
         (kind == NULL ||
-         !kz_enum_name_find(&kz_kind_words, kind, strlen(kind), &out->query.kind))) {
+         !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
         return kezek_command_set(&command, "kind", kind, error); /* Fills in the error. */
     }
@@ -143,7 +143,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
         return;
     }
     enum kezek_code code =
-        kz_contents_read(question->what, question->count, client->welcome.version, reader,
+        kz_answer_storage_decode(question->what, question->count, client->welcome.version, reader,
                          &client->contents, &answer);
     if (code == KEZEK_OK) {
         complete(question, &answer);
@@ -155,7 +155,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
     }
 }
 
-void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *frame)
+void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *frame)
 {
     struct pending_request **at = kz_pending_find(&client->requests, KZ_MESSAGE_QUERY, frame->tag);
     struct kz_answer_header header;
@@ -172,6 +172,6 @@ void kz_questions_on_answer(struct kezek_client *client, const struct kz_frame *
     } else if (header.code == KZ_ANSWER_REFUSED) {
         fail(kz_pending_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
     } else {
-        kz_pending_again(client, *at, header.code, kz_why(header.reason), header.retry_ms);
+        kz_pending_retry(client, *at, header.code, kz_reason_text_or_null(header.reason), header.retry_ms);
     }
 }

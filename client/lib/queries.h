@@ -22,7 +22,7 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
 
 /* The memory that a struct kezek_answer points to. All strings are static or copied, so nothing
  * points into the received frame. */
-struct kz_contents {
+struct kz_answer_storage {
     void *items;                                /* The array of result structs. */
     char health[KZ_STATUS_HEALTH_SIZE_MAX + 1]; /* The health message of a STATUS answer. */
     union {
@@ -36,18 +36,18 @@ struct kz_contents {
  * requested, and VERSION is the message version. CONTENTS must be zeroed or hold the previous
  * answer, which is freed. Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the content is
  * malformed or has the wrong number of items. */
-enum kezek_code kz_contents_read(uint8_t what, uint32_t asked, uint32_t version,
-                                 struct kz_reader *reader, struct kz_contents *contents,
+enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
+                                 struct kz_reader *reader, struct kz_answer_storage *contents,
                                  struct kezek_answer *out_answer);
-void kz_contents_finish(struct kz_contents *contents);
+void kz_answer_storage_finish(struct kz_answer_storage *contents);
 
 /* A function that answers QUESTION locally. It never returns NULL, and its result is valid until
  * the next call. */
-typedef const struct kezek_answer *(*kz_answering)(void *data,
+typedef const struct kezek_answer *(*kz_local_query_handler)(void *data,
                                                    const struct kezek_question *question);
 
 /* Creates a local connection, on which kezek_ask() calls ANSWERING with DATA. Commands and cluster
  * changes are rejected. Returns NULL if memory runs out. */
-struct kezek_connection *kz_local_connect(kz_answering answering, void *data);
+struct kezek_connection *kz_local_connect(kz_local_query_handler answering, void *data);
 
 #endif

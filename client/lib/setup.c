@@ -153,7 +153,7 @@ static enum kezek_code open_all(struct kezek_client *client, const struct kezek_
     if (code == KEZEK_OK) code = open_identity(client, options->key_file, cluster_file, error);
     if (code != KEZEK_OK || !client->has_file_endpoints) return code;
 
-    kz_endpoints_take_known(client);
+    kz_endpoints_load_trusted(client);
     if (client->endpoint_count > 0) return KEZEK_OK;
     return kz_fail(error, KEZEK_USAGE, "%s lists only nodes that have been removed", cluster_file);
 }
@@ -198,6 +198,6 @@ void kezek_client_destroy(struct kezek_client *client)
     free(client->ciphertext.bytes);
     kz_tls_context_destroy(client->tls_context);
     kz_key_destroy(client->key);
-    kz_contents_finish(&client->contents);
+    kz_answer_storage_finish(&client->contents);
     free(client);
 }

@@ -193,7 +193,7 @@ static bool send_frame(struct kezek_client *client)
     struct pending_request *first = kz_pending_unsent(client);
     if (first == NULL || kz_buffer_size(&client->output) > OUTPUT_SIZE_MAX) return false;
 
-    uint8_t *buffer = kz_buffer_room(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
+    uint8_t *buffer = kz_buffer_reserve(&client->output, KZ_CLIENT_FRAME_SIZE_MAX);
     if (buffer == NULL) return false;
     struct kz_writer writer = kz_writer_init(buffer, KZ_CLIENT_FRAME_SIZE_MAX);
     struct kz_message_writer submit;
@@ -271,7 +271,7 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
     case KZ_ANSWER_REPEATED:
     case KZ_ANSWER_REFUSED:
         outcome->code = answer->result == KZ_RESULT_OK ? KEZEK_OK : KEZEK_REFUSED;
-        outcome->result = kz_enum_name(&kz_result_words, answer->result);
+        outcome->result = kz_enum_name(&kz_result_names, answer->result);
         outcome->repeated = answer->code == KZ_ANSWER_REPEATED;
         if (answer->code == KZ_ANSWER_REFUSED) {
             outcome->as_of = answer->index;
@@ -304,7 +304,7 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
 /* Returns a message that says why ANSWER requires a retry, or NULL if the node gave no reason. */
 static const char *retry_reason(struct kezek_client *client, const struct kz_answer *answer)
 {
-    if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0) return kz_why(answer->reason);
+    if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0) return kz_reason_text_or_null(answer->reason);
     kz_reason_write(answer->reason, answer->index, client->unavailable_text);
     return client->unavailable_text;
 }
@@ -324,7 +324,7 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
         is_final(client, pending, answer, &outcome)) {
         complete((struct command *)kz_pending_take(client, at), &outcome);
     } else {
-        kz_pending_again(client, pending, answer->code, retry_reason(client, answer),
+        kz_pending_retry(client, pending, answer->code, retry_reason(client, answer),
                          answer->retry_ms);
     }
 }

@@ -33,7 +33,7 @@ enum kz_status kz_session_receive(struct kezek_client *client, const uint8_t *by
 
     if (!kz_tls_is_ready(tls)) status = kz_tls_handshake(tls, &input, &client->ciphertext, error);
     while (status == KZ_OK && kz_tls_is_ready(tls) && got == RECORD_SIZE) {
-        uint8_t *space = kz_buffer_room(&client->input, RECORD_SIZE);
+        uint8_t *space = kz_buffer_reserve(&client->input, RECORD_SIZE);
         if (space == NULL) return kz_error_set(error, KZ_NO_MEMORY, "out of memory");
         status = kz_tls_read(tls, &input, &client->ciphertext, space, RECORD_SIZE, &got, error);
         if (status == KZ_OK) kz_buffer_added(&client->input, got);
@@ -52,7 +52,7 @@ size_t kz_session_output(struct kezek_client *client, const uint8_t **out_bytes)
         if (size > ENCRYPT_SIZE_MAX) size = ENCRYPT_SIZE_MAX;
         if (size > 0 && client->tls != NULL && kz_tls_is_ready(client->tls) &&
             kz_tls_write(client->tls, kz_buffer_start(&client->output), size, ciphertext))
-            kz_buffer_take(&client->output, size);
+            kz_buffer_consume(&client->output, size);
     }
     if (ciphertext->size == 0) return 0;
     *out_bytes = ciphertext->bytes + client->ciphertext_sent;

@@ -130,7 +130,7 @@ static bool read_entry(struct kz_entries_reader *reader, uint64_t index,
         .index = index,
         .term = term,
         .time = size < KZ_RECORD_HEADER_SIZE ? 0 : kz_record_time(record),
-        .result = kz_enum_name(&kz_result_words, result),
+        .result = kz_enum_name(&kz_result_names, result),
         .record = record,
         .size = size,
     };

@@ -217,7 +217,7 @@ enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstra
     return status;
 }
 
-enum kz_status kz_cluster_bootstrap_sign(const struct kz_cluster_bootstrap *bootstrap,
+enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,
                                          const char *directory, struct kz_error *error)
 {
     struct kz_vote vote = {.term = bootstrap->term, .voted_for = 0};
@@ -233,5 +233,5 @@ enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
     enum kz_status status = check_identity(directory, error);
     if (status == KZ_OK) status = kz_cluster_bootstrap_append(bootstrap, log, error);
     if (status != KZ_OK) return status;
-    return kz_cluster_bootstrap_sign(bootstrap, directory, error);
+    return kz_cluster_bootstrap_write_identity(bootstrap, directory, error);
 }

@@ -51,7 +51,7 @@ enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
  * second writes the identity file, with the new cluster id and term. */
 enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error);
-enum kz_status kz_cluster_bootstrap_sign(const struct kz_cluster_bootstrap *bootstrap,
+enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,
                                          const char *directory, struct kz_error *error);
 
 #endif

@@ -26,7 +26,7 @@ static uint32_t larger(uint32_t a, uint32_t b)
 }
 
 /* Decodes the record of ENTRY, and updates END with it. */
-static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied *entry,
+static enum kz_status check(struct kz_ledger_end *end, const struct kz_copied_entry *entry,
                             struct kz_error *error)
 {
     struct kz_entry decoded;
@@ -64,7 +64,7 @@ static enum kz_status check_batch(struct scan *scan, const struct kz_batch *batc
     uint64_t first = batch->first_index;
     enum kz_status status = read_results(scan, first, batch->count, error);
     for (uint32_t i = 0; i < batch->count && status == KZ_OK; i++) {
-        struct kz_copied entry = {
+        struct kz_copied_entry entry = {
             .index = first + i, .term = kz_batch_term(batch, i), .result = scan->results[i]};
         entry.record = kz_batch_record(batch, i, &entry.size);
         status = check(&scan->end, &entry, error);

@@ -83,7 +83,7 @@ static enum kz_status reject(struct kz_error *error, enum kz_status status, uint
     return kz_error_set(error, status, "entry %" PRIu64 " %s", index, what);
 }
 
-static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_copied *entry,
+static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
                             struct kz_error *error)
 {
     struct kz_entry decoded;
@@ -109,7 +109,7 @@ static enum kz_status check(const struct kz_ledger_copy *copy, const struct kz_c
     return KZ_OK;
 }
 
-enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied *entry,
+enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
                                   struct kz_error *error)
 {
     enum kz_status status = check(copy, entry, error);

@@ -8,7 +8,7 @@
 #include "log/log.h"
 
 /* An entry to be copied, with its index, term and result. */
-struct kz_copied {
+struct kz_copied_entry {
     uint64_t index;
     uint64_t term;
     const uint8_t *record;
@@ -25,7 +25,7 @@ void kz_ledger_copy_destroy(struct kz_ledger_copy *copy); /* COPY may be NULL. *
 
 /* Adds the next entry. It is guaranteed to be durable only after kz_ledger_copy_finish().
  * Errors: KZ_CORRUPT and KZ_NEWER (ERROR names the index), and those of kz_log_append(). */
-enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied *entry,
+enum kz_status kz_ledger_copy_add(struct kz_ledger_copy *copy, const struct kz_copied_entry *entry,
                                   struct kz_error *error);
 
 /* Writes the buffered entries to the ledger, durably. */

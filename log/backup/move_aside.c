@@ -18,7 +18,7 @@ static const char *const parts[] = {"ledger", "journal", "reached", "state", "tr
 
 #define PART_COUNT (sizeof parts / sizeof parts[0])
 
-bool kz_move_aside_is_own(const char *name)
+bool kz_move_aside_is_data_file(const char *name)
 {
     return strcmp(name, "identity") == 0 || strcmp(name, "ledger") == 0 || strcmp(name, "key") == 0;
 }

@@ -8,7 +8,7 @@
 #include "log/files/directory.h"
 
 /* Returns true if a file called NAME shows that its directory belongs to a node or a mirror. */
-bool kz_move_aside_is_own(const char *name);
+bool kz_move_aside_is_data_file(const char *name);
 
 /* Moves the ledger, the identity and all related files out of DIRECTORY, which this process must
  * have locked. The lock file and the node's key stay. OUT_PATH receives the new folder's path, or

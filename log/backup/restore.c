@@ -156,13 +156,13 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
     source->log = NULL;
     /* The high-water mark is removed, because an older copy of the ledger is acceptable when
      * nothing newer is left. */
-    status = kz_reached_forget(data, error);
+    status = kz_high_water_mark_remove(data, error);
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_EXISTING, 0, &source->log, error);
     if (status == KZ_OK) status = kz_identity_write(data, &blank, &no_vote, error);
     if (status != KZ_OK) return status;
 
     status = kz_cluster_bootstrap_append(&restore->bootstrap, source->log, error);
-    if (status == KZ_OK) return kz_cluster_bootstrap_sign(&restore->bootstrap, data, error);
+    if (status == KZ_OK) return kz_cluster_bootstrap_write_identity(&restore->bootstrap, data, error);
     if (has_identity) (void)kz_identity_write(data, &identity, &vote, NULL);
     return status;
 }
@@ -263,7 +263,7 @@ static enum kz_status check_existing(struct kz_restore *restore, struct kz_log *
     if (status == KZ_NOT_FOUND) {
         status = check_replaceable(restore, source, existing, &identity, error);
     } else if (status == KZ_OK && memcmp(identity.cluster, bootstrap->cluster, KZ_ID_SIZE) != 0) {
-        status = kz_cluster_bootstrap_sign(bootstrap, data, error);
+        status = kz_cluster_bootstrap_write_identity(bootstrap, data, error);
     }
     kz_log_close(existing);
     return status;
@@ -285,8 +285,8 @@ static enum kz_status build_and_install(struct kz_restore *restore, const struct
         status = kz_cluster_bootstrap_append(bootstrap, kz_ledger_copy_log(copy), error);
     kz_ledger_copy_destroy(copy);
     if (status == KZ_OK) status = kz_move_aside(draft->path, restore->moved_to, error);
-    if (status == KZ_OK) status = kz_staging_keep(draft, error);
-    if (status == KZ_OK) status = kz_cluster_bootstrap_sign(bootstrap, draft->path, error);
+    if (status == KZ_OK) status = kz_staging_commit(draft, error);
+    if (status == KZ_OK) status = kz_cluster_bootstrap_write_identity(bootstrap, draft->path, error);
     return status;
 }
 

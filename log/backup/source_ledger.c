@@ -41,7 +41,7 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
     return KZ_OK;
 }
 
-enum kz_status kz_source_open_growing(const char *path, struct kz_source *out_source,
+enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
                                       struct kz_error *error)
 {
     char name[KZ_PATH_SIZE];

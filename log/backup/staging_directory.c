@@ -36,7 +36,7 @@ static enum kz_status check_free(const char *path, bool may_be_node, struct kz_e
         for (size_t i = 0; i < sizeof allowed / sizeof allowed[0]; i++) {
             if (strcmp(name, allowed[i]) == 0) is_allowed = true;
         }
-        is_node = may_be_node && kz_move_aside_is_own(name);
+        is_node = may_be_node && kz_move_aside_is_data_file(name);
         if (!is_allowed && status == KZ_OK) {
             status = kz_error_set(error, KZ_EXISTS,
                                   "%s is not empty: it contains %s. Specify a new directory", path,
@@ -57,7 +57,7 @@ static void remove_draft(const struct kz_staging *directory)
             (void)rmdir(name);
         }
     }
-    (void)kz_reached_forget(directory->draft_path, NULL);
+    (void)kz_high_water_mark_remove(directory->draft_path, NULL);
     (void)rmdir(directory->draft_path);
 }
 
@@ -86,7 +86,7 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
     return KZ_OK;
 }
 
-enum kz_status kz_staging_keep(const struct kz_staging *directory, struct kz_error *error)
+enum kz_status kz_staging_commit(const struct kz_staging *directory, struct kz_error *error)
 {
     char from[KZ_STAGING_PATH_SIZE + 32];
     char to[KZ_STAGING_PATH_SIZE + 32];

@@ -25,7 +25,7 @@ enum kz_status kz_staging_open(const char *path, bool may_be_node, struct kz_sta
 
 /* Moves the draft's ledger to DIR/ledger, which must not exist, and writes an identity file without
  * a node id or a cluster id next to it. */
-enum kz_status kz_staging_keep(const struct kz_staging *directory, struct kz_error *error);
+enum kz_status kz_staging_commit(const struct kz_staging *directory, struct kz_error *error);
 
 /* Removes the draft and unlocks the directory. The lock file is removed too if the directory has no
  * ledger. */

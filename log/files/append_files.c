@@ -90,7 +90,7 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
 
 /* ---- The high-water mark ---- */
 
-enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_mark,
+enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_water_mark *out_mark,
                                struct kz_error *error)
 {
     uint8_t content[KZ_CONTENT_SIZE] = {0};
@@ -98,17 +98,17 @@ enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_mar
     enum kz_status status = kz_node_file_read(directory, MARK_FILE_NAME, content, &reason);
     if (status != KZ_OK && status != KZ_NOT_FOUND && status != KZ_CORRUPT)
         return kz_error_set(error, status, "%s", reason.text);
-    *out_mark = (struct kz_reached){kz_get_u64(content), kz_get_u64(content + 8)};
+    *out_mark = (struct kz_high_water_mark){kz_get_u64(content), kz_get_u64(content + 8)};
     return KZ_OK;
 }
 
-enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
+enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error)
 {
     return open_file(file, directory, MARK_FILE_NAME, O_WRONLY | O_CREAT, error);
 }
 
-enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
+enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_path_join(directory, MARK_FILE_NAME, path, error);
@@ -116,7 +116,7 @@ enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
     return kz_file_fail("remove", path, error);
 }
 
-enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached mark,
+enum kz_status kz_high_water_mark_write(const struct kz_append_file *file, struct kz_high_water_mark mark,
                                struct kz_error *error)
 {
     uint8_t copy[KZ_COPY_SIZE];

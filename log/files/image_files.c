@@ -51,7 +51,7 @@ static int compare_newest_first(const void *a, const void *b)
     return x < y ? 1 : x > y ? -1 : 0;
 }
 
-unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX],
+unsigned kz_image_files_list(const char *directory, uint64_t out_indexes[static KZ_IMAGE_FILES_MAX],
                              struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
@@ -61,7 +61,7 @@ unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static 
     DIR *state = opendir(path);
     if (state == NULL && errno != ENOENT) (void)kz_file_fail("list", path, error);
     if (state == NULL) return 0;
-    while (count < KZ_STATE_FILES_MAX) {
+    while (count < KZ_IMAGE_FILES_MAX) {
         errno = 0;
         const struct dirent *entry = readdir(state);
         if (entry == NULL && errno != 0) (void)kz_file_fail("list", path, error);
@@ -77,7 +77,7 @@ unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static 
 /* ---- Reading ---- */
 
 static enum kz_status read_file(int file, const char *path, struct kz_arena *arena,
-                                struct kz_state_file *out_file, struct kz_error *error)
+                                struct kz_image_file *out_file, struct kz_error *error)
 {
     struct stat state;
     if (fstat(file, &state) != 0) return kz_file_fail("read", path, error);
@@ -93,12 +93,12 @@ static enum kz_status read_file(int file, const char *path, struct kz_arena *are
         if (got == 0) return kz_error_set(error, KZ_CORRUPT, "it is damaged");
         done += (size_t)got;
     }
-    *out_file = (struct kz_state_file){area, size, (double)state.st_mtime};
+    *out_file = (struct kz_image_file){area, size, (double)state.st_mtime};
     return KZ_OK;
 }
 
-enum kz_status kz_state_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
-                                   struct kz_state_file *out_file, struct kz_error *error)
+enum kz_status kz_image_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
+                                   struct kz_image_file *out_file, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
     path_of_image(directory, index, path);
@@ -111,7 +111,7 @@ enum kz_status kz_state_files_read(const char *directory, uint64_t index, struct
 
 /* ---- Saving ---- */
 
-bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t reserve)
+bool kz_image_files_have_space(const char *directory, uint64_t size, uint64_t reserve)
 {
     struct statvfs disk;
     /* If the free space is unknown, the write itself will report a full disk. */
@@ -119,7 +119,7 @@ bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t res
     return (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * size + reserve;
 }
 
-enum kz_status kz_state_files_create(const char *directory, int *out_file, struct kz_error *error)
+enum kz_status kz_image_files_create(const char *directory, int *out_file, struct kz_error *error)
 {
     char path[KZ_PATH_SIZE];
 
@@ -133,7 +133,7 @@ enum kz_status kz_state_files_create(const char *directory, int *out_file, struc
     return KZ_OK;
 }
 
-enum kz_status kz_state_files_keep(const char *directory, uint64_t index, uint64_t *out_bytes,
+enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint64_t *out_bytes,
                                    struct kz_error *error)
 {
     char state[KZ_PATH_SIZE];
@@ -152,7 +152,7 @@ enum kz_status kz_state_files_keep(const char *directory, uint64_t index, uint64
     return KZ_OK;
 }
 
-void kz_state_files_remove(const char *directory, uint64_t index)
+void kz_image_files_remove(const char *directory, uint64_t index)
 {
     char path[KZ_PATH_SIZE];
 
@@ -160,7 +160,7 @@ void kz_state_files_remove(const char *directory, uint64_t index)
     (void)unlink(path);
 }
 
-void kz_state_files_remove_new(const char *directory)
+void kz_image_files_remove_new(const char *directory)
 {
     char path[KZ_PATH_SIZE];
 

@@ -16,15 +16,15 @@
 #include <stdint.h>
 
 /* The most images that are listed. Kezek itself never keeps this many in one directory. */
-#define KZ_STATE_FILES_MAX 64
+#define KZ_IMAGE_FILES_MAX 64
 
 /* Lists the indexes of the existing images, newest first, and returns their number. A failed
  * listing sets ERROR, which may be NULL. An image only shortens a replay of the ledger, so one that
  * cannot be listed is left out, and a caller must not conclude anything from its absence. */
-unsigned kz_state_files_list(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX],
+unsigned kz_image_files_list(const char *directory, uint64_t out_indexes[static KZ_IMAGE_FILES_MAX],
                              struct kz_error *error);
 
-struct kz_state_file {
+struct kz_image_file {
     uint8_t *area;
     size_t size;
     /* The time at which the image was saved, in seconds since the Unix epoch. */
@@ -36,22 +36,22 @@ struct kz_state_file {
  * crash the process.
  * Errors: KZ_NOT_FOUND, KZ_IO, KZ_CORRUPT, KZ_NO_MEMORY. ERROR holds only the reason, such as "it
  * is damaged", so the caller must name the image. */
-enum kz_status kz_state_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
-                                   struct kz_state_file *out_file, struct kz_error *error);
+enum kz_status kz_image_files_read(const char *directory, uint64_t index, struct kz_arena *arena,
+                                   struct kz_image_file *out_file, struct kz_error *error);
 
 /* Returns true if the disk has free space for twice SIZE bytes, plus RESERVE bytes. */
-bool kz_state_files_have_room(const char *directory, uint64_t size, uint64_t reserve);
+bool kz_image_files_have_space(const char *directory, uint64_t size, uint64_t reserve);
 
 /* Creates an empty DIR/state/new and opens it for writing. Errors: KZ_NO_SPACE, KZ_IO. */
-enum kz_status kz_state_files_create(const char *directory, int *out_file, struct kz_error *error);
+enum kz_status kz_image_files_create(const char *directory, int *out_file, struct kz_error *error);
 
 /* Renames DIR/state/new, which must be complete and synced, to the image of entry INDEX. OUT_BYTES
  * receives its size. Errors: KZ_IO, KZ_NO_SPACE. */
-enum kz_status kz_state_files_keep(const char *directory, uint64_t index, uint64_t *out_bytes,
+enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint64_t *out_bytes,
                                    struct kz_error *error);
 
 /* These remove the image of entry INDEX and DIR/state/new, respectively. Errors are ignored. */
-void kz_state_files_remove(const char *directory, uint64_t index);
-void kz_state_files_remove_new(const char *directory);
+void kz_image_files_remove(const char *directory, uint64_t index);
+void kz_image_files_remove_new(const char *directory);
 
 #endif

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-void kz_streams_hold(void)
+void kz_streams_ensure_open(void)
 {
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
         if (fcntl(stream, F_GETFD) >= 0) continue;

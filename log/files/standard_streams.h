@@ -10,7 +10,7 @@
 
 /* Opens /dev/null in place of standard input, output or error if it is closed. Call this before any
  * other file is opened. The process exits with 1 if it fails. */
-void kz_streams_hold(void);
+void kz_streams_ensure_open(void);
 
 /* Flushes standard output, and returns the exit code. If some output was lost, for example on a
  * full disk, its reader could mistake the rest for the whole. The function then prints an error in

@@ -56,17 +56,17 @@ enum kz_status kz_head_read(struct kz_transaction *transaction, struct kz_head *
         return kz_error_set(error, KZ_MALFORMED, "the ledger's head has the wrong magic number");
     }
     uint32_t version = kz_get_u32(row.bytes + MAGIC_SIZE);
-    if (version > KZ_JOURNALED_VERSION) {
+    if (version > KZ_LEDGER_VERSION_WITH_WAL) {
         return kz_error_set(
             error, KZ_NEWER,
             "the ledger has format version %u; this program supports versions up to %u", version,
-            KZ_JOURNALED_VERSION);
+            KZ_LEDGER_VERSION_WITH_WAL);
     }
     if (version < KZ_LEDGER_VERSION ||
         !decode(&row, kz_transaction_number(transaction), out_head)) {
         return kz_error_set(error, KZ_CORRUPT, "the ledger's head is damaged");
     }
-    out_head->has_wal = version == KZ_JOURNALED_VERSION;
+    out_head->has_wal = version == KZ_LEDGER_VERSION_WITH_WAL;
     return KZ_OK;
 }
 
@@ -82,7 +82,7 @@ enum kz_status kz_head_write(struct kz_transaction *transaction, struct kz_head 
 
     struct kz_writer writer = kz_writer_init(row, summed);
     kz_write_bytes(&writer, magic, MAGIC_SIZE);
-    kz_write_u32(&writer, head->has_wal ? KZ_JOURNALED_VERSION : KZ_LEDGER_VERSION);
+    kz_write_u32(&writer, head->has_wal ? KZ_LEDGER_VERSION_WITH_WAL : KZ_LEDGER_VERSION);
     kz_write_u32(&writer, 0);
     kz_write_u64(&writer, head->last_index);
     kz_write_u64(&writer, head->last_term);

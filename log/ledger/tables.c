@@ -68,7 +68,7 @@ static bool is_next_run(const struct kz_term_index *term_index, const struct kz_
     return row->key > last->first_index && kz_get_u64(row->bytes) > last->term;
 }
 
-enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
+enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
                                       struct kz_term_index *term_index)
 {
     struct kz_row row;

@@ -24,7 +24,7 @@
 #include "log/ledger/term_index.h"
 
 /* Reads the tables `runs` and `memberships` into TERM_INDEX, which must be zero-initialized. */
-enum kz_status kz_tables_read_history(struct kz_transaction *transaction,
+enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
                                       struct kz_term_index *term_index);
 
 /* Checks that the tables end where HEAD says they do. TERM_INDEX must have been read from the same

@@ -16,7 +16,7 @@
 enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_wal *out_wal,
                            struct kz_error *error)
 {
-    kz_wal_begin(out_wal);
+    kz_wal_rewind(out_wal);
     out_wal->file.descriptor = -1;
     return kz_wal_file_open(&out_wal->file, directory, to_write, error);
 }
@@ -26,7 +26,7 @@ void kz_wal_close(struct kz_wal *wal)
     kz_append_close(&wal->file);
 }
 
-void kz_wal_begin(struct kz_wal *wal)
+void kz_wal_rewind(struct kz_wal *wal)
 {
     wal->end = 0;
     wal->count = 0;

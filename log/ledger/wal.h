@@ -46,7 +46,7 @@ enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_wal *
 void kz_wal_close(struct kz_wal *wal); /* WAL may already be closed. */
 
 /* Rewinds the WAL, so that the next record is at the beginning of the file. */
-void kz_wal_begin(struct kz_wal *wal);
+void kz_wal_rewind(struct kz_wal *wal);
 
 /* Appends WRITE as one record and syncs it. WRITE must not drop entries. HEAD is the checksum of
  * the ledger's current head.

@@ -25,7 +25,7 @@ void kz_wal_cache_init(struct kz_wal_cache *cache);
 void kz_wal_cache_finish(struct kz_wal_cache *cache);
 
 /* Empties the cache, which then continues after the last entry and the last result of HEAD. */
-void kz_wal_cache_begin(struct kz_wal_cache *cache, const struct kz_head *head);
+void kz_wal_cache_reset(struct kz_wal_cache *cache, const struct kz_head *head);
 
 /* Adds the entries and results of WRITE, which must fit into the cache and must not drop
  * entries. */

@@ -76,12 +76,12 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
 
 struct list {
     const struct kz_positions_queue *queue;
-    struct kz_kept_tree chunks;
+    struct kz_cached_tree chunks;
     uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
 };
 
-struct kz_kept_positions {
-    struct kz_kept_tree queues;
+struct kz_position_tree {
+    struct kz_cached_tree queues;
     uint32_t count;
     struct list lists[];
 };
@@ -92,7 +92,7 @@ static enum kz_status read_list(void *data, unsigned level, uint64_t number,
     const struct list *list = data;
 
     if (level >= CHUNK_LEVEL)
-        memcpy(out_hash, kz_kept_tree_at(&list->chunks, level - CHUNK_LEVEL, number),
+        memcpy(out_hash, kz_cached_tree_at(&list->chunks, level - CHUNK_LEVEL, number),
                KZ_LEAF_HASH_SIZE);
     else
         hash_list(list->queue->applications + (number << level), UINT64_C(1) << level, out_hash);
@@ -102,11 +102,11 @@ static enum kz_status read_list(void *data, unsigned level, uint64_t number,
 static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
                                   uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
 {
-    memcpy(out_hash, kz_kept_tree_at(data, level, number), KZ_LEAF_HASH_SIZE);
+    memcpy(out_hash, kz_cached_tree_at(data, level, number), KZ_LEAF_HASH_SIZE);
     return KZ_OK;
 }
 
-static void cache_list(struct kz_kept_positions *kept, struct list *list)
+static void cache_list(struct kz_position_tree *kept, struct list *list)
 {
     const struct kz_positions_queue *queue = list->queue;
     const struct kz_subtrees subtrees = {read_list, list};
@@ -114,18 +114,18 @@ static void cache_list(struct kz_kept_positions *kept, struct list *list)
 
     for (uint64_t i = 0; i < queue->count >> CHUNK_LEVEL; i++) {
         hash_list(queue->applications + (i << CHUNK_LEVEL), CHUNK_COUNT, hash);
-        kz_kept_tree_add(&list->chunks, hash);
+        kz_cached_tree_add(&list->chunks, hash);
     }
     enum kz_status status = kz_proof_root(&subtrees, queue->count, hash);
     KZ_ASSERT(status == KZ_OK);
     hash_queue(queue, hash, list->leaf, hash);
-    kz_kept_tree_add(&kept->queues, hash);
+    kz_cached_tree_add(&kept->queues, hash);
 }
 
-struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_queue *queues,
+struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
                                                    uint32_t count)
 {
-    struct kz_kept_positions *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
+    struct kz_position_tree *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
 
     kept->count = count;
     for (uint32_t i = 0; i < count; i++) {
@@ -135,16 +135,16 @@ struct kz_kept_positions *kz_kept_positions_create(const struct kz_positions_que
     return kept;
 }
 
-void kz_kept_positions_destroy(struct kz_kept_positions *kept)
+void kz_position_tree_destroy(struct kz_position_tree *kept)
 {
     if (kept == NULL) return;
     for (uint32_t i = 0; i < kept->count; i++)
-        kz_kept_tree_finish(&kept->lists[i].chunks);
-    kz_kept_tree_finish(&kept->queues);
+        kz_cached_tree_finish(&kept->lists[i].chunks);
+    kz_cached_tree_finish(&kept->queues);
     free(kept);
 }
 
-void kz_kept_positions_root(struct kz_kept_positions *kept,
+void kz_position_tree_root(struct kz_position_tree *kept,
                             uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
     const struct kz_subtrees subtrees = {read_queues, &kept->queues};
@@ -152,7 +152,7 @@ void kz_kept_positions_root(struct kz_kept_positions *kept,
     KZ_ASSERT(status == KZ_OK);
 }
 
-void kz_kept_positions_prove(struct kz_kept_positions *kept, uint32_t number, uint64_t position,
+void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
                              struct kz_position_proof *out_proof)
 {
     KZ_ASSERT(number < kept->count);
@@ -185,7 +185,7 @@ bool kz_position_proof_queue(const struct kz_position_proof *proof,
     return true;
 }
 
-bool kz_position_proof_is_right(const struct kz_position_proof *proof, uint64_t count,
+bool kz_position_proof_is_valid(const struct kz_position_proof *proof, uint64_t count,
                                 const uint8_t root[static KZ_LEAF_HASH_SIZE])
 {
     struct kz_positions_queue queue;

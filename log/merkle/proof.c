@@ -92,18 +92,18 @@ bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t siz
 
 /* ---- The tree of cached subtree roots ---- */
 
-static uint8_t *slot_of(const struct kz_kept_tree *tree, unsigned level, uint64_t number)
+static uint8_t *slot_of(const struct kz_cached_tree *tree, unsigned level, uint64_t number)
 {
     return tree->hashes[((2 * number + 1) << level) - 1];
 }
 
-void kz_kept_tree_finish(struct kz_kept_tree *tree)
+void kz_cached_tree_finish(struct kz_cached_tree *tree)
 {
     free(tree->hashes);
-    *tree = (struct kz_kept_tree){0};
+    *tree = (struct kz_cached_tree){0};
 }
 
-void kz_kept_tree_add(struct kz_kept_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
+void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE])
 {
     uint64_t number = tree->size;
 
@@ -116,7 +116,7 @@ void kz_kept_tree_add(struct kz_kept_tree *tree, const uint8_t leaf[static KZ_LE
     tree->size++;
 }
 
-const uint8_t *kz_kept_tree_at(const struct kz_kept_tree *tree, unsigned level, uint64_t number)
+const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level, uint64_t number)
 {
     KZ_ASSERT(number < tree->size >> level);
     return slot_of(tree, level, number);

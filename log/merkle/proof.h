@@ -65,17 +65,17 @@ bool kz_proof_includes(const struct kz_proof *proof, uint64_t leaf, uint64_t siz
  * A zero-initialized struct is an empty tree. A tree takes 64 bytes per leaf, and up to twice that
  * just after the array has grown.
  */
-struct kz_kept_tree {
+struct kz_cached_tree {
     uint64_t size; /* The number of leaves. */
     uint8_t (*hashes)[KZ_LEAF_HASH_SIZE];
 };
 
-void kz_kept_tree_finish(struct kz_kept_tree *tree);
+void kz_cached_tree_finish(struct kz_cached_tree *tree);
 
-void kz_kept_tree_add(struct kz_kept_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
+void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static KZ_LEAF_HASH_SIZE]);
 
 /* Returns the root of the complete subtree NUMBER of 2^LEVEL leaves. TREE must have all of these
  * leaves. The pointer is valid until the next leaf is added. */
-const uint8_t *kz_kept_tree_at(const struct kz_kept_tree *tree, unsigned level, uint64_t number);
+const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level, uint64_t number);
 
 #endif

@@ -58,7 +58,7 @@ WITH_VECTORS static void compress(words state[static 8], words w[static 16])
 static unsigned pad(uint8_t prefix, const struct kz_hash_input *input, unsigned lane,
                     words blocks[static 32])
 {
-    uint32_t size = input->size <= KZ_LANES_SIZE_MAX ? input->size : 0;
+    uint32_t size = input->size <= KZ_SHA256_AVX512_SIZE_MAX ? input->size : 0;
     unsigned last = (1 + size + 8) / 64;
     uint32_t message[32] = {prefix};
 
@@ -71,7 +71,7 @@ static unsigned pad(uint8_t prefix, const struct kz_hash_input *input, unsigned 
     return last;
 }
 
-bool kz_lanes_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
+bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
                    uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE])
 {
     words blocks[32], states[2][8];

@@ -11,11 +11,11 @@
 
 /* The largest input, in bytes, that fits into two SHA-256 blocks together with its prefix and
  * padding. The record of an application is within this limit. */
-#define KZ_LANES_SIZE_MAX 118
+#define KZ_SHA256_AVX512_SIZE_MAX 118
 
 /* Hashes PREFIX followed by the bytes of each of INPUTS. The output for an input longer than
- * KZ_LANES_SIZE_MAX is meaningless. Returns false if the processor does not support AVX-512. */
-bool kz_lanes_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
+ * KZ_SHA256_AVX512_SIZE_MAX is meaningless. Returns false if the processor does not support AVX-512. */
+bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
                    uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE]);
 
 #endif

@@ -14,7 +14,7 @@
 struct kz_tiles {
     kz_tiles_read_leaves *read_leaves;
     void *data;
-    struct kz_kept_tree full; /* The tree whose leaves are the roots of all full tiles of leaves. */
+    struct kz_cached_tree full; /* The tree whose leaves are the roots of all full tiles of leaves. */
     struct kz_tree last;      /* The leaves after the last full tile. */
 };
 
@@ -30,7 +30,7 @@ struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data)
 void kz_tiles_destroy(struct kz_tiles *tiles)
 {
     if (tiles == NULL) return;
-    kz_kept_tree_finish(&tiles->full);
+    kz_cached_tree_finish(&tiles->full);
     free(tiles);
 }
 
@@ -48,14 +48,14 @@ void kz_tiles_add(struct kz_tiles *tiles, const uint8_t leaf[static KZ_LEAF_HASH
     kz_tree_add(&tiles->last, leaf);
     if (tiles->last.size < KZ_TILE_WIDTH) return;
     kz_tree_root(&tiles->last, root);
-    kz_kept_tree_add(&tiles->full, root);
+    kz_cached_tree_add(&tiles->full, root);
     tiles->last.size = 0;
 }
 
 void kz_tiles_add_full(struct kz_tiles *tiles, const uint8_t root[static KZ_LEAF_HASH_SIZE])
 {
     KZ_ASSERT(tiles->last.size == 0);
-    kz_kept_tree_add(&tiles->full, root);
+    kz_cached_tree_add(&tiles->full, root);
 }
 
 void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF_HASH_SIZE])
@@ -67,7 +67,7 @@ void kz_tiles_root(const struct kz_tiles *tiles, uint8_t out_root[static KZ_LEAF
     for (unsigned level = 0; full >> level != 0; level++) {
         if ((full >> level & 1) != 0)
             memcpy(whole.nodes[TILE_LEVEL + level],
-                   kz_kept_tree_at(&tiles->full, level, (full >> level) - 1), KZ_LEAF_HASH_SIZE);
+                   kz_cached_tree_at(&tiles->full, level, (full >> level) - 1), KZ_LEAF_HASH_SIZE);
     }
     kz_tree_root(&whole, out_root);
 }
@@ -81,7 +81,7 @@ static enum kz_status read_subtree(void *data, unsigned level, uint64_t number,
     uint8_t hashes[KZ_TILE_WIDTH / 2][KZ_LEAF_HASH_SIZE];
 
     if (level >= TILE_LEVEL) {
-        memcpy(out_hash, kz_kept_tree_at(&tiles->full, level - TILE_LEVEL, number),
+        memcpy(out_hash, kz_cached_tree_at(&tiles->full, level - TILE_LEVEL, number),
                KZ_LEAF_HASH_SIZE);
         return KZ_OK;
     }
@@ -113,7 +113,7 @@ enum kz_status kz_tiles_read(struct kz_tiles *tiles, const struct kz_tile *tile,
         return KZ_NOT_FOUND;
     if (tile->level == 0) return tiles->read_leaves(tiles->data, first, tile->width, out);
     for (uint32_t i = 0; i < tile->width; i++)
-        memcpy(out[i], kz_kept_tree_at(&tiles->full, TILE_LEVEL * (tile->level - 1), first + i),
+        memcpy(out[i], kz_cached_tree_at(&tiles->full, TILE_LEVEL * (tile->level - 1), first + i),
                KZ_LEAF_HASH_SIZE);
     return KZ_OK;
 }

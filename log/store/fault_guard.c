@@ -74,7 +74,7 @@ static void install_handler(int number, struct sigaction *out_previous)
     if (previous.sa_sigaction != on_signal) *out_previous = previous;
 }
 
-void kz_guard_watch(MDB_env *environment)
+void kz_guard_install(MDB_env *environment)
 {
     static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
     (void)pthread_mutex_lock(&mutex);

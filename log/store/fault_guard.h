@@ -15,7 +15,7 @@
  * an assertion or an invalid address has its usual effect. If the disk fails or is full during any
  * other access to a mapped file, the process prints a message and exits with code 1. LMDB may hold
  * a lock then, so the access cannot be abandoned. */
-void kz_guard_watch(MDB_env *environment);
+void kz_guard_install(MDB_env *environment);
 
 /* A guarded mdb_cursor_get(). It also verifies that the value's bytes are readable, unless the
  * value is larger than any valid row. */

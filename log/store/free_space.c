@@ -126,7 +126,7 @@ static struct oldest oldest_reader(const struct kz_store *store)
     return oldest;
 }
 
-enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_readers,
+enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out_readers,
                                struct kz_error *error)
 {
     int dead_count = 0;

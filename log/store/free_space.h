@@ -26,7 +26,7 @@ struct kz_readers {
 
 /* Releases the reader slots of processes that have exited, and finds the oldest reader. Any thread
  * may call this. Errors: KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
-enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_readers,
+enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out_readers,
                                struct kz_error *error);
 
 /* ---- Internal functions for store.c ---- */
@@ -37,7 +37,7 @@ enum kz_status kz_readers_look(struct kz_store *store, struct kz_readers *out_re
 int kz_free_pages_check(const struct kz_store *store, struct MDB_txn *txn);
 
 /* Ensures that there is space for a write of SIZE bytes and, if possible, for the store's reserve
- * as well. kz_store_has_room() then reports whether the reserve is available. If the disk or the
+ * as well. kz_store_has_reserve() then reports whether the reserve is available. If the disk or the
  * map is full, reusable free pages count as space.
  * Errors: KZ_NO_SPACE, KZ_CORRUPT (the file's meta pages are corrupted), KZ_IO. */
 enum kz_status kz_free_space_reserve(struct kz_store *store, uint64_t size, struct kz_error *error);

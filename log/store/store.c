@@ -40,18 +40,18 @@ static const char *const table_names[KZ_STORE_TABLE_END] = {
 
 /* ---- The space reserve ---- */
 
-void kz_store_keep_room(struct kz_store *store, uint64_t size)
+void kz_store_set_reserve(struct kz_store *store, uint64_t size)
 {
     uint64_t size_max = store->map_size / RESERVE_DIVISOR;
     store->reserve = size < size_max ? size : size_max;
 }
 
-uint64_t kz_store_room(const struct kz_store *store)
+uint64_t kz_store_reserve(const struct kz_store *store)
 {
     return store->reserve;
 }
 
-bool kz_store_has_room(const struct kz_store *store)
+bool kz_store_has_reserve(const struct kz_store *store)
 {
     return store->has_reserve;
 }
@@ -262,7 +262,7 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
     }
     if (code != 0) return code;
     code = mdb_env_create(&store->environment);
-    if (code == 0) kz_guard_watch(store->environment);
+    if (code == 0) kz_guard_install(store->environment);
     if (code == 0) code = mdb_env_set_maxdbs(store->environment, KZ_STORE_TABLE_END);
     if (code == 0) code = mdb_env_set_mapsize(store->environment, map_size);
     if (code == 0)

@@ -44,12 +44,12 @@ void kz_store_close(struct kz_store *store); /* STORE may be NULL. */
 /* Returns the size of the data file up to the end of the last page in use, in bytes. */
 uint64_t kz_store_used_bytes(const struct kz_store *store);
 
-/* Sets the space reserve to SIZE bytes, as kz_log_keep_room() describes. */
-void kz_store_keep_room(struct kz_store *store, uint64_t size);
+/* Sets the space reserve to SIZE bytes, as kz_log_set_reserve() describes. */
+void kz_store_set_reserve(struct kz_store *store, uint64_t size);
 /* Returns the size of the reserve in bytes, which is less than requested if the map is small. */
-uint64_t kz_store_room(const struct kz_store *store);
+uint64_t kz_store_reserve(const struct kz_store *store);
 /* Returns true if the whole reserve was free at the last write. */
-bool kz_store_has_room(const struct kz_store *store);
+bool kz_store_has_reserve(const struct kz_store *store);
 
 /* A transaction, which the caller allocates and only one thread may use. A function that fails sets
  * `error`, except for KZ_NOT_FOUND, because only the caller can say what is missing. */

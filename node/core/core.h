@@ -38,7 +38,7 @@ enum kz_event_type {
     KZ_EVENT_PEER_ACCEPTED,
     KZ_EVENT_CLIENT_ACCEPTED,
     /* A frame with a valid checksum arrived on `link`. The host has already verified the signatures
-     * in a SUBMIT if kz_core_checks_for() is true for the client. */
+     * in a SUBMIT if kz_core_verifies_signatures_for() is true for the client. */
     KZ_EVENT_FRAME,
     /* `link` sent bytes that are not a valid frame, and `status` says why. The core closes the
      * link. */
@@ -70,9 +70,9 @@ enum kz_event_type {
  * the clock. The core checks later, when it authorizes the command, that the signing key belongs to
  * the actor. */
 enum kz_check {
-    KZ_CHECK_RIGHT = 0,
+    KZ_CHECK_VALID = 0,
     /* The signature is missing, or is not valid for this record, key and cluster. */
-    KZ_CHECK_WRONG,
+    KZ_CHECK_INVALID,
     /* The signature is valid, but its time differs from the real clock by more than
      * KZ_SIGNED_MS. */
     KZ_CHECK_STALE,
@@ -117,7 +117,7 @@ struct kz_outgoing {
     bool report_drained;
 };
 
-struct kz_write_order {
+struct kz_write_request {
     uint64_t ticket; /* The number of this request. It grows by one with each write. */
     uint64_t drop_from;
     /* The entries to append, or NULL to write only results. They stay unchanged until
@@ -131,12 +131,12 @@ struct kz_write_order {
 
 /* A request to replace corrupted data. The host carries it out in order with the writes. The data
  * that it points to stays unchanged until KZ_EVENT_REPAIRED. */
-struct kz_repair_order {
+struct kz_repair_request {
     uint64_t ticket;
     struct kz_log_repair repair;
 };
 
-struct kz_load_order {
+struct kz_load_request {
     uint64_t ticket;
     uint64_t first;
     uint32_t count_max;
@@ -149,7 +149,7 @@ struct kz_load_order {
 /* A request for the hashes that a checkpoint of the entry `at` needs: the Merkle root of the ledger
  * up to that entry, and the Merkle root of the positions of the applications that were waiting
  * then. The host responds with KZ_EVENT_HASHED. */
-struct kz_hash_order {
+struct kz_hash_request {
     /* The index of the last entry to hash, or 0 if there is no request. */
     uint64_t at;
     /* A copy of the waiting applications, allocated with kz_allocator_system. The host takes
@@ -180,16 +180,16 @@ struct kz_update {
     const struct kz_identity *identity; /* The identity to store, or NULL if it is unchanged. */
     /* The term and vote to store, or NULL if they are unchanged. */
     const struct kz_vote *vote;
-    const struct kz_write_order *writes;
+    const struct kz_write_request *writes;
     uint32_t write_count;
     /* The data to send, with at most one element for each link. */
     const struct kz_outgoing *outgoing;
     uint32_t outgoing_count;
-    const struct kz_load_order *loads;
+    const struct kz_load_request *loads;
     uint32_t load_count;
-    const struct kz_repair_order *repairs;
+    const struct kz_repair_request *repairs;
     uint32_t repair_count;
-    struct kz_hash_order hash;
+    struct kz_hash_request hash;
     const kz_link *closes; /* The links to close once their queued data has been sent. */
     uint32_t close_count;
     const struct kz_log_event *log_events;
@@ -306,7 +306,7 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
 /* Returns true if the host must verify the signatures of commands from the client with KEY. Only a
  * leader verifies them, and only for clients that may submit commands, so an unknown client cannot
  * cause any verification work. */
-bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local);
 
 /* The typical round-trip time to another member (see peers/round_trip.h). */
@@ -316,7 +316,7 @@ struct kz_trip {
 };
 
 /* The core's metrics, for /livez, /readyz, /metrics and tests. */
-struct kz_core_figures {
+struct kz_core_metrics {
     uint8_t role; /* The node's role, encoded as in kz_status_view.role. */
     uint64_t term, leader, last_index, stored_index, commit_index, applied_index;
     uint64_t elections, proposals, answers, reads, confirm_rounds, refused_without_entry,
@@ -363,10 +363,10 @@ struct kz_core_figures {
     uint32_t rules_known; /* The newest version of the rules that this build supports. */
     struct kz_trip trips[KZ_MEMBERS_MAX];
     uint32_t trip_count;
-    struct kz_machine_figures machine;
+    struct kz_machine_metrics machine;
 };
 
-void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_metrics);
+void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics);
 
 #define KZ_HEALTH_SIZE_MAX KZ_STATUS_HEALTH_SIZE_MAX
 

@@ -84,7 +84,7 @@
 /* The number of file descriptors reserved for peers, the admin port and files. If the process may
  * not open enough descriptors for these and all clients, it admits fewer clients. This matters
  * because the node exits if it cannot open the file that stores its vote. */
-#define KZ_DESCRIPTORS_KEPT 256
+#define KZ_DESCRIPTORS_RESERVED 256
 
 /* Timeouts. The client protocol has no ping, and a watcher may be silent for hours. A client
  * therefore counts as idle only if no data went in either direction. The shorter idle timeout
@@ -103,15 +103,15 @@
 /* How long the node waits, after sending its last byte, for the remote side to close. */
 #define KZ_LINGER_MS 1000
 /* How long data sent to a peer may remain unacknowledged by TCP. */
-#define KZ_PEER_UNHEARD_MS 1000
+#define KZ_PEER_UNACKNOWLEDGED_MS 1000
 /* The largest difference between a command's signing time and the node's real clock. */
 #define KZ_SIGNED_MS 300000
 /* The delay after a client's entry until the leader begins a checkpoint that covers it. */
-#define KZ_UNPROVEN_MS 5000
+#define KZ_CHECKPOINT_DELAY_MS 5000
 /* How long a checkpoint that a quorum has signed waits for the remaining signatures. */
 #define KZ_SIGNATURES_MS 1000
 /* The time after which an incomplete checkpoint is abandoned. */
-#define KZ_LOST_POINT_MS 60000
+#define KZ_CHECKPOINT_TIMEOUT_MS 60000
 /* The number of entries that are read and hashed at a time for a checkpoint. */
 #define KZ_HASHED_AT_ONCE 4096
 /* The timeout for connecting to a peer. */
@@ -149,11 +149,11 @@
 
 /* The disk space that the ledger reserves for writes that must continue when the disk is full:
  * 65,536 commands in flight (about 190 bytes each), the barriers of new leaders, and results. */
-#define KZ_DISK_ROOM (16u * 1024 * 1024)
+#define KZ_DISK_RESERVE_SIZE (16u * 1024 * 1024)
 
 /* The interval of the check for other processes that hold long read transactions on the ledger.
  * Such transactions make its file grow. */
-#define KZ_READERS_LOOK_MS 5000
+#define KZ_READERS_CHECK_MS 5000
 /* If a reader holds at least this many bytes of pages, the node logs its process id. */
 #define KZ_HELD_PAGES_SIZE (16u * 1024 * 1024)
 /* The interval at which the node repeats that log message while the reader holds the pages. */

@@ -7,7 +7,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
+void kz_core_log(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
 {
     if (core->log_event_count == KZ_LOG_EVENTS_MAX) return;
 

@@ -8,7 +8,7 @@
 #define KZ_LOG_EVENTS_MAX 32 /* The limit on log events per step. Further events are dropped. */
 
 /* Adds a log event to this step's update. FORMAT gives the event name and `key=value` pairs. */
-void kz_core_notice(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
+void kz_core_log(struct kz_core *core, enum kz_logger_level level, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Halts the node, and discards the messages and writes of this step. If this function is called

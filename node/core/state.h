@@ -63,7 +63,7 @@ struct kz_core {
     uint64_t halt_due_ms;
     struct kz_error halt;
     /* The counters among the metrics. The other metrics are computed on demand. */
-    struct kz_core_figures metrics;
+    struct kz_core_metrics metrics;
 
     /* ---- Raft, and the leadership as of the last step ---- */
     struct kz_driver *driver;
@@ -127,9 +127,9 @@ struct kz_core {
     uint64_t untrusted_since_ms;
     struct kz_leader_preference leader_preference;
     /* Tracks how long the ledger's time has been ahead of the voters' clocks. */
-    struct kz_lasting ledger_ahead;
+    struct kz_persistent_condition ledger_ahead;
     /* Tracks how long this node's clock has differed from those of a quorum. */
-    struct kz_lasting clock_off;
+    struct kz_persistent_condition clock_off;
     /* The reason why the leader's clock may not stamp entries, or KZ_REASON_NONE if it may. */
     enum kz_reason clock_trouble;
     bool is_ledger_size_logged;
@@ -140,7 +140,7 @@ struct kz_core {
     struct kz_scrub scrub;
 
     /* ---- Clients ---- */
-    struct kz_refused_askers refusal_log;
+    struct kz_refusal_log refusal_log;
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
     /* The value of `actors_index` when clients were last notified of their identities. */
     uint64_t notified_actors_index;

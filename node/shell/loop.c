@@ -88,7 +88,7 @@ static void on_signal(uv_signal_t *handle, int number)
     if (node->phase != PHASE_RUNNING) return;
     node->phase = PHASE_STOPPING;
     kz_logger_write(KZ_LEVEL_INFO, "stopping signal=%s", number == SIGTERM ? "TERM" : "INT");
-    kz_systemd_tell_stopping();
+    kz_systemd_notify_stopping();
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_STOP});
 }
 
@@ -121,8 +121,8 @@ static void log_events(struct node *node, const struct kz_update *update)
         kz_logger_write(update->log_events[i].level, "%s", update->log_events[i].text);
     if (node->was_ready) return;
 
-    struct kz_core_figures metrics;
-    kz_core_figures(node->core, &metrics);
+    struct kz_core_metrics metrics;
+    kz_core_metrics(node->core, &metrics);
     if (!metrics.serves) return;
     node->was_ready = true;
     kz_logger_write(KZ_LEVEL_INFO, "ready applied=%llu leader=%llu",
@@ -141,13 +141,13 @@ static void execute_update(struct node *node, const struct kz_update *update)
         return;
     }
     for (uint32_t i = 0; i < update->write_count; i++)
-        kz_ledger_writer_give(&node->writer, &update->writes[i]);
+        kz_ledger_writer_submit(&node->writer, &update->writes[i]);
     for (uint32_t i = 0; i < update->repair_count; i++)
         kz_ledger_writer_repair(&node->writer, &update->repairs[i]);
     for (uint32_t i = 0; i < update->outgoing_count; i++)
         kz_sockets_send(node->sockets, &update->outgoing[i]);
     for (uint32_t i = 0; i < update->load_count; i++)
-        kz_loader_give(&node->loader, &update->loads[i]);
+        kz_loader_submit(&node->loader, &update->loads[i]);
     if (update->hash.at != 0) kz_loader_hash(&node->loader, &update->hash);
     for (uint32_t i = 0; i < update->close_count; i++)
         kz_sockets_close(node->sockets, update->closes[i]);
@@ -160,14 +160,14 @@ static void execute_update(struct node *node, const struct kz_update *update)
  * and informs the core whether the wall clock is synchronized. */
 static void run_periodic_tasks(struct node *node, uint64_t now_ms)
 {
-    struct kz_core_figures metrics;
+    struct kz_core_metrics metrics;
     struct kz_health health;
 
     if (now_ms < node->clock_due_ms) return;
-    kz_core_figures(node->core, &metrics);
+    kz_core_metrics(node->core, &metrics);
     kz_core_health(node->core, &health);
-    kz_systemd_tell(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
-    kz_ledger_writer_settle(&node->writer);
+    kz_systemd_notify(&node->systemd, &health, metrics.applied_index >= metrics.replay_target);
+    kz_ledger_writer_flush_wal(&node->writer);
     node->clock_due_ms = now_ms + CLOCK_PERIOD_MS;
     kz_inbox_add(&node->inbox, &(struct kz_event){.type = KZ_EVENT_CLOCK,
                                                   .synchronized = kz_system_is_synchronized()});
@@ -183,7 +183,7 @@ static void step(struct node *node, struct kz_update *out_update)
 
     kz_core_step(node->core, begin_ns / 1000000, wall_ms, inbox->events, inbox->count, out_update);
     kz_histogram_add(&node->metrics.steps, uv_hrtime() - begin_ns);
-    kz_inbox_settle(inbox);
+    kz_inbox_clear(inbox);
 }
 
 static void on_wake(uv_timer_t *timer);
@@ -252,9 +252,9 @@ static unsigned write_page(void *context, const char *path, FILE *out)
     struct node *node = context;
     struct kz_node_metrics *metrics = &node->metrics;
 
-    kz_core_figures(node->core, &metrics->core);
+    kz_core_metrics(node->core, &metrics->core);
     kz_core_health(node->core, &metrics->health);
-    kz_sockets_figures(node->sockets, &metrics->sockets);
+    kz_sockets_metrics(node->sockets, &metrics->sockets);
     metrics->load_failures = node->loader.failures;
     metrics->writer_cpu_seconds = kz_worker_cpu_seconds(&node->writer.worker);
     metrics->loader_cpu_seconds = kz_worker_cpu_seconds(&node->loader.worker);
@@ -285,7 +285,7 @@ static bool verify_signature(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const
 {
     uint8_t spki[KZ_KEY_SPKI_SIZE];
     kz_key_spki(key, spki);
-    return kz_signature_is_right(spki, sizeof spki, text, size, signature);
+    return kz_signature_verify(spki, sizeof spki, text, size, signature);
 }
 
 static enum kz_status create_core(struct node *node)
@@ -448,7 +448,7 @@ enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory
     node.metrics.disk.election_timeout_ms = options->election_timeout_ms;
     node.systemd.is_new = kz_log_last_index(directory->log) == 0;
     node.metrics.start_time_seconds = (double)kz_system_real_us() / 1e6;
-    enum kz_status status = kz_sockets_grant((uint32_t)options->connections, &connections, error);
+    enum kz_status status = kz_sockets_reserve_descriptors((uint32_t)options->connections, &connections, error);
     if (status != KZ_OK) return status;
     (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
     int failed = uv_loop_init(&node.loop);

@@ -30,7 +30,7 @@ static int exit_code_of(enum kz_status status, bool has_run)
 static int refuse(const struct kz_error *error, int code)
 {
     fprintf(stderr, "kezekd: %s\n", error->text);
-    kz_systemd_tell_end(error->text);
+    kz_systemd_notify_exit(error->text);
     return code;
 }
 
@@ -48,7 +48,7 @@ static int run(const struct kz_options *options)
         return EXIT_OK;
     }
     kz_logger_write(KZ_LEVEL_ERROR, "halted reason=\"%s\"", error.text);
-    kz_systemd_tell_end(error.text);
+    kz_systemd_notify_exit(error.text);
     return exit_code_of(status, true);
 }
 
@@ -82,7 +82,7 @@ int main(int argc, char **argv)
     struct kz_error error;
     int code = EXIT_OK;
 
-    kz_streams_hold();
+    kz_streams_ensure_open();
     kz_crypto_heap_install();
     ignore_signals();
     enum kz_status status = kz_options_read(argc, argv, &options, &error);

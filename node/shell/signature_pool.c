@@ -30,7 +30,7 @@ static uint32_t size_of(const struct kz_frame *frame)
 
 static uint32_t *link_size_of(struct kz_signature_pool *pool, kz_link link)
 {
-    return &pool->sizes[link % KZ_CHECKERS_PLACES];
+    return &pool->sizes[link % KZ_SIGNATURE_LINK_SLOTS];
 }
 
 /* ---- On the worker threads ---- */
@@ -41,18 +41,18 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
     uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
     struct kz_entry entry;
 
-    if (kz_record_decode(record, size, &entry) != KZ_OK) return KZ_CHECK_WRONG;
+    if (kz_record_decode(record, size, &entry) != KZ_OK) return KZ_CHECK_INVALID;
     const struct kz_signature *signature = &entry.signature;
-    if (signature->key_size == 0) return KZ_CHECK_WRONG;
+    if (signature->key_size == 0) return KZ_CHECK_INVALID;
     size_t text_size = kz_record_signed_text(record, size - kz_record_signature_size(&entry),
                                              cluster, signature->signed_at, text);
-    if (!kz_signature_is_right(signature->key, signature->key_size, text, text_size,
+    if (!kz_signature_verify(signature->key, signature->key_size, text, text_size,
                                signature->bytes)) {
-        return KZ_CHECK_WRONG;
+        return KZ_CHECK_INVALID;
     }
     bool is_fresh = signature->signed_at >= now_ms - KZ_SIGNED_MS &&
                     signature->signed_at <= now_ms + KZ_SIGNED_MS;
-    return is_fresh ? KZ_CHECK_RIGHT : KZ_CHECK_STALE;
+    return is_fresh ? KZ_CHECK_VALID : KZ_CHECK_STALE;
 }
 
 /* Verifies each command of a job. Signing times are real times, so this uses the system clock and
@@ -61,7 +61,7 @@ static void verify_commands(void *context, struct kz_job *job)
 {
     const struct kz_signature_pool *pool = context;
     struct check *check = (struct check *)job;
-    const _Atomic kz_link *closed = &pool->closed[check->link % KZ_CHECKERS_PLACES];
+    const _Atomic kz_link *closed = &pool->closed[check->link % KZ_SIGNATURE_LINK_SLOTS];
     struct kz_command_reader commands;
     struct kz_command command;
     uint8_t *result = check->verdicts;
@@ -73,7 +73,7 @@ static void verify_commands(void *context, struct kz_job *job)
         *result++ =
             is_open ? (uint8_t)kz_signature_pool_verify(command.record, command.size, pool->cluster,
                                                         kz_system_real_us() / 1000)
-                    : KZ_CHECK_WRONG;
+                    : KZ_CHECK_INVALID;
     }
 }
 
@@ -116,7 +116,7 @@ static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event
     pool->size += size_of(frame);
     *link_size_of(pool, event->link) += size_of(frame);
     STAILQ_INSERT_TAIL(&pool->pending, check, queue_entry);
-    kz_worker_give(&pool->workers[pool->next], &check->job, verify_commands, on_done);
+    kz_worker_submit(&pool->workers[pool->next], &check->job, verify_commands, on_done);
     pool->next = (pool->next + 1) % pool->count;
 }
 
@@ -129,7 +129,7 @@ static bool take_event(struct kz_signature_pool *pool, const struct kz_core *cor
     uint32_t *size = link_size_of(pool, event->link);
 
     if (event->type == KZ_EVENT_CLOSED)
-        atomic_store(&pool->closed[event->link % KZ_CHECKERS_PLACES], event->link);
+        atomic_store(&pool->closed[event->link % KZ_SIGNATURE_LINK_SLOTS], event->link);
     if (event->type != KZ_EVENT_FRAME) return false;
     if (event->signature_checks != NULL) { /* The SUBMIT has returned from the pool. */
         pool->size -= size_of(&event->frame);
@@ -138,7 +138,7 @@ static bool take_event(struct kz_signature_pool *pool, const struct kz_core *cor
     }
     if (kz_submit_decode(&event->frame, &commands) != KZ_OK) return false;
     if (*size == 0 &&
-        !(has_signature(commands) && kz_core_checks_for(core, event->key, event->is_local)))
+        !(has_signature(commands) && kz_core_verifies_signatures_for(core, event->key, event->is_local)))
         return false;
     if (pool->size >= KZ_CHECKS_SIZE || *size >= KZ_CHECKS_SIZE / 2) {
         event->status = KZ_UNAVAILABLE;
@@ -166,7 +166,7 @@ void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              uint32_t threads)
 {
     *pool = (struct kz_signature_pool){
-        .inbox = inbox, .count = threads < KZ_CHECKERS_MAX ? threads : KZ_CHECKERS_MAX};
+        .inbox = inbox, .count = threads < KZ_SIGNATURE_THREADS_MAX ? threads : KZ_SIGNATURE_THREADS_MAX};
     STAILQ_INIT(&pool->pending);
     memcpy(pool->cluster, cluster, KZ_ID_SIZE);
     for (uint32_t i = 0; i < pool->count; i++)

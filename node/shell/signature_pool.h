@@ -12,11 +12,11 @@
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
 
-#define KZ_CHECKERS_MAX    16
-#define KZ_CHECKERS_PLACES 4093
+#define KZ_SIGNATURE_THREADS_MAX    16
+#define KZ_SIGNATURE_LINK_SLOTS 4093
 
 struct kz_signature_pool {
-    struct kz_worker workers[KZ_CHECKERS_MAX];
+    struct kz_worker workers[KZ_SIGNATURE_THREADS_MAX];
     uint32_t count;
     uint32_t next; /* The index of the worker that gets the next SUBMIT. */
     /* The SUBMITs that have not returned to the inbox yet, oldest first. */
@@ -26,13 +26,13 @@ struct kz_signature_pool {
     uint32_t size; /* The total size in bytes of the SUBMITs in the pool. */
     /* The size in bytes of each link's SUBMITs in the pool, indexed by the link number modulo the
      * array's length. Links that share a slot wait for each other, which is harmless. */
-    uint32_t sizes[KZ_CHECKERS_PLACES];
+    uint32_t sizes[KZ_SIGNATURE_LINK_SLOTS];
     /* For each slot, the link that closed most recently. Its remaining commands are not verified: a
      * client that reconnects sends them again, and would otherwise wait for both copies. */
-    _Atomic kz_link closed[KZ_CHECKERS_PLACES];
+    _Atomic kz_link closed[KZ_SIGNATURE_LINK_SLOTS];
 };
 
-/* Starts THREADS threads. THREADS must be at least 1, and is capped at KZ_CHECKERS_MAX. CLUSTER is
+/* Starts THREADS threads. THREADS must be at least 1, and is capped at KZ_SIGNATURE_THREADS_MAX. CLUSTER is
  * the cluster id that the signatures must cover. */
 void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              struct kz_inbox *inbox, const uint8_t cluster[static KZ_ID_SIZE],

@@ -15,10 +15,10 @@
 #include <uv.h>
 
 /* Lists the indexes of the images in DIRECTORY, and returns their number. A failure is logged. */
-static unsigned list_images(const char *directory, uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+static unsigned list_images(const char *directory, uint64_t out_indexes[static KZ_IMAGE_FILES_MAX])
 {
     struct kz_error error = {.status = KZ_OK};
-    unsigned count = kz_state_files_list(directory, out_indexes, &error);
+    unsigned count = kz_image_files_list(directory, out_indexes, &error);
 
     if (error.status != KZ_OK) {
         kz_logger_write(
@@ -38,13 +38,13 @@ static enum kz_status open_image(const char *directory, uint64_t index, struct k
                                  struct kz_images_opened *opened, struct kz_error *error)
 {
     struct kz_batch *entry;
-    struct kz_state_file file;
+    struct kz_image_file file;
 
     if (index > kz_log_applied_index(log))
         return kz_error_set(error, KZ_MISMATCH, "it is ahead of the results in the ledger");
     enum kz_status status = kz_log_read(log, index, 1, KZ_RECORD_SIZE_MAX, &entry, error);
     if (status != KZ_OK) return status;
-    status = kz_state_files_read(directory, index, arena, &file, error);
+    status = kz_image_files_read(directory, index, arena, &file, error);
     if (status == KZ_OK)
         status = kz_core_image_open(file.area, file.size, options, entry, &options->image, error);
     kz_batch_release(entry);
@@ -61,11 +61,11 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
                     struct kz_arena *arena, struct kz_images_opened *out_opened)
 {
     uint64_t begin_ns = uv_hrtime();
-    uint64_t indexes[KZ_STATE_FILES_MAX];
+    uint64_t indexes[KZ_IMAGE_FILES_MAX];
     unsigned count = list_images(directory, indexes);
 
     *out_opened = (struct kz_images_opened){.index = 0};
-    kz_state_files_remove_new(directory);
+    kz_image_files_remove_new(directory);
     for (unsigned i = 0; i < count && options->image == NULL; i++) {
         struct kz_error error;
         enum kz_status status =
@@ -130,7 +130,7 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
                                 const struct kz_batch *entry, struct kz_error *error)
 {
     int file;
-    enum kz_status status = kz_state_files_create(directory, &file, error);
+    enum kz_status status = kz_image_files_create(directory, &file, error);
 
     if (status != KZ_OK) return status;
     struct output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
@@ -147,13 +147,13 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
 }
 
 static enum kz_status save(const char *directory, struct kz_log *log, const struct kz_core *core,
-                           const struct kz_core_figures *metrics, uint64_t *out_bytes,
+                           const struct kz_core_metrics *metrics, uint64_t *out_bytes,
                            struct kz_error *error)
 {
     uint64_t index = metrics->applied_index;
     struct kz_batch *entry;
 
-    if (!kz_state_files_have_room(directory, metrics->machine.bytes, KZ_DISK_ROOM))
+    if (!kz_image_files_have_space(directory, metrics->machine.bytes, KZ_DISK_RESERVE_SIZE))
         return kz_error_set(error, KZ_NO_SPACE,
                             "the free disk space is less than twice the state's %" PRIu64 " bytes",
                             metrics->machine.bytes);
@@ -161,7 +161,7 @@ static enum kz_status save(const char *directory, struct kz_log *log, const stru
     if (status != KZ_OK) return status;
     status = write_new(directory, core, entry, error);
     kz_batch_release(entry);
-    return status == KZ_OK ? kz_state_files_keep(directory, index, out_bytes, error) : status;
+    return status == KZ_OK ? kz_image_files_commit(directory, index, out_bytes, error) : status;
 }
 
 void kz_images_save(const char *directory, struct kz_log *log, const struct kz_core *core,
@@ -169,16 +169,16 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
 {
     uint64_t begin_ns = uv_hrtime();
     uint64_t index = kz_log_applied_index(log);
-    uint64_t indexes[KZ_STATE_FILES_MAX];
+    uint64_t indexes[KZ_IMAGE_FILES_MAX];
     uint64_t bytes = 0;
-    struct kz_core_figures metrics;
+    struct kz_core_metrics metrics;
     struct kz_error error;
 
-    kz_core_figures(core, &metrics);
+    kz_core_metrics(core, &metrics);
     if (index == opened->index || index != metrics.applied_index || index < metrics.replay_target)
         return;
     if (save(directory, log, core, &metrics, &bytes, &error) != KZ_OK) {
-        kz_state_files_remove_new(directory);
+        kz_image_files_remove_new(directory);
         kz_logger_write(
             KZ_LEVEL_WARNING,
             "image_failed index=%" PRIu64
@@ -189,7 +189,7 @@ void kz_images_save(const char *directory, struct kz_log *log, const struct kz_c
     }
     unsigned count = list_images(directory, indexes);
     for (unsigned i = 0; i < count; i++)
-        if (indexes[i] != index) kz_state_files_remove(directory, indexes[i]);
+        if (indexes[i] != index) kz_image_files_remove(directory, indexes[i]);
     kz_logger_write(KZ_LEVEL_INFO, "image_saved index=%" PRIu64 " bytes=%" PRIu64 " ms=%" PRIu64,
                     index, bytes, (uv_hrtime() - begin_ns) / 1000000);
 }

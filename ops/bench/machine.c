@@ -19,7 +19,7 @@ struct trial {
     struct chunk chunk;
     uint64_t entries, refused;
     uint64_t wall_ns, cpu_ns;
-    struct kz_machine_figures filled; /* when all were waiting and nothing else had happened */
+    struct kz_machine_metrics filled; /* when all were waiting and nothing else had happened */
     double fill_per_second;
 };
 
@@ -98,10 +98,10 @@ static double per_second(uint64_t count, uint64_t ns)
 
 static int print(struct trial *trial)
 {
-    struct kz_machine_figures figures;
+    struct kz_machine_metrics figures;
     json_t *report = report_create("machine");
 
-    kz_machine_figures(trial->machine, &figures);
+    kz_machine_metrics(trial->machine, &figures);
     report_number(report, "entries_per_second", per_second(trial->entries, trial->cpu_ns));
     report_number(report, "entries_per_wall_second", per_second(trial->entries, trial->wall_ns));
     report_number(report, "cpu_us_per_entry", (double)trial->cpu_ns / 1e3 / (double)trial->entries);
@@ -131,7 +131,7 @@ int bench_machine(const struct bench_options *options)
     trial->machine = kz_machine_create(&arena->allocator, options->seed);
     bool done = found_and_fill(trial, options->waiting);
     trial->fill_per_second = per_second(trial->entries, trial->cpu_ns);
-    kz_machine_figures(trial->machine, &trial->filled);
+    kz_machine_metrics(trial->machine, &trial->filled);
     forget_times(trial);
     done = done && run_mix(trial, options->entries);
 

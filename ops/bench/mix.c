@@ -165,7 +165,7 @@ static void report_counts(const struct mix *mix, json_t *report)
     json_t *counts = json_object();
     for (unsigned type = 1; type < KZ_ENTRY_TYPE_END; type++) {
         if (mix->counts[type] > 0)
-            report_count(counts, kz_enum_name(&kz_entry_type_words, type), mix->counts[type]);
+            report_count(counts, kz_enum_name(&kz_entry_type_names, type), mix->counts[type]);
     }
     (void)json_object_set_new(report, "answered_by_type", counts);
 }

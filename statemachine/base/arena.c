@@ -42,10 +42,10 @@ void *kz_arena_map(struct kz_arena *arena, size_t size)
     unsigned count = atomic_load(&arena->chunk_count);
     size_t mapped_size = round_up(size, HUGE_SIZE);
 
-    if (count == KZ_ARENA_PIECES_MAX) return NULL;
+    if (count == KZ_ARENA_CHUNKS_MAX) return NULL;
     uint8_t *bytes = map_aligned(mapped_size);
     if (bytes == NULL) return NULL;
-    arena->chunks[count] = (struct kz_arena_piece){bytes, mapped_size};
+    arena->chunks[count] = (struct kz_arena_chunk){bytes, mapped_size};
     atomic_store(&arena->chunk_count, count + 1);
     return bytes;
 }
@@ -66,7 +66,7 @@ bool kz_arena_touch(struct kz_arena *arena, struct kz_arena_touched *touched)
 {
     if (touched->chunks == atomic_load(&arena->chunk_count)) return false;
 
-    const struct kz_arena_piece *chunk = &arena->chunks[touched->chunks];
+    const struct kz_arena_chunk *chunk = &arena->chunks[touched->chunks];
     (void)madvise(chunk->bytes + touched->size, HUGE_SIZE, MADV_POPULATE_WRITE);
     touched->size += HUGE_SIZE;
     if (touched->size == chunk->size) *touched = (struct kz_arena_touched){touched->chunks + 1, 0};

@@ -25,10 +25,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_ARENA_PIECES_MAX 16384
+#define KZ_ARENA_CHUNKS_MAX 16384
 #define KZ_ARENA_CLASSES    512
 
-struct kz_arena_piece {
+struct kz_arena_chunk {
     uint8_t *bytes;
     size_t size;
 };
@@ -41,7 +41,7 @@ struct kz_arena_block {
 struct kz_arena {
     /* The allocator of blocks. It aborts the process when memory runs out. */
     struct kz_allocator allocator;
-    struct kz_arena_piece chunks[KZ_ARENA_PIECES_MAX];
+    struct kz_arena_chunk chunks[KZ_ARENA_CHUNKS_MAX];
     atomic_uint chunk_count;
     uint8_t *next; /* The start of the unused part of the current chunk. */
     uint8_t *end;

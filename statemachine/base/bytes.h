@@ -140,7 +140,7 @@ static inline size_t kz_writer_size(const struct kz_writer *writer)
 
 /* Reserves the next SIZE bytes of the buffer and returns a pointer to them, for the caller to fill.
  * Returns NULL if there is not enough space. */
-static inline uint8_t *kz_write_room(struct kz_writer *writer, size_t size)
+static inline uint8_t *kz_write_reserve(struct kz_writer *writer, size_t size)
 {
     if (writer->failed || (size_t)(writer->end - writer->next) < size) {
         writer->failed = true;
@@ -153,31 +153,31 @@ static inline uint8_t *kz_write_room(struct kz_writer *writer, size_t size)
 
 static inline void kz_write_bytes(struct kz_writer *writer, const void *bytes, size_t size)
 {
-    uint8_t *destination = kz_write_room(writer, size);
+    uint8_t *destination = kz_write_reserve(writer, size);
     if (destination != NULL && size > 0) memcpy(destination, bytes, size);
 }
 
 static inline void kz_write_u8(struct kz_writer *writer, uint8_t value)
 {
-    uint8_t *destination = kz_write_room(writer, 1);
+    uint8_t *destination = kz_write_reserve(writer, 1);
     if (destination != NULL) destination[0] = value;
 }
 
 static inline void kz_write_u16(struct kz_writer *writer, uint16_t value)
 {
-    uint8_t *destination = kz_write_room(writer, 2);
+    uint8_t *destination = kz_write_reserve(writer, 2);
     if (destination != NULL) kz_put_u16(destination, value);
 }
 
 static inline void kz_write_u32(struct kz_writer *writer, uint32_t value)
 {
-    uint8_t *destination = kz_write_room(writer, 4);
+    uint8_t *destination = kz_write_reserve(writer, 4);
     if (destination != NULL) kz_put_u32(destination, value);
 }
 
 static inline void kz_write_u64(struct kz_writer *writer, uint64_t value)
 {
-    uint8_t *destination = kz_write_room(writer, 8);
+    uint8_t *destination = kz_write_reserve(writer, 8);
     if (destination != NULL) kz_put_u64(destination, value);
 }
 

@@ -32,7 +32,7 @@ static inline void *kz_memory_zeroed(size_t size)
 /* Ensures that the array ITEMS, which holds COUNT items of SIZE bytes each, has space for one more
  * item. CAPACITY is the allocated number of items, and is updated if the array grows. Returns the
  * array, which may have moved. */
-static inline void *kz_memory_room(void *items, uint32_t count, uint32_t *capacity, size_t size)
+static inline void *kz_memory_reserve(void *items, uint32_t count, uint32_t *capacity, size_t size)
 {
     if (count < *capacity) return items;
     *capacity += *capacity / 2 + 8;

@@ -45,7 +45,7 @@ void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf)
 
 /* ---- Moving entries between siblings ---- */
 
-static void insert_entry(struct kz_inner *node, uint32_t at)
+static void insert_entry(struct kz_btree_inner *node, uint32_t at)
 {
     KZ_ASSERT(node->count < KZ_BTREE_NODE_MAX);
     uint32_t following = node->count++ - at;
@@ -53,7 +53,7 @@ static void insert_entry(struct kz_inner *node, uint32_t at)
     memmove(&node->weights[at + 1], &node->weights[at], following * sizeof *node->weights);
 }
 
-static void remove_entry(struct kz_inner *node, uint32_t at)
+static void remove_entry(struct kz_btree_inner *node, uint32_t at)
 {
     uint32_t following = --node->count - at;
     memmove(&node->entries[at], &node->entries[at + 1], following * sizeof *node->entries);
@@ -74,7 +74,7 @@ static void redistribute(void *left, uint32_t left_count, void *right, uint32_t 
 }
 
 /* Moves entries between children AT and AT + 1 of PARENT, so that child AT has KEPT entries. */
-static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
                       uint32_t at, uint32_t kept)
 {
     uint32_t *weights = &parent->weights[at];
@@ -89,8 +89,8 @@ static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_inn
         weights[0] = kept;
         last = &left[kept - 1];
     } else {
-        struct kz_inner *left = kz_btree_node_inner(pool, bound[0].slot);
-        struct kz_inner *right = kz_btree_node_inner(pool, bound[1].slot);
+        struct kz_btree_inner *left = kz_btree_node_inner(pool, bound[0].slot);
+        struct kz_btree_inner *right = kz_btree_node_inner(pool, bound[1].slot);
         redistribute(left->entries, left->count, right->entries, right->count, kept,
                      sizeof *left->entries);
         redistribute(left->weights, left->count, right->weights, right->count, kept,
@@ -105,7 +105,7 @@ static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_inn
     bound->number = last->number;
 }
 
-uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
                              uint32_t at, const struct kz_rank_key *key)
 {
     bool comes_last = kz_btree_node_is_before(&parent->entries[at], key);
@@ -120,7 +120,7 @@ uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct
     return at + kz_btree_node_is_before(&parent->entries[at], key);
 }
 
-uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
                               uint32_t at, const struct kz_rank_key *key)
 {
     KZ_ASSERT(parent->count > 1);
@@ -163,7 +163,7 @@ struct kz_ranked_pool *kz_ranked_pool_create(const struct kz_allocator *allocato
     pool->allocator = allocator;
     for (uint32_t i = 0; i < KZ_LEAF_CLASSES; i++)
         init_table(&pool->leaves[i], allocator, capacity_of(i) * sizeof(struct kz_rank_key));
-    init_table(&pool->inners, allocator, sizeof(struct kz_inner));
+    init_table(&pool->inners, allocator, sizeof(struct kz_btree_inner));
     return pool;
 }
 

@@ -32,7 +32,7 @@
 #define KZ_LEAF_LARGEST   (KZ_LEAF_CLASSES - 1)
 #define KZ_CLASS_BITS     3 /* A leaf's id is its slot, followed by this many bits of class. */
 
-struct kz_inner {
+struct kz_btree_inner {
     uint32_t count;
     uint32_t weights[KZ_BTREE_NODE_MAX];
     /* The `slot` of each entry is the child's node id. */
@@ -79,14 +79,14 @@ static inline struct kz_rank_key *kz_btree_node_leaf(const struct kz_ranked_pool
     return kz_table_at(&pool->leaves[kz_btree_node_leaf_class(leaf)], leaf >> KZ_CLASS_BITS);
 }
 
-static inline struct kz_inner *kz_btree_node_inner(const struct kz_ranked_pool *pool,
+static inline struct kz_btree_inner *kz_btree_node_inner(const struct kz_ranked_pool *pool,
                                                    uint32_t inner)
 {
     return kz_table_at(&pool->inners, inner);
 }
 
 /* Returns the index of the child of PARENT whose subtree contains KEY, or would contain it. */
-static inline uint32_t kz_btree_node_child(const struct kz_inner *parent,
+static inline uint32_t kz_btree_node_child(const struct kz_btree_inner *parent,
                                            const struct kz_rank_key *key)
 {
     return kz_btree_node_seek(parent->entries, parent->count - 1, key);
@@ -95,7 +95,7 @@ static inline uint32_t kz_btree_node_child(const struct kz_inner *parent,
 /* Returns the number of entries in child AT of PARENT. LEVEL is the child's level, where leaves are
  * at level 0. */
 static inline uint32_t kz_btree_node_child_count(const struct kz_ranked_pool *pool, unsigned level,
-                                                 const struct kz_inner *parent, uint32_t at)
+                                                 const struct kz_btree_inner *parent, uint32_t at)
 {
     return level == 0 ? parent->weights[at]
                       : kz_btree_node_inner(pool, parent->entries[at].slot)->count;
@@ -114,13 +114,13 @@ void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf);
 /* Splits child AT of PARENT into two nodes. The child must be full, and PARENT must not be full. If
  * KEY is greater than all keys in the set, the left node stays nearly full, because applications
  * mostly arrive in date order. Returns the index of the child into which KEY must be inserted. */
-uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
                              uint32_t at, const struct kz_rank_key *key);
 
 /* Refills child AT of PARENT with entries from a sibling, or merges the two if all their entries
  * fit into one node. PARENT must have at least two children. Returns the index of the child whose
  * subtree contains KEY afterwards. */
-uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_inner *parent,
+uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
                               uint32_t at, const struct kz_rank_key *key);
 
 #endif

@@ -318,7 +318,7 @@ void kz_index_prefetch(const struct kz_index *index, uint64_t hash)
     kz_prefetch(home + LINE);
 }
 
-struct kz_index_search kz_index_look(const struct kz_index *index, uint64_t hash)
+struct kz_index_search kz_index_begin_search(const struct kz_index *index, uint64_t hash)
 {
     uint32_t tag = (uint32_t)hash;
     const uint64_t *home = home_of(page_of(index, tag), tag);

@@ -65,7 +65,7 @@ static inline void kz_prefetch(const void *address)
 void kz_index_prefetch(const struct kz_index *index, uint64_t hash);
 
 /* Starts a search for HASH. The search is valid until the index is modified. */
-struct kz_index_search kz_index_look(const struct kz_index *index, uint64_t hash);
+struct kz_index_search kz_index_begin_search(const struct kz_index *index, uint64_t hash);
 
 /* Returns the next slot whose tag matches, or KZ_NO_SLOT if there are no more. Different keys can
  * have the same tag, so the caller must compare the keys. */

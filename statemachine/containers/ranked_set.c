@@ -35,7 +35,7 @@ static void grow(struct kz_ranked_pool *pool, struct kz_ranked *set)
                                             ? kz_btree_node_leaf(pool, set->root)
                                             : kz_btree_node_inner(pool, set->root)->entries;
     uint32_t node_id = kz_table_add(&pool->inners);
-    struct kz_inner *root = kz_btree_node_inner(pool, node_id);
+    struct kz_btree_inner *root = kz_btree_node_inner(pool, node_id);
 
     root->count = 1;
     root->weights[0] = set->count;
@@ -79,7 +79,7 @@ void kz_ranked_insert(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
     uint32_t node_id = set->root;
     uint32_t count = set->count++;
     for (unsigned level = set->height; level > 0; level--) {
-        struct kz_inner *node = kz_btree_node_inner(pool, node_id);
+        struct kz_btree_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         if (kz_btree_node_child_count(pool, level - 1, node, at) == KZ_BTREE_NODE_MAX)
             at = kz_btree_node_split(pool, level - 1, node, at, &key);
@@ -106,7 +106,7 @@ void kz_ranked_remove(struct kz_ranked_pool *pool, struct kz_ranked *set, struct
     uint32_t count = set->count--;
 
     for (unsigned level = set->height; level > 0; level--) {
-        struct kz_inner *node = kz_btree_node_inner(pool, node_id);
+        struct kz_btree_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         if (kz_btree_node_child_count(pool, level - 1, node, at) <= KZ_BTREE_NODE_MIN)
             at = kz_btree_node_refill(pool, level - 1, node, at, &key);
@@ -132,7 +132,7 @@ uint32_t kz_ranked_rank(const struct kz_ranked_pool *pool, const struct kz_ranke
 
     if (count == 0) return 0;
     for (unsigned level = set->height; level > 0; level--) {
-        const struct kz_inner *node = kz_btree_node_inner(pool, node_id);
+        const struct kz_btree_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = kz_btree_node_child(node, &key);
         rank += kz_btree_node_sum(node->weights, at);
         node_id = node->entries[at].slot;
@@ -152,7 +152,7 @@ static const struct kz_rank_key *find_rank(const struct kz_ranked_pool *pool,
 
     KZ_ASSERT(rank < count);
     for (unsigned level = set->height; level > 0; level--) {
-        const struct kz_inner *node = kz_btree_node_inner(pool, node_id);
+        const struct kz_btree_inner *node = kz_btree_node_inner(pool, node_id);
         uint32_t at = 0;
         while (rank >= node->weights[at])
             rank -= node->weights[at++];

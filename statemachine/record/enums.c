@@ -90,15 +90,15 @@ static const char *const member_roles[KZ_MEMBER_ROLE_END] = {
     [KZ_SPARE] = "spare",
 };
 
-const struct kz_enum_names kz_entry_type_words = {entry_types, KZ_ENTRY_TYPE_END};
-const struct kz_enum_names kz_result_words = {results, KZ_RESULT_END};
-const struct kz_enum_names kz_kind_words = {kinds, KZ_KIND_END};
-const struct kz_enum_names kz_category_words = {categories, KZ_CATEGORY_END};
-const struct kz_enum_names kz_application_state_words = {application_states,
+const struct kz_enum_names kz_entry_type_names = {entry_types, KZ_ENTRY_TYPE_END};
+const struct kz_enum_names kz_result_names = {results, KZ_RESULT_END};
+const struct kz_enum_names kz_kind_names = {kinds, KZ_KIND_END};
+const struct kz_enum_names kz_category_names = {categories, KZ_CATEGORY_END};
+const struct kz_enum_names kz_application_state_names = {application_states,
                                                          KZ_APPLICATION_STATE_END};
-const struct kz_enum_names kz_access_unit_words = {access_units, KZ_ACCESS_UNIT_END};
-const struct kz_enum_names kz_role_words = {roles, KZ_ROLE_END};
-const struct kz_enum_names kz_member_role_words = {member_roles, KZ_MEMBER_ROLE_END};
+const struct kz_enum_names kz_access_unit_names = {access_units, KZ_ACCESS_UNIT_END};
+const struct kz_enum_names kz_role_names = {roles, KZ_ROLE_END};
+const struct kz_enum_names kz_member_role_names = {member_roles, KZ_MEMBER_ROLE_END};
 
 bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number)
 {

@@ -105,14 +105,14 @@ struct kz_enum_names {
     uint8_t count;
 };
 
-extern const struct kz_enum_names kz_entry_type_words;
-extern const struct kz_enum_names kz_result_words;
-extern const struct kz_enum_names kz_kind_words;
-extern const struct kz_enum_names kz_category_words;
-extern const struct kz_enum_names kz_application_state_words;
-extern const struct kz_enum_names kz_access_unit_words;
-extern const struct kz_enum_names kz_role_words;
-extern const struct kz_enum_names kz_member_role_words;
+extern const struct kz_enum_names kz_entry_type_names;
+extern const struct kz_enum_names kz_result_names;
+extern const struct kz_enum_names kz_kind_names;
+extern const struct kz_enum_names kz_category_names;
+extern const struct kz_enum_names kz_application_state_names;
+extern const struct kz_enum_names kz_access_unit_names;
+extern const struct kz_enum_names kz_role_names;
+extern const struct kz_enum_names kz_member_role_names;
 
 /* Returns true if NUMBER is a value of the enumeration. */
 bool kz_enum_name_exists(const struct kz_enum_names *names, unsigned number);

@@ -6,7 +6,7 @@
 #include "statemachine/record/date.h"
 #include "statemachine/record/record.h"
 
-const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END] = {
+const struct kz_field_type kz_field_types[KZ_FIELD_TYPE_END] = {
     [KZ_FIELD_TYPE_U8] = {"u8", 1, .is_number = true, .max = UINT8_MAX},
     [KZ_FIELD_TYPE_U16] = {"u16", 2, .is_number = true, .max = UINT16_MAX},
     [KZ_FIELD_TYPE_U32] = {"u32", 4, .is_number = true, .max = UINT32_MAX},
@@ -28,21 +28,21 @@ const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END] = {
     [KZ_FIELD_TYPE_SIGNATURES] = {.name = "signatures"},
 };
 
-int64_t kz_field_type_get(enum kz_field_form type, const void *member)
+int64_t kz_field_type_get(enum kz_field_type_id type, const void *member)
 {
-    switch (kz_forms[type].size) {
+    switch (kz_field_types[type].size) {
     case 1: return *(const uint8_t *)member;
     case 2: return *(const uint16_t *)member;
     case 4:
-        if (kz_forms[type].min < 0) return *(const int32_t *)member;
+        if (kz_field_types[type].min < 0) return *(const int32_t *)member;
         return *(const uint32_t *)member;
     default: return *(const int64_t *)member;
     }
 }
 
-void kz_field_type_set(enum kz_field_form type, void *member, int64_t value)
+void kz_field_type_set(enum kz_field_type_id type, void *member, int64_t value)
 {
-    switch (kz_forms[type].size) {
+    switch (kz_field_types[type].size) {
     case 1: *(uint8_t *)member = (uint8_t)value; break;
     case 2: *(uint16_t *)member = (uint16_t)value; break;
     case 4: *(uint32_t *)member = (uint32_t)value; break;
@@ -50,7 +50,7 @@ void kz_field_type_set(enum kz_field_form type, void *member, int64_t value)
     }
 }
 
-bool kz_field_type_is_valid(enum kz_field_form type, const struct kz_enum_names *names,
+bool kz_field_type_is_valid(enum kz_field_type_id type, const struct kz_enum_names *names,
                             const void *member)
 {
     const struct kz_text *text = member;
@@ -60,16 +60,16 @@ bool kz_field_type_is_valid(enum kz_field_form type, const struct kz_enum_names 
         return text->size <= KZ_TEXT_SIZE_MAX && kz_utf8_is_text(text->bytes, text->size);
     if (type == KZ_FIELD_TYPE_ADDRESS)
         return text->size <= KZ_ADDRESS_SIZE_MAX && kz_utf8_is_printable(text->bytes, text->size);
-    if (kz_forms[type].max == 0) return true;
+    if (kz_field_types[type].max == 0) return true;
     int64_t value = kz_field_type_get(type, member);
-    return value >= kz_forms[type].min && value <= kz_forms[type].max;
+    return value >= kz_field_types[type].min && value <= kz_field_types[type].max;
 }
 
-void kz_field_type_write(enum kz_field_form type, const void *member, struct kz_writer *writer)
+void kz_field_type_write(enum kz_field_type_id type, const void *member, struct kz_writer *writer)
 {
     const struct kz_text *text = member;
 
-    switch (kz_forms[type].size) {
+    switch (kz_field_types[type].size) {
     case 1: kz_write_u8(writer, *(const uint8_t *)member); break;
     case 2: kz_write_u16(writer, *(const uint16_t *)member); break;
     case 4: kz_write_u32(writer, *(const uint32_t *)member); break;
@@ -81,15 +81,15 @@ void kz_field_type_write(enum kz_field_form type, const void *member, struct kz_
             kz_write_u8(writer, (uint8_t)text->size);
         kz_write_bytes(writer, text->bytes, text->size);
         break;
-    default: kz_write_bytes(writer, member, kz_forms[type].size); break;
+    default: kz_write_bytes(writer, member, kz_field_types[type].size); break;
     }
 }
 
-void kz_field_type_read(enum kz_field_form type, struct kz_reader *reader, void *member)
+void kz_field_type_read(enum kz_field_type_id type, struct kz_reader *reader, void *member)
 {
     struct kz_text text = {NULL, 0};
 
-    switch (kz_forms[type].size) {
+    switch (kz_field_types[type].size) {
     case 1: *(uint8_t *)member = kz_read_u8(reader); break;
     case 2: *(uint16_t *)member = kz_read_u16(reader); break;
     case 4: *(uint32_t *)member = kz_read_u32(reader); break;

@@ -8,7 +8,7 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/record/enums.h"
 
-enum kz_field_form {
+enum kz_field_type_id {
     KZ_FIELD_TYPE_U8,
     KZ_FIELD_TYPE_U16,
     KZ_FIELD_TYPE_U32,
@@ -46,22 +46,22 @@ struct kz_field_type {
     int64_t max;
 };
 
-extern const struct kz_field_type kz_forms[KZ_FIELD_TYPE_END];
+extern const struct kz_field_type kz_field_types[KZ_FIELD_TYPE_END];
 
 /* These functions get and set the value at MEMBER as an integer. TYPE must have a fixed size of at
  * most 8 bytes. */
-int64_t kz_field_type_get(enum kz_field_form type, const void *member);
-void kz_field_type_set(enum kz_field_form type, void *member, int64_t value);
+int64_t kz_field_type_get(enum kz_field_type_id type, const void *member);
+void kz_field_type_set(enum kz_field_type_id type, void *member, int64_t value);
 
 /* Returns true if the value at MEMBER is valid for TYPE. NAMES lists the valid values of an enum
  * field, and is ignored for other types. */
-bool kz_field_type_is_valid(enum kz_field_form type, const struct kz_enum_names *names,
+bool kz_field_type_is_valid(enum kz_field_type_id type, const struct kz_enum_names *names,
                             const void *member);
 
 /* These functions encode and decode the value at MEMBER in the little-endian binary format. A
  * decoded text points into the reader's buffer. They do not handle the lists (MEMBERS and
  * SIGNATURES), which are encoded in record.c. */
-void kz_field_type_write(enum kz_field_form type, const void *member, struct kz_writer *writer);
-void kz_field_type_read(enum kz_field_form type, struct kz_reader *reader, void *member);
+void kz_field_type_write(enum kz_field_type_id type, const void *member, struct kz_writer *writer);
+void kz_field_type_read(enum kz_field_type_id type, struct kz_reader *reader, void *member);
 
 #endif

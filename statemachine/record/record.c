@@ -42,7 +42,7 @@ static_assert(KZ_APPLICATION_SIZE + 2 + KZ_TEXT_SIZE_MAX + KZ_TRAILER_SIZE_MAX <
 static bool is_valid_member(const struct kz_member *member)
 {
     return kz_field_type_is_valid(KZ_FIELD_TYPE_U64, NULL, &member->id) &&
-           kz_field_type_is_valid(KZ_FIELD_TYPE_ENUM, &kz_member_role_words, &member->role) &&
+           kz_field_type_is_valid(KZ_FIELD_TYPE_ENUM, &kz_member_role_names, &member->role) &&
            kz_field_type_is_valid(KZ_FIELD_TYPE_ADDRESS, NULL, &member->peer) &&
            kz_field_type_is_valid(KZ_FIELD_TYPE_ADDRESS, NULL, &member->client);
 }
@@ -161,7 +161,7 @@ static void write_signature(struct kz_writer *tail, const struct kz_signature *s
 
 size_t kz_record_encode(const struct kz_entry *entry, uint8_t *out, size_t capacity)
 {
-    if (!kz_enum_name_exists(&kz_entry_type_words, entry->type) || entry->time < 0) return 0;
+    if (!kz_enum_name_exists(&kz_entry_type_names, entry->type) || entry->time < 0) return 0;
     if (entry->type == KZ_MEMBERSHIP && entry->membership.count > KZ_MEMBERS_MAX) return 0;
     if (entry->type == KZ_CHECKPOINT && entry->checkpoint.count > KZ_MEMBERS_MAX) return 0;
     if (entry->signature.key_size > 0 && entry->signature.signed_at < 0) return 0;
@@ -245,7 +245,7 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
 {
     if (size <= TYPE_OFFSET || record[VERSION_OFFSET] == 0) return KZ_MALFORMED;
     if (record[VERSION_OFFSET] > KZ_RECORD_VERSION) return KZ_NEWER;
-    if (!kz_enum_name_exists(&kz_entry_type_words, record[TYPE_OFFSET])) return KZ_NEWER;
+    if (!kz_enum_name_exists(&kz_entry_type_names, record[TYPE_OFFSET])) return KZ_NEWER;
 
     enum kz_entry_type type = kz_record_type(record);
     const struct kz_schema *schema = kz_schema_of(type);
@@ -302,7 +302,7 @@ size_t kz_record_signed_text(const uint8_t *record, size_t size,
 
     kz_write_bytes(&text, KZ_SIGNED_LINE, sizeof KZ_SIGNED_LINE - 1);
     kz_write_bytes(&text, cluster, KZ_ID_SIZE);
-    uint8_t *copy = kz_write_room(&text, size);
+    uint8_t *copy = kz_write_reserve(&text, size);
     memcpy(copy, record, size);
     mark_as_signed(copy);
     kz_record_set_time(copy, signed_at);

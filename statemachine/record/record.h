@@ -92,7 +92,7 @@ struct kz_territory_fields {
 
 /* An optional boolean in a `policy` entry. If it is omitted, the territory keeps its current
  * value. */
-enum kz_setting { KZ_SETTING_LEFT = 0, KZ_SETTING_OFF = 1, KZ_SETTING_ON = 2, KZ_SETTING_END };
+enum kz_setting { KZ_SETTING_OMITTED = 0, KZ_SETTING_OFF = 1, KZ_SETTING_ON = 2, KZ_SETTING_END };
 
 struct kz_policy_fields {
     uint32_t territory;

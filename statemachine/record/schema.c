@@ -42,7 +42,7 @@ static const struct kz_field policy[] = {
     RANGE("first_priority", I32, policy.first_priority, 1, 255),
     RANGE("general", I32, policy.general, 1, 255),
     RANGE("access_days", I32, policy.access_days, 1, 255),
-    ENUM_FIELD("access_unit", policy.access_unit, &kz_access_unit_words),
+    ENUM_FIELD("access_unit", policy.access_unit, &kz_access_unit_names),
     RANGE("referral_days", I32, policy.referral_days, 1, 255),
     RANGE("stop_list_days", I32, policy.stop_list_days, 0, 255),
     RANGE("unused_limit", I32, policy.unused_limit, 0, 255),
@@ -65,7 +65,7 @@ static const struct kz_field kindergarten[] = {
 
 static const struct kz_field actor[] = {
     NUMBER("number", actor_entry.number),
-    ENUM_FIELD("role", actor_entry.role, &kz_role_words),
+    ENUM_FIELD("role", actor_entry.role, &kz_role_names),
     OPTIONAL("territory", U32, actor_entry.territory, 0, UINT32_MAX),
     OPTIONAL("kindergarten", U32, actor_entry.kindergarten, 0, UINT32_MAX),
     OPTIONAL("key_hash", HASH, actor_entry.key_hash, 0, 0),
@@ -74,8 +74,8 @@ static const struct kz_field actor[] = {
 static const struct kz_field application[] = {
     NUMBER("territory", application.territory),
     YEAR(application.birth_year),
-    ENUM_FIELD("kind", application.kind, &kz_kind_words),
-    ENUM_FIELD("category", application.category, &kz_category_words),
+    ENUM_FIELD("kind", application.kind, &kz_kind_names),
+    ENUM_FIELD("category", application.category, &kz_category_names),
     OPTIONAL("evidence", ID, application.evidence, 0, 0),
     FIELD("child", ID, application.child),
     OPTIONAL("secret_hash", HASH, application.secret_hash, 0, 0),
@@ -84,14 +84,14 @@ static const struct kz_field application[] = {
 
 static const struct kz_field reclassify[] = {
     APPLICATION(reclassify.application),
-    ENUM_FIELD("category", reclassify.category, &kz_category_words),
+    ENUM_FIELD("category", reclassify.category, &kz_category_names),
     OPTIONAL("evidence", ID, reclassify.evidence, 0, 0),
 };
 
 static const struct kz_field correct[] = {
     APPLICATION(correct.application),
     YEAR(correct.birth_year),
-    ENUM_FIELD("kind", correct.kind, &kz_kind_words),
+    ENUM_FIELD("kind", correct.kind, &kz_kind_names),
 };
 
 static const struct kz_field application_only[] = {
@@ -106,7 +106,7 @@ static const struct kz_field claim[] = {
 static const struct kz_field places[] = {
     NUMBER("kindergarten", places.kindergarten),
     YEAR(places.birth_year),
-    ENUM_FIELD("kind", places.kind, &kz_kind_words),
+    ENUM_FIELD("kind", places.kind, &kz_kind_names),
     RANGE("places", I32, places.places, 1, 1000),
 };
 
@@ -226,7 +226,7 @@ static const struct kz_schema schemas[KZ_ENTRY_TYPE_END] = {
 
 const struct kz_schema *kz_schema_of(enum kz_entry_type type)
 {
-    KZ_ASSERT(kz_enum_name_exists(&kz_entry_type_words, type));
+    KZ_ASSERT(kz_enum_name_exists(&kz_entry_type_names, type));
     return &schemas[type];
 }
 
@@ -240,7 +240,7 @@ uint64_t kz_record_application(const struct kz_entry *entry)
 
 uint16_t kz_field_size(const struct kz_field *field)
 {
-    return field->since > 0 ? 0 : kz_forms[field->type].size;
+    return field->since > 0 ? 0 : kz_field_types[field->type].size;
 }
 
 bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entry)
@@ -248,7 +248,7 @@ bool kz_field_is_given(const struct kz_field *field, const struct kz_entry *entr
     static const uint8_t none[KZ_HASH_SIZE];
     const uint8_t *member = (const uint8_t *)entry + field->offset;
 
-    if (field->since > 0) return memcmp(member, none, kz_forms[field->type].size) != 0;
+    if (field->since > 0) return memcmp(member, none, kz_field_types[field->type].size) != 0;
     return field->type != KZ_FIELD_TYPE_TIME || !field->optional ||
            entry->application.has_applied_at;
 }

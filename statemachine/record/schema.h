@@ -13,7 +13,7 @@
 
 struct kz_field {
     const char *name; /* The field's name, as in docs/reference/rules.md. */
-    enum kz_field_form type;
+    enum kz_field_type_id type;
     uint16_t offset; /* The offset of the field's member in struct kz_entry. */
     const struct kz_enum_names *names;
     /* The lowest value that the rules accept. For a text, the limits apply to its size in bytes. */

@@ -22,7 +22,7 @@ static bool has_administrator(const struct kz_machine *machine, uint32_t except)
     return false;
 }
 
-enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_actor_fields *fields = &context->entry->actor_entry;
     bool needs_kindergarten = fields->role == KZ_ROLE_KINDERGARTEN;
@@ -36,13 +36,13 @@ enum kz_result kz_validate_actor(const struct kz_machine *machine, struct kz_cas
     return KZ_RESULT_OK;
 }
 
-void kz_execute_actor(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_actor(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_actor_fields *fields = &context->entry->actor_entry;
     uint32_t slot = kz_actor_find(machine, fields->number);
     if (slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->actors);
-        kz_index_add(&machine->actor_index, kz_directory_hash(machine, fields->number), slot);
+        kz_index_add(&machine->actor_index, kz_lookup_hash(machine, fields->number), slot);
     } else {
         kz_ranked_remove(machine->ranks, &machine->key_order, kz_actor_key(machine, slot));
     }

@@ -11,8 +11,8 @@
  *   paused        the pauses of its territory
  *   other states  none
  *
- * Code that changes a field by which these sets are sorted must call kz_application_lift() before
- * the change and kz_application_put() after it. The child index contains all applications that are
+ * Code that changes a field by which these sets are sorted must call kz_application_unlink() before
+ * the change and kz_application_link() after it. The child index contains all applications that are
  * neither enrolled nor withdrawn.
  */
 #include "statemachine/rules/internal.h"
@@ -42,7 +42,7 @@ static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 
     if (application->state == KZ_WAITING) {
         machine->waiting = enters ? machine->waiting + 1 : machine->waiting - 1;
-        kz_plan_stand(machine, slot, enters);
+        kz_preferences_update_sets(machine, slot, enters);
     } else if (application->state == KZ_CALLED) {
         struct kz_rank_key key = {application->since, application->number, slot};
         kz_set_change(machine, &kz_bulletin_at(machine, application->held)->grants, key, enters);
@@ -54,7 +54,7 @@ static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
     }
 }
 
-struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t slot)
+struct kz_application *kz_application_unlink(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_application *application = kz_application_at(machine, slot);
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, slot, &application->marks);
@@ -63,22 +63,22 @@ struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t 
     return application;
 }
 
-void kz_application_put(struct kz_machine *machine, uint32_t slot)
+void kz_application_link(struct kz_machine *machine, uint32_t slot)
 {
     update_sets(machine, slot, true);
 }
 
 void kz_application_move(struct kz_machine *machine, uint32_t slot, struct kz_transition to)
 {
-    struct kz_application *application = kz_application_lift(machine, slot);
+    struct kz_application *application = kz_application_unlink(machine, slot);
     KZ_ASSERT(kz_is_in(application, to.flags == KZ_FLAG_OWED ? OWED_FROM : entered_from[to.state]));
 
     application->state = to.state;
-    application->flags = (application->flags & KZ_FLAG_PLANNED) | to.flags;
+    application->flags = (application->flags & KZ_FLAG_HAS_PREFERENCES) | to.flags;
     application->held = to.held;
     application->since = to.since;
     application->last_day = to.last_day;
-    kz_application_put(machine, slot);
+    kz_application_link(machine, slot);
 }
 
 void kz_application_enter(struct kz_machine *machine, uint32_t slot, uint8_t state)
@@ -97,9 +97,9 @@ void kz_application_end(struct kz_machine *machine, uint32_t slot, uint8_t state
     KZ_ASSERT(state == KZ_ENROLLED || state == KZ_WITHDRAWN);
     const struct kz_application *application = kz_application_at(machine, slot);
     kz_application_move(machine, slot, (struct kz_transition){.state = state});
-    struct kz_plan preferences = *kz_plan_of(machine, slot);
+    struct kz_preferences preferences = *kz_preferences_of(machine, slot);
     preferences.count = 0;
-    kz_plan_set(machine, slot, preferences);
+    kz_preferences_set(machine, slot, preferences);
     kz_index_remove(&machine->child_index, kz_id_hash(machine, application->child), slot);
 }
 
@@ -122,10 +122,10 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot)
 /* Returns true if CHILD already has a live application of this KIND in TERRITORY, other than the
  * application that the entry refers to (R14). If it returns false, CONTEXT holds the finished
  * search of the child index, which can be used to insert the child. */
-static bool is_duplicate(const struct kz_machine *machine, struct kz_case *context,
+static bool is_duplicate(const struct kz_machine *machine, struct kz_rule_context *context,
                          const uint8_t child[static KZ_ID_SIZE], uint32_t territory, uint8_t kind)
 {
-    context->children = kz_index_look(&machine->child_index, kz_id_hash(machine, child));
+    context->children = kz_index_begin_search(&machine->child_index, kz_id_hash(machine, child));
     uint32_t slot = kz_index_next(&context->children);
     for (; slot != KZ_NO_SLOT; slot = kz_index_next(&context->children)) {
         const struct kz_application *other = kz_application_at(machine, slot);
@@ -147,7 +147,7 @@ static bool is_before_birth(const struct kz_machine *machine, uint32_t territory
 }
 
 /* An `application` entry adds a child to a queue (R14). */
-enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application_fields *fields = &context->entry->application;
 
@@ -160,7 +160,7 @@ enum kz_result kz_validate_application(const struct kz_machine *machine, struct 
     return KZ_RESULT_OK;
 }
 
-void kz_execute_application(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_application(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application_fields *fields = &context->entry->application;
     uint32_t slot = kz_table_add(&machine->applications);
@@ -170,25 +170,25 @@ void kz_execute_application(struct kz_machine *machine, const struct kz_case *co
     memcpy(application->child, fields->child, KZ_ID_SIZE);
     application->applied_at = fields->has_applied_at ? fields->applied_at : context->entry->time;
     application->number = context->index;
-    application->queue = kz_queue_of(machine, context->territory, fields->birth_year, fields->kind);
+    application->queue = kz_queue_find_or_add(machine, context->territory, fields->birth_year, fields->kind);
     application->category = fields->category;
     application->state = KZ_WAITING;
     memcpy(application->secret, fields->secret_hash, sizeof application->secret);
     kz_number_set(machine, context->index);
     kz_index_add_at(&machine->child_index, &context->children, slot);
-    kz_application_put(machine, slot);
+    kz_application_link(machine, slot);
 }
 
 /* A `reclassify` entry changes an application's category and keeps its date (R15). */
-void kz_execute_reclassify(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_reclassify(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    kz_application_lift(machine, context->application)->category =
+    kz_application_unlink(machine, context->application)->category =
         context->entry->reclassify.category;
-    kz_application_put(machine, context->application);
+    kz_application_link(machine, context->application);
 }
 
 /* A `correct` entry changes an application's birth year or kind (R15a). */
-enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_correct_fields *fields = &context->entry->correct;
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -204,21 +204,21 @@ enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_c
     return KZ_RESULT_OK;
 }
 
-void kz_execute_correct(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_correct(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_correct_fields *fields = &context->entry->correct;
-    struct kz_application *application = kz_application_lift(machine, context->application);
+    struct kz_application *application = kz_application_unlink(machine, context->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
 
-    application->queue = kz_queue_of(machine, territory, fields->birth_year, fields->kind);
+    application->queue = kz_queue_find_or_add(machine, territory, fields->birth_year, fields->kind);
     application->flags &= (uint8_t)~KZ_FLAG_OWED;
-    kz_plan_move(machine, context->application);
-    kz_application_put(machine, context->application);
+    kz_preferences_move(machine, context->application);
+    kz_application_link(machine, context->application);
 }
 
 /* A `withdraw` entry ends an application, and returns the place of its referral if it has one
  * (R16). */
-void kz_execute_withdraw(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_withdraw(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
 
@@ -227,7 +227,7 @@ void kz_execute_withdraw(struct kz_machine *machine, const struct kz_case *conte
 }
 
 /* A `reinstate` entry restores an application that was enrolled or withdrawn by mistake (R16a). */
-enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
@@ -237,21 +237,21 @@ enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz
     return KZ_RESULT_OK;
 }
 
-void kz_execute_reinstate(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_reinstate(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_index_add_at(&machine->child_index, &context->children, context->application);
     kz_application_enter(machine, context->application, KZ_WAITING);
 }
 
 /* A `ready` entry ends an application's rest and resets its count of unused grants (R18a). */
-void kz_execute_ready(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_ready(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_application_enter(machine, context->application, KZ_WAITING);
     kz_application_at(machine, context->application)->unused = 0;
 }
 
 /* A `secret` entry replaces the hash of an application's family code (R15b). */
-void kz_execute_secret(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_secret(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_application *application = kz_application_at(machine, context->application);
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, context->application, &application->marks);
@@ -259,7 +259,7 @@ void kz_execute_secret(struct kz_machine *machine, const struct kz_case *context
 }
 
 /* A `redate` entry changes an application's date, and requires evidence (R38). */
-enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_redate_fields *fields = &context->entry->redate;
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -273,15 +273,15 @@ enum kz_result kz_validate_redate(const struct kz_machine *machine, struct kz_ca
     return kz_is_in(application, CORRECTABLE_STATES) ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_redate(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_redate(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    kz_application_lift(machine, context->application)->applied_at =
+    kz_application_unlink(machine, context->application)->applied_at =
         context->entry->redate.applied_at;
-    kz_application_put(machine, context->application);
+    kz_application_link(machine, context->application);
 }
 
 /* A `rest` entry suspends calls to an application until the family is ready (R18b). */
-void kz_execute_rest(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_rest(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_application_enter(machine, context->application, KZ_RESTING);
 }

@@ -34,7 +34,7 @@ static void update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 }
 
 static uint32_t bulletin_add(struct kz_machine *machine, uint32_t queue_slot,
-                             const struct kz_case *context)
+                             const struct kz_rule_context *context)
 {
     uint32_t slot = kz_table_add(&machine->bulletins);
     struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
@@ -76,7 +76,7 @@ static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32
     kz_ranked_insert(machine->ranks, &place->shares, share_key(machine, slot));
 }
 
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct kz_case *context)
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct kz_rule_context *context)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
     if (place->reported == 0) return;
@@ -108,11 +108,11 @@ void kz_bulletin_set_calls_due(struct kz_machine *machine, uint32_t slot, uint32
     touch(machine, slot);
     queue->calls_due += calls_due - bulletin->calls_due;
     bulletin->calls_due = calls_due;
-    kz_queue_fit_calling(machine, bulletin->queue);
+    kz_queue_update_calling(machine, bulletin->queue);
     kz_queue_unsettle(machine, bulletin->queue);
 }
 
-void kz_bulletin_lower(struct kz_machine *machine, uint32_t slot)
+void kz_bulletin_reduce_calls(struct kz_machine *machine, uint32_t slot)
 {
     const struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
     if (bulletin->stage != KZ_PRIORITY) return;
@@ -164,7 +164,7 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot)
     update_sets(machine, slot, false);
     touch(machine, slot);
     bulletin->stage = KZ_ENDED;
-    uint32_t *ended = kz_work_push(&machine->allocator, &machine->ended, sizeof(uint32_t));
+    uint32_t *ended = kz_vector_push(&machine->allocator, &machine->ended, sizeof(uint32_t));
     *ended = slot;
 }
 
@@ -198,7 +198,7 @@ void kz_bulletin_settle(struct kz_machine *machine)
     machine->unsettled.count = 0;
 }
 
-void kz_bulletin_bury(struct kz_machine *machine)
+void kz_bulletin_free_ended(struct kz_machine *machine)
 {
     for (uint32_t i = 0; i < machine->ended.count; i++) {
         uint32_t slot = ((const uint32_t *)machine->ended.items)[i];

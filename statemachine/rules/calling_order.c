@@ -25,7 +25,7 @@ static bool is_before(struct kz_rank_key a, struct kz_rank_key b)
 static struct kz_rank_key key_at(const struct kz_machine *machine, const struct kz_ranked *set,
                                  uint32_t rank)
 {
-    return rank < set->count ? kz_ranked_at(machine->ranks, set, rank) : kz_nobody;
+    return rank < set->count ? kz_ranked_at(machine->ranks, set, rank) : kz_no_key;
 }
 
 /* ---- Offers: the places that an application may choose ---- */
@@ -50,7 +50,7 @@ static void copy_offers(const struct kz_turns *turns)
                                           ? &turns->queue->sought
                                           : &kz_bulletin_at(machine, turns->bulletin)->shares;
     struct kz_offer *offers =
-        kz_work_room(&machine->allocator, &machine->scratch->offers, sizeof *offers, offered->count);
+        kz_vector_reserve(&machine->allocator, &machine->scratch->offers, sizeof *offers, offered->count);
     struct kz_rank_key keys[BATCH];
     uint32_t count = 0;
     uint32_t copied = 0;
@@ -71,11 +71,11 @@ static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
     const struct kz_machine *machine = turns->machine;
     const struct kz_offer *offers = machine->scratch->offers.items;
     uint32_t count = machine->scratch->offers.count;
-    struct kz_work *vector = &machine->scratch->firsts[set];
-    struct kz_rank_key *firsts = kz_work_room(&machine->allocator, vector, sizeof *firsts, count);
+    struct kz_vector *vector = &machine->scratch->firsts[set];
+    struct kz_rank_key *firsts = kz_vector_reserve(&machine->allocator, vector, sizeof *firsts, count);
     for (uint32_t i = vector->count; i < count; i++)
         firsts[i] =
-            offers[i].free > 0 ? kz_place_at(machine, offers[i].place)->first[set] : kz_nobody;
+            offers[i].free > 0 ? kz_place_at(machine, offers[i].place)->first[set] : kz_no_key;
     vector->count = count;
     return firsts;
 }
@@ -100,7 +100,7 @@ static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
     const struct kz_ranked *waiting = &queue->waiting[set];
     uint32_t wishing = queue->wishing[set].count;
     uint32_t step = 1;
-    if (n >= waiting->count - wishing) return kz_nobody;
+    if (n >= waiting->count - wishing) return kz_no_key;
 
     while (step < wishing && count_without_wishes(machine, queue, set, n + step) <= n)
         step *= 2;
@@ -116,11 +116,11 @@ static struct kz_rank_key nth_without_wishes(const struct kz_machine *machine,
     return kz_ranked_at(machine->ranks, waiting, low);
 }
 
-/* Returns the first application of SET that can be called, or kz_nobody if there is none. */
+/* Returns the first application of SET that can be called, or kz_no_key if there is none. */
 static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
 {
     const struct kz_queue *queue = turns->queue;
-    struct kz_rank_key first = kz_nobody;
+    struct kz_rank_key first = kz_no_key;
 
     if (!turns->by_wishes) return key_at(turns->machine, &queue->waiting[set], turns->called[set]);
     if (turns->bulletin != KZ_NO_SLOT)
@@ -133,7 +133,7 @@ static struct kz_rank_key first_of(const struct kz_turns *turns, unsigned set)
     return first;
 }
 
-/* Returns the next application to call (R7), or kz_nobody if there is none. Stores its set in
+/* Returns the next application to call (R7), or kz_no_key if there is none. Stores its set in
  * OUT_SET, and the cycle position after the call in OUT_CYCLE. */
 static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_set,
                                     uint32_t *out_cycle)
@@ -157,7 +157,7 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
         *out_cycle = takes_turns ? (c + 1) % (f + g) : c;
         return first;
     }
-    return kz_nobody;
+    return kz_no_key;
 }
 
 /* ---- Simulating successive calls ---- */
@@ -165,18 +165,18 @@ static struct kz_rank_key find_next(const struct kz_turns *turns, unsigned *out_
 /* Takes one free place from offer I. An offer without free places has no candidates any more. */
 static void take_place(const struct kz_turns *turns, struct kz_offer *offers, uint32_t i)
 {
-    struct kz_room *scratch = turns->machine->scratch;
+    struct kz_calling_scratch *scratch = turns->machine->scratch;
     if (--offers[i].free > 0) return;
     for (int set = 0; set < KZ_WAITING_SETS; set++) {
         if (i < scratch->firsts[set].count)
-            ((struct kz_rank_key *)scratch->firsts[set].items)[i] = kz_nobody;
+            ((struct kz_rank_key *)scratch->firsts[set].items)[i] = kz_no_key;
     }
 }
 
 /* Assigns a place to the application KEY, which is the first of SET, and records the place in TURN.
  * The application is removed as a candidate from all offers that it wishes. */
 static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_key key,
-                   const struct kz_plan *preferences, struct kz_turn *turn)
+                   const struct kz_preferences *preferences, struct kz_turn *turn)
 {
     struct kz_offer *offers = turns->machine->scratch->offers.items;
     struct kz_rank_key *firsts = firsts_of(turns, set);
@@ -194,7 +194,7 @@ static void choose(const struct kz_turns *turns, unsigned set, struct kz_rank_ke
             key_at(turns->machine, &kz_place_at(turns->machine, offers[i].place)->wanted[set],
                    ++offers[i].called[set]);
     }
-    uint32_t chosen = wishes[kz_plan_choose(turns->machine, key.slot, free)];
+    uint32_t chosen = wishes[kz_preferences_choose(turns->machine, key.slot, free)];
     turn->place = offers[chosen].place;
     turn->share = offers[chosen].share;
     take_place(turns, offers, chosen);
@@ -225,7 +225,7 @@ bool kz_turns_begin(struct kz_turns *turns, const struct kz_machine *machine,
     for (int set = 0; set < KZ_WAITING_SETS; set++)
         machine->scratch->firsts[set].count = 0;
     /* Open places are granted before any bulletin (R25b). */
-    if (kz_queue_is_seeking(machine, queue)) turns->left = UINT32_MAX;
+    if (kz_queue_has_sought_places(machine, queue)) turns->left = UINT32_MAX;
     begin_bulletin(turns);
     if (turns->by_wishes && turns->left > 0) copy_offers(turns);
     return turns->left > 0;
@@ -246,7 +246,7 @@ bool kz_turns_next(struct kz_turns *turns, struct kz_turn *out_turn)
     if (next.slot == KZ_NO_SLOT) return false;
 
     turn.application = next.slot;
-    const struct kz_plan *preferences = kz_plan_of(turns->machine, next.slot);
+    const struct kz_preferences *preferences = kz_preferences_of(turns->machine, next.slot);
     if (turns->by_wishes && preferences->count > 0)
         choose(turns, set, next, preferences, &turn);
     else

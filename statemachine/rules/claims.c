@@ -22,7 +22,7 @@ static uint32_t granted_share(const struct kz_machine *machine,
 
 /* A `claim` entry takes a place, either by the application's grant or from the open places
  * (R17). */
-enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);
@@ -37,12 +37,12 @@ enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_cas
     if (context->share == KZ_NO_SLOT && place->open == 0)
         return kz_place_free(machine, place, KZ_PRIORITY) > 0 ? KZ_RESULT_NO_ACCESS
                                                               : KZ_RESULT_NO_PLACE;
-    if (context->share == KZ_NO_SLOT && kz_queue_is_seeking(machine, queue))
+    if (context->share == KZ_NO_SLOT && kz_queue_has_sought_places(machine, queue))
         return KZ_RESULT_NO_ACCESS;
     return KZ_RESULT_OK;
 }
 
-void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, uint32_t place,
+void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context, uint32_t place,
                    uint32_t share)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -63,17 +63,17 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, ui
     kz_application_move(machine, context->application, referral);
 }
 
-void kz_execute_claim(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_claim(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_claim_take(machine, context, context->place, context->share);
 }
 
 /* A `decline` entry returns the place of a referral (R18). */
-void kz_execute_decline(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_decline(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
 
-    kz_plan_decline(machine, context->application, application->held);
+    kz_preferences_decline(machine, context->application, application->held);
     kz_place_give_back(machine, application->held);
     if ((application->flags & KZ_FLAG_BY_GRANT) != 0) {
         kz_application_count_unused(machine, context->application);
@@ -84,7 +84,7 @@ void kz_execute_decline(struct kz_machine *machine, const struct kz_case *contex
 }
 
 /* An `extend` entry moves the last day of a referral to a later date, at most once (R36). */
-enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);
@@ -97,17 +97,17 @@ enum kz_result kz_validate_extend(const struct kz_machine *machine, struct kz_ca
     return application->state == KZ_REFERRED ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_extend(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_extend(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    struct kz_application *application = kz_application_lift(machine, context->application);
+    struct kz_application *application = kz_application_unlink(machine, context->application);
     application->last_day = context->entry->extend.last_day;
     application->flags |= KZ_FLAG_EXTENDED;
-    kz_application_put(machine, context->application);
+    kz_application_link(machine, context->application);
 }
 
 /* A `revoke` entry cancels a referral whose place does not exist, so the place is not returned
  * (R37). */
-void kz_execute_revoke(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_revoke(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     uint8_t flags = kz_application_at(machine, context->application)->flags;
     if ((flags & KZ_FLAG_BY_GRANT) != 0)
@@ -117,7 +117,7 @@ void kz_execute_revoke(struct kz_machine *machine, const struct kz_case *context
 }
 
 /* An `enrol` entry admits the child to the kindergarten and ends the application (R21). */
-void kz_execute_enrol(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_enrol(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     kz_application_end(machine, context->application, KZ_ENROLLED);
 }

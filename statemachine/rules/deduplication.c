@@ -47,7 +47,7 @@ static bool is_unexpired(const struct kz_request *request, int64_t now)
 static uint32_t find(const struct kz_machine *machine, const uint8_t id[static KZ_ID_SIZE],
                      int64_t now, struct kz_index_search *out_search)
 {
-    *out_search = kz_index_look(&machine->request_index, kz_id_hash(machine, id));
+    *out_search = kz_index_begin_search(&machine->request_index, kz_id_hash(machine, id));
     uint32_t slot = kz_index_next(out_search);
     for (; slot != KZ_NO_SLOT; slot = kz_index_next(out_search)) {
         const struct kz_request *request = kz_request_at(machine, slot);
@@ -56,7 +56,7 @@ static uint32_t find(const struct kz_machine *machine, const uint8_t id[static K
     return slot;
 }
 
-void kz_request_forget(struct kz_machine *machine, int64_t now)
+void kz_request_expire(struct kz_machine *machine, int64_t now)
 {
     for (int i = 0; i < EXPIRED_PER_ENTRY_MAX && machine->oldest_request != KZ_NO_SLOT; i++) {
         uint32_t slot = machine->oldest_request;
@@ -92,16 +92,16 @@ void kz_request_remember(struct kz_machine *machine, const struct kz_index_searc
     machine->newest_request = slot;
 }
 
-bool kz_request_counts(const struct kz_entry *entry)
+bool kz_request_is_tracked(const struct kz_entry *entry)
 {
     return kz_has_request(entry->request) && !kz_type_is_clock(entry->type) &&
            !kz_type_is_cluster(entry->type);
 }
 
-bool kz_request_repeats(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
+bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
                         struct kz_index_search *out_search, struct kz_outcome *out_outcome)
 {
-    if (!kz_request_counts(entry)) return false;
+    if (!kz_request_is_tracked(entry)) return false;
     uint32_t slot = find(machine, entry->request, now, out_search);
     if (slot == KZ_NO_SLOT) return false;
 
@@ -115,11 +115,11 @@ bool kz_request_repeats(const struct kz_machine *machine, const struct kz_entry 
     return true;
 }
 
-bool kz_machine_repeats(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
+bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
                         struct kz_outcome *out_outcome)
 {
     struct kz_index_search search;
-    return kz_request_repeats(machine, entry, now, &search, out_outcome);
+    return kz_request_is_duplicate(machine, entry, now, &search, out_outcome);
 }
 
 bool kz_machine_request(const struct kz_machine *machine, const uint8_t request[static KZ_ID_SIZE],

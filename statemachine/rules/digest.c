@@ -110,7 +110,7 @@ static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type
         const struct kz_field *field = &schema->fields[i];
         const uint8_t *member =
             (const uint8_t *)fields + field->offset - offsetof(struct kz_entry, kindergarten);
-        if (field->since == 0 || memcmp(member, none, kz_forms[field->type].size) == 0) continue;
+        if (field->since == 0 || memcmp(member, none, kz_field_types[field->type].size) == 0) continue;
         kz_write_u8(writer, i);
         kz_field_type_write(field->type, member, writer);
     }
@@ -156,7 +156,7 @@ static uint32_t held_number(const struct kz_machine *machine,
 static void write_preferences(struct kz_writer *writer, const struct kz_machine *machine,
                               uint32_t application)
 {
-    const struct kz_plan *preferences = kz_plan_of(machine, application);
+    const struct kz_preferences *preferences = kz_preferences_of(machine, application);
     if (preferences->count == 0 && preferences->twin == 0) return;
     kz_write_u32(writer, preferences->twin);
     for (uint32_t i = 0; i < preferences->count; i++)
@@ -170,7 +170,7 @@ static bool write_application(struct kz_writer *writer, const struct kz_machine 
     if (application->number == 0) return false;
 
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
-    uint8_t *fields = kz_write_room(writer, APPLICATION_SIZE);
+    uint8_t *fields = kz_write_reserve(writer, APPLICATION_SIZE);
     kz_put_u32(fields, application->number);
     kz_put_u32(fields + 4, id.territory);
     kz_put_u16(fields + 8, id.birth_year);
@@ -179,7 +179,7 @@ static bool write_application(struct kz_writer *writer, const struct kz_machine 
     memcpy(fields + 12, application->child, sizeof application->child);
     kz_put_u64(fields + 28, (uint64_t)application->applied_at);
     fields[36] = application->state;
-    fields[37] = application->flags & (uint8_t)~KZ_FLAG_PLANNED;
+    fields[37] = application->flags & (uint8_t)~KZ_FLAG_HAS_PREFERENCES;
     fields[38] = application->unused;
     kz_put_u32(fields + 39, application->since);
     kz_put_u32(fields + 43, held_number(machine, application));
@@ -305,7 +305,7 @@ void kz_digest_touch(struct kz_machine *machine, enum kz_object object, uint32_t
     *marks |= KZ_MARK_TOUCHED;
     kz_digest_subtract(machine, kz_digest_of(machine, object, slot));
     struct kz_touched *touched =
-        kz_work_push(&machine->allocator, &machine->touched, sizeof(struct kz_touched));
+        kz_vector_push(&machine->allocator, &machine->touched, sizeof(struct kz_touched));
     *touched = (struct kz_touched){.marks = marks, .slot = slot, .object = object};
     if (object == KZ_OBJECT_APPLICATION) {
         const struct kz_application *application = kz_application_at(machine, slot);

@@ -15,12 +15,12 @@
 
 /* Ensures that VECTOR has capacity for COUNT items of ITEM_SIZE bytes. Returns its items, which may
  * have moved. */
-void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size,
+void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size,
                    uint32_t count);
 
 /* Appends an item of ITEM_SIZE bytes to VECTOR and returns a pointer to it, for the caller to
  * fill. */
-void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size);
+void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size);
 
 /* ---- application_numbers.c: the mapping from application numbers to slots ---- */
 
@@ -51,19 +51,19 @@ uint32_t kz_kindergarten_find(const struct kz_machine *machine, uint32_t number)
 uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number);
 uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id);
 uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, uint32_t queue);
-uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application);
+uint32_t kz_preferences_find(const struct kz_machine *machine, uint32_t application);
 
 /* Returns the application's wishes and twin, or an empty struct if it has neither. */
-const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application);
+const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine, uint32_t application);
 
 /* Returns the hash of NUMBER for the indexes whose key is a single number. */
-uint64_t kz_directory_hash(const struct kz_machine *machine, uint32_t number);
+uint64_t kz_lookup_hash(const struct kz_machine *machine, uint32_t number);
 
 /* These functions return the slot of a queue or a place record, and create the record if it does
  * not exist. A new record is empty, so creating it affects neither the rules nor the digest. */
-uint32_t kz_queue_of(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
+uint32_t kz_queue_find_or_add(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
                      uint8_t kind);
-uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
+uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
                      uint8_t kind);
 
 /* Returns the slot of the queue at RANK, counted from 0, among the queues of territory NUMBER, or
@@ -126,19 +126,19 @@ int32_t kz_calendar_working_day(const struct kz_machine *machine, int32_t date, 
 /* ---- deduplication.c: duplicate requests (R29) ---- */
 
 /* Removes a bounded number of the remembered requests that have expired at time NOW. */
-void kz_request_forget(struct kz_machine *machine, int64_t now);
+void kz_request_expire(struct kz_machine *machine, int64_t now);
 
 /* Returns true if ENTRY is subject to deduplication (R29): it has a request id, and is neither a
  * clock entry nor a cluster entry. */
-bool kz_request_counts(const struct kz_entry *entry);
+bool kz_request_is_tracked(const struct kz_entry *entry);
 
-/* Works like kz_machine_repeats(). If ENTRY is subject to deduplication and is not a duplicate,
+/* Works like kz_machine_is_duplicate(). If ENTRY is subject to deduplication and is not a duplicate,
  * OUT_SEARCH can be passed to kz_request_remember(). */
-bool kz_request_repeats(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
+bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
                         struct kz_index_search *out_search, struct kz_outcome *out_outcome);
 
 /* Remembers the request id of ENTRY, with the entry's INDEX and RESULT. SEARCH must come from
- * kz_request_repeats() for the same entry. */
+ * kz_request_is_duplicate() for the same entry. */
 void kz_request_remember(struct kz_machine *machine, const struct kz_index_search *search,
                          uint32_t index, const struct kz_entry *entry, enum kz_result result);
 
@@ -154,11 +154,11 @@ bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_que
 
 /* Returns true if places in QUEUE go by wishes and a waiting application wishes one of its open
  * places, so that a grant is due (R25b). */
-bool kz_queue_is_seeking(const struct kz_machine *machine, const struct kz_queue *queue);
+bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct kz_queue *queue);
 
 /* Updates the queue's membership in the machine's set `calling`, according to whether a grant is
  * currently due in the queue. */
-void kz_queue_fit_calling(struct kz_machine *machine, uint32_t slot);
+void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot);
 
 /* Marks the queue so that its bulletins and their calls due are rechecked at the end of the entry
  * (R25a). Call this after changing anything on which the queue's calls depend. */
@@ -179,7 +179,7 @@ bool kz_place_is_wanted(const struct kz_place *place);
 
 /* Updates the place's membership in its queue's set `sought`, according to whether it currently has
  * open places that a waiting application wishes. */
-void kz_place_seek(struct kz_machine *machine, uint32_t slot);
+void kz_place_update_sought(struct kz_machine *machine, uint32_t slot);
 
 /* These functions add CHANGE, which may be negative, to the number of reported or open places. */
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change);
@@ -196,26 +196,26 @@ uint64_t kz_place_free(const struct kz_machine *machine, const struct kz_place *
 
 /* Inserts a waiting application into the sets of its queue and of the places that it wishes if
  * ENTERS is true, and otherwise removes it from them. */
-void kz_plan_stand(struct kz_machine *machine, uint32_t application, bool enters);
+void kz_preferences_update_sets(struct kz_machine *machine, uint32_t application, bool enters);
 
 /* These functions change an application's preferences. If its wishes change, the application must
  * not be in the waiting sets during the call.
- * - kz_plan_set() replaces the preferences. The new ones may be empty.
- * - kz_plan_decline() removes PLACE from the wishes (R18).
- * - kz_plan_move() updates the wishes after the application has moved to another queue, so that
+ * - kz_preferences_set() replaces the preferences. The new ones may be empty.
+ * - kz_preferences_decline() removes PLACE from the wishes (R18).
+ * - kz_preferences_move() updates the wishes after the application has moved to another queue, so that
  *   they refer to the same kindergartens there (R15a). */
-void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan preferences);
-void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
-void kz_plan_move(struct kz_machine *machine, uint32_t application);
+void kz_preferences_set(struct kz_machine *machine, uint32_t application, struct kz_preferences preferences);
+void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
+void kz_preferences_move(struct kz_machine *machine, uint32_t application);
 
 /* Stores the slots of the application's twins (R35) in OUT_TWINS, and returns their number. The
  * twin that the application itself names comes first. */
-unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
+unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t application,
                        uint32_t out_twins[static KZ_TWINS_MAX]);
 
 /* Returns the index, counted from 0, of the wish that the application chooses (R32). FREE holds the
  * number of free places for each wish. At least one wish must have a free place. */
-unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
+unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
                         const uint64_t free[static KZ_WISHES_MAX]);
 
 /* ---- calling_order.c: selecting the next applications to call (R7, R25) ---- */
@@ -276,10 +276,10 @@ static inline bool kz_is_in(const struct kz_application *application, unsigned s
     return (states >> application->state & 1) != 0;
 }
 
-/* kz_application_lift() removes the application from the sets of its state and returns it, so that
- * the caller can modify it. kz_application_put() then inserts it into the sets of its new state. */
-struct kz_application *kz_application_lift(struct kz_machine *machine, uint32_t slot);
-void kz_application_put(struct kz_machine *machine, uint32_t slot);
+/* kz_application_unlink() removes the application from the sets of its state and returns it, so that
+ * the caller can modify it. kz_application_link() then inserts it into the sets of its new state. */
+struct kz_application *kz_application_unlink(struct kz_machine *machine, uint32_t slot);
+void kz_application_link(struct kz_machine *machine, uint32_t slot);
 
 /* A new state for an application, with the members of struct kz_application that depend on the
  * state. */
@@ -313,7 +313,7 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
 
 /* Moves the reported places of PLACE into the bulletin that the current `publish` entry creates for
  * its queue (R22). */
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t place, const struct kz_case *context);
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t place, const struct kz_rule_context *context);
 
 /* Removes COUNT free places from SHARE, which must have at least that many. */
 void kz_bulletin_take(struct kz_machine *machine, uint32_t share, uint64_t count);
@@ -327,7 +327,7 @@ void kz_bulletin_move_last_days(struct kz_machine *machine, const struct kz_terr
 
 /* Adjusts a bulletin after some of its places were retracted (R20). It reduces the calls due, and
  * then ends the most recent grants, until the remaining free places are sufficient. */
-void kz_bulletin_lower(struct kz_machine *machine, uint32_t slot);
+void kz_bulletin_reduce_calls(struct kz_machine *machine, uint32_t slot);
 
 /* Ends a bulletin in priority (R23 c). Its grants end unused, its calls due are cancelled, and its
  * free places become open. */
@@ -337,13 +337,13 @@ void kz_bulletin_end(struct kz_machine *machine, uint32_t slot);
  * queues that the entry changed (R25a). The second frees the records of the bulletins that
  * ended. */
 void kz_bulletin_settle(struct kz_machine *machine);
-void kz_bulletin_bury(struct kz_machine *machine);
+void kz_bulletin_free_ended(struct kz_machine *machine);
 
 /* ---- claims.c: referrals ---- */
 
 /* Gives the entry's application a referral to PLACE (R17). The application takes a free place from
  * SHARE by its grant, or takes an open place if SHARE is KZ_NO_SLOT. */
-void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, uint32_t place,
+void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context, uint32_t place,
                    uint32_t share);
 
 /* ---- permission.c: authorization (R30), and the lookup of the objects that an entry refers to
@@ -353,9 +353,9 @@ void kz_claim_take(struct kz_machine *machine, const struct kz_case *context, ui
 struct kz_rule {
     /* Performs the checks that are specific to the entry type, in the order of "Results" in
      * docs/reference/rules.md, without changing the state. NULL if the type has no such checks. */
-    enum kz_result (*validate)(const struct kz_machine *machine, struct kz_case *context);
+    enum kz_result (*validate)(const struct kz_machine *machine, struct kz_rule_context *context);
     /* Applies an entry that has passed all checks. It cannot fail. */
-    void (*execute)(struct kz_machine *machine, const struct kz_case *context);
+    void (*execute)(struct kz_machine *machine, const struct kz_rule_context *context);
     /* The offset in struct kz_entry of the number of a territory that must exist, or 0 if the type
      * does not refer to one. */
     uint16_t territory;
@@ -378,8 +378,8 @@ struct kz_rule {
 /* Authorizes ENTRY, and stores the objects that it refers to in OUT_CONTEXT. It checks for
  * `not_allowed` by role, then for the `unknown_…` results, and then for `not_allowed` by scope.
  * Returns the first refusal, or KZ_RESULT_OK. */
-enum kz_result kz_permission_judge(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_case *out_context);
+enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
+                                   const struct kz_entry *entry, struct kz_rule_context *out_context);
 
 /* ---- actors.c: actors and their keys ---- */
 
@@ -391,8 +391,8 @@ struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot)
 /* Declares the validate function and the execute function of an entry type. Both can assume that
  * the actor is authorized and that the objects that the entry refers to exist. */
 #define KZ_RULE_OF(type)                                                                          \
-    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_case *context); \
-    void kz_execute_##type(struct kz_machine *machine, const struct kz_case *context);
+    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_rule_context *context); \
+    void kz_execute_##type(struct kz_machine *machine, const struct kz_rule_context *context);
 KZ_RULE_OF(territory)
 KZ_RULE_OF(policy)
 KZ_RULE_OF(calendar)

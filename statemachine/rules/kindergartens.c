@@ -22,10 +22,10 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
         uint32_t slot = kz_slot_at(machine, &place->shares, rank - 1);
         const struct kz_share *share = kz_share_at(machine, slot);
         if (kz_bulletin_at(machine, share->bulletin)->stage == stage && share->free > 0) {
-            uint64_t taken = kz_smaller(count, share->free);
+            uint64_t taken = kz_min_u64(count, share->free);
             count -= taken;
             kz_bulletin_take(machine, slot, taken);
-            kz_bulletin_lower(machine, share->bulletin);
+            kz_bulletin_reduce_calls(machine, share->bulletin);
         }
     }
     return count;
@@ -35,11 +35,11 @@ static uint64_t take_back_published(struct kz_machine *machine, const struct kz_
 static void take_back(struct kz_machine *machine, uint32_t slot, uint64_t count)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
-    uint64_t reported = kz_smaller(count, place->reported);
+    uint64_t reported = kz_min_u64(count, place->reported);
     kz_place_add_reported(machine, slot, -(int64_t)reported);
     count -= reported;
 
-    uint64_t open = kz_smaller(count, place->open);
+    uint64_t open = kz_min_u64(count, place->open);
     kz_place_add_open(machine, slot, -(int64_t)open);
     count -= open;
 
@@ -65,7 +65,7 @@ static void take_back_all(struct kz_machine *machine, uint32_t slot)
 }
 
 /* A `kindergarten` entry creates, renames, closes or reopens a kindergarten (R13). */
-enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_kindergarten_fields *fields = &context->entry->kindergarten;
 
@@ -77,14 +77,14 @@ enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct
     return KZ_RESULT_OK;
 }
 
-void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_kindergarten_fields *fields = &context->entry->kindergarten;
     uint32_t slot = context->kindergarten;
 
     if (slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->kindergartens);
-        uint64_t hash = kz_directory_hash(machine, fields->kindergarten);
+        uint64_t hash = kz_lookup_hash(machine, fields->kindergarten);
         kz_index_add(&machine->kindergarten_index, hash, slot);
     }
     struct kz_kindergarten *kindergarten = kz_kindergarten_at(machine, slot);
@@ -99,21 +99,21 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_case *c
 }
 
 /* A `vacancy` entry reports free places (R19). */
-enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     if (!kz_kindergarten_at(machine, context->kindergarten)->fields.open) return KZ_RESULT_CLOSED;
     return KZ_RESULT_OK;
 }
 
-void kz_execute_vacancy(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_vacancy(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_places_fields *fields = &context->entry->places;
-    uint32_t slot = kz_place_of(machine, context->kindergarten, fields->birth_year, fields->kind);
+    uint32_t slot = kz_place_find_or_add(machine, context->kindergarten, fields->birth_year, fields->kind);
     kz_place_add_reported(machine, slot, fields->places);
 }
 
 /* A `retract` entry takes free places back (R20). */
-enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_places_fields *fields = &context->entry->places;
     uint32_t territory = kz_kindergarten_at(machine, context->kindergarten)->fields.territory;
@@ -126,7 +126,7 @@ enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_c
     return KZ_RESULT_OK;
 }
 
-void kz_execute_retract(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_retract(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     take_back(machine, context->place, (uint64_t)context->entry->places.places);
 }

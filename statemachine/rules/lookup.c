@@ -12,7 +12,7 @@
 _Static_assert(offsetof(struct kz_territory, number) == 0 &&
                    offsetof(struct kz_kindergarten, number) == 0 &&
                    offsetof(struct kz_actor, fields.number) == 0 &&
-                   offsetof(struct kz_plan, application) == 0 &&
+                   offsetof(struct kz_preferences, application) == 0 &&
                    offsetof(struct kz_queue, id) == 0 &&
                    offsetof(struct kz_place, kindergarten) == 0 &&
                    offsetof(struct kz_place, queue) == 4,
@@ -23,14 +23,14 @@ _Static_assert(offsetof(struct kz_territory, number) == 0 &&
 static inline uint32_t find(const struct kz_machine *machine, const struct kz_table *table,
                             const struct kz_index *index, const void *key, size_t size)
 {
-    struct kz_index_search search = kz_index_look(index, kz_hash64(key, size, machine->seed));
+    struct kz_index_search search = kz_index_begin_search(index, kz_hash64(key, size, machine->seed));
     uint32_t slot = kz_index_next(&search);
     while (slot != KZ_NO_SLOT && memcmp(kz_table_at(table, slot), key, size) != 0)
         slot = kz_index_next(&search);
     return slot;
 }
 
-uint64_t kz_directory_hash(const struct kz_machine *machine, uint32_t number)
+uint64_t kz_lookup_hash(const struct kz_machine *machine, uint32_t number)
 {
     return kz_hash64(&number, sizeof number, machine->seed);
 }
@@ -51,17 +51,17 @@ uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number)
     return find(machine, &machine->actors, &machine->actor_index, &number, sizeof number);
 }
 
-uint32_t kz_plan_find(const struct kz_machine *machine, uint32_t application)
+uint32_t kz_preferences_find(const struct kz_machine *machine, uint32_t application)
 {
-    if ((kz_application_at(machine, application)->flags & KZ_FLAG_PLANNED) == 0) return KZ_NO_SLOT;
+    if ((kz_application_at(machine, application)->flags & KZ_FLAG_HAS_PREFERENCES) == 0) return KZ_NO_SLOT;
     return find(machine, &machine->preferences, &machine->preferences_index, &application, sizeof application);
 }
 
-const struct kz_plan *kz_plan_of(const struct kz_machine *machine, uint32_t application)
+const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine, uint32_t application)
 {
-    static const struct kz_plan empty;
-    uint32_t slot = kz_plan_find(machine, application);
-    return slot == KZ_NO_SLOT ? &empty : kz_plan_at(machine, slot);
+    static const struct kz_preferences empty;
+    uint32_t slot = kz_preferences_find(machine, application);
+    return slot == KZ_NO_SLOT ? &empty : kz_preferences_at(machine, slot);
 }
 
 uint32_t kz_queue_find(const struct kz_machine *machine, struct kz_queue_id id)
@@ -75,7 +75,7 @@ uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, 
     return find(machine, &machine->places, &machine->place_index, key, sizeof key);
 }
 
-uint32_t kz_queue_of(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
+uint32_t kz_queue_find_or_add(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
                      uint8_t kind)
 {
     uint32_t number = kz_territory_at(machine, territory)->number;
@@ -93,11 +93,11 @@ uint32_t kz_queue_of(struct kz_machine *machine, uint32_t territory, uint16_t bi
     return slot;
 }
 
-uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
+uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
                      uint8_t kind)
 {
     const struct kz_kindergarten *owner = kz_kindergarten_at(machine, kindergarten);
-    uint32_t queue = kz_queue_of(machine, owner->territory, birth_year, kind);
+    uint32_t queue = kz_queue_find_or_add(machine, owner->territory, birth_year, kind);
     uint32_t slot = kz_place_find(machine, kindergarten, queue);
     if (slot != KZ_NO_SLOT) return slot;
 
@@ -106,7 +106,7 @@ uint32_t kz_place_of(struct kz_machine *machine, uint32_t kindergarten, uint16_t
     place->kindergarten = kindergarten;
     place->queue = queue;
     for (int set = 0; set < KZ_WAITING_SETS; set++)
-        place->first[set] = kz_nobody;
+        place->first[set] = kz_no_key;
     kz_index_add(&machine->place_index, kz_hash64(place, 2 * sizeof(uint32_t), machine->seed),
                  slot);
     uint32_t year_and_kind = kz_year_and_kind(kz_queue_at(machine, queue)->id);

@@ -71,13 +71,13 @@ static bool is_policy_too_new(const struct kz_machine *machine, const struct kz_
 /* Authorizes and validates ENTRY without changing the state, and returns its result. If the result
  * is `ok`, OUT_CONTEXT holds the objects that ENTRY refers to. */
 static enum kz_result validate(const struct kz_machine *machine, const struct kz_entry *entry,
-                               struct kz_case *out_context)
+                               struct kz_rule_context *out_context)
 {
     const struct kz_rule *rule = &rules[entry->type];
     if (machine->rules < rule->since || is_policy_too_new(machine, entry)) return KZ_RESULT_INVALID;
     KZ_ASSERT(rule->execute != NULL);
 
-    enum kz_result refusal = kz_permission_judge(machine, rule, entry, out_context);
+    enum kz_result refusal = kz_permission_check(machine, rule, entry, out_context);
     if (refusal != KZ_RESULT_OK) return refusal;
     if (!kz_entry_in_range(entry)) return KZ_RESULT_INVALID;
     if (rule->states != 0 &&
@@ -87,18 +87,18 @@ static enum kz_result validate(const struct kz_machine *machine, const struct kz
 }
 
 /* Executes an accepted entry, and then updates the bulletins and the digest (step 5 above). */
-static void execute(struct kz_machine *machine, const struct kz_case *context)
+static void execute(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     rules[context->entry->type].execute(machine, context);
     kz_bulletin_settle(machine);
     kz_digest_settle(machine);
-    kz_bulletin_bury(machine);
+    kz_bulletin_free_ended(machine);
 }
 
-enum kz_result kz_machine_judge(const struct kz_machine *machine, const struct kz_entry *entry)
+enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry)
 {
     KZ_ASSERT(entry->time >= machine->time);
-    struct kz_case context;
+    struct kz_rule_context context;
     return validate(machine, entry, &context);
 }
 
@@ -125,20 +125,20 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
     machine->time = entry->time;
     machine->touched.count = 0;
     kz_number_extend(machine, (uint32_t)index);
-    kz_request_forget(machine, entry->time);
+    kz_request_expire(machine, entry->time);
     if (entry->type == KZ_VERSION_ENTRY && entry->version.rules > machine->rules)
         kz_digest_begin_rules(machine, entry->version.rules);
     struct kz_outcome outcome = {KZ_RESULT_OK, KZ_RESULT_OK, index};
     struct kz_index_search search = {0};
-    if (kz_request_repeats(machine, entry, entry->time, &search, &outcome)) {
+    if (kz_request_is_duplicate(machine, entry, entry->time, &search, &outcome)) {
         if (outcome.result == KZ_RESULT_CONFLICT) outcome.first_index = index;
     } else if (!kz_type_is_cluster(entry->type)) {
-        struct kz_case context;
+        struct kz_rule_context context;
         outcome.result = validate(machine, entry, &context);
         outcome.first_result = outcome.result;
         context.index = (uint32_t)index;
         if (outcome.result == KZ_RESULT_OK) execute(machine, &context);
-        if (kz_request_counts(entry))
+        if (kz_request_is_tracked(entry))
             kz_request_remember(machine, &search, (uint32_t)index, entry, outcome.result);
     }
     machine->is_newly_bootstrapped = entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);

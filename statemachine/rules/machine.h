@@ -95,13 +95,13 @@ enum kz_status kz_machine_open(const struct kz_allocator *allocator, uint64_t se
 
 /* Returns the result that ENTRY would have if it were applied next, without changing the state.
  * ENTRY must not be a cluster entry, and its time must not be earlier than the last entry's.
- * Duplicate requests (R29) are not detected; use kz_machine_repeats() for that. */
-enum kz_result kz_machine_judge(const struct kz_machine *machine, const struct kz_entry *entry);
+ * Duplicate requests (R29) are not detected; use kz_machine_is_duplicate() for that. */
+enum kz_result kz_machine_validate(const struct kz_machine *machine, const struct kz_entry *entry);
 
 /* Returns true if the request id of ENTRY is still remembered at time NOW (R29). The result in
  * OUT_OUTCOME is then `repeated` if ENTRY has the same type and fields as the original entry, and
  * `conflict` otherwise. */
-bool kz_machine_repeats(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
+bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
                         struct kz_outcome *out_outcome);
 
 /* Looks up the index and the result of the entry with the id REQUEST, for a client that does not
@@ -257,7 +257,7 @@ bool kz_machine_next_change(const struct kz_machine *machine, uint32_t *cursor,
 
 /* ---- Counters for metrics and memory limits ---- */
 
-struct kz_machine_figures {
+struct kz_machine_metrics {
     uint64_t applications; /* The number of applications ever accepted. */
     uint64_t waiting;
     uint64_t requests; /* The number of remembered request ids. */
@@ -273,6 +273,6 @@ struct kz_machine_figures {
 uint64_t kz_machine_bytes(const struct kz_machine *machine);
 uint64_t kz_machine_waiting(const struct kz_machine *machine);
 
-void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figures *out_metrics);
+void kz_machine_metrics(const struct kz_machine *machine, struct kz_machine_metrics *out_metrics);
 
 #endif

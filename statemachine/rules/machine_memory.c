@@ -36,7 +36,7 @@ static const struct {
     TABLE(actors, actor, FEW_SHIFT),          TABLE(queues, queue, MANY_SHIFT),
     TABLE(places, place, MANY_SHIFT),         TABLE(bulletins, bulletin, MANY_SHIFT),
     TABLE(shares, share, MANY_SHIFT),         TABLE(applications, application, MOST_SHIFT),
-    TABLE(preferences, plan, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
+    TABLE(preferences, preferences, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
     TABLE(numbers, number_word, MOST_SHIFT),
 };
 
@@ -105,7 +105,7 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     return machine;
 }
 
-void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size,
+void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size,
                    uint32_t count)
 {
     if (vector->size < count * item_size) {
@@ -119,9 +119,9 @@ void *kz_work_room(const struct kz_allocator *allocator, struct kz_work *vector,
     return vector->items;
 }
 
-void *kz_work_push(const struct kz_allocator *allocator, struct kz_work *vector, size_t item_size)
+void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size)
 {
-    uint8_t *items = kz_work_room(allocator, vector, item_size, vector->count + 1);
+    uint8_t *items = kz_vector_reserve(allocator, vector, item_size, vector->count + 1);
     return items + (size_t)vector->count++ * item_size;
 }
 

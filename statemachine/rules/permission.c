@@ -50,7 +50,7 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
 
 /* Looks up the twin that a `twin` entry names, or the kindergartens that a `wish` entry names. */
 static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
-                                           const struct kz_entry *entry, struct kz_case *context)
+                                           const struct kz_entry *entry, struct kz_rule_context *context)
 {
     if (entry->type == KZ_TWIN && entry->twin.twin != 0) {
         context->twin = kz_number_find(machine, entry->twin.twin);
@@ -70,7 +70,7 @@ static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
  * application before its kindergarten, and an `actor` names its territory before its
  * kindergarten. */
 static enum kz_result find_named(const struct kz_machine *machine, const struct kz_rule *rule,
-                                 const struct kz_entry *entry, struct kz_case *context)
+                                 const struct kz_entry *entry, struct kz_rule_context *context)
 {
     if (rule->territory != 0) {
         uint32_t number = number_at(entry, rule->territory);
@@ -94,7 +94,7 @@ static enum kz_result find_named(const struct kz_machine *machine, const struct 
 /* Returns the number of the territory that the scope check considers, or 0 if there is none. This
  * is the application's territory if the entry names an application, otherwise the entry's
  * territory, and otherwise the kindergarten's. */
-static uint32_t scope_of(const struct kz_machine *machine, const struct kz_case *context)
+static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->application != KZ_NO_SLOT)
         return kz_queue_at(machine, kz_application_at(machine, context->application)->queue)
@@ -108,7 +108,7 @@ static uint32_t scope_of(const struct kz_machine *machine, const struct kz_case 
 /* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` of a child
  * that is not referred passes this check, and is refused later as `wrong_state`. */
 static bool is_own_kindergarten(const struct kz_machine *machine,
-                                const struct kz_actor_fields *actor, const struct kz_case *context)
+                                const struct kz_actor_fields *actor, const struct kz_rule_context *context)
 {
     if (context->entry->type != KZ_ENROL)
         return context->entry->places.kindergarten == actor->kindergarten;
@@ -127,7 +127,7 @@ static bool is_local_role(uint8_t role)
 /* Returns true if ACTOR, the administrator of a single territory, may write this `actor` entry.
  * Such an administrator manages only the devices of its own territory (R30b). */
 static bool may_appoint(const struct kz_machine *machine, const struct kz_actor_fields *actor,
-                        const struct kz_case *context)
+                        const struct kz_rule_context *context)
 {
     const struct kz_actor_fields *fields = &context->entry->actor_entry;
     if (fields->territory != actor->territory || !is_local_role(fields->role)) return false;
@@ -143,7 +143,7 @@ static bool may_appoint(const struct kz_machine *machine, const struct kz_actor_
 }
 
 static bool scope_allows(const struct kz_machine *machine, const struct kz_actor_fields *actor,
-                         const struct kz_case *context)
+                         const struct kz_rule_context *context)
 {
     if (actor->role == KZ_ROLE_KINDERGARTEN) return is_own_kindergarten(machine, actor, context);
     if (actor->territory == 0) return true;
@@ -153,17 +153,17 @@ static bool scope_allows(const struct kz_machine *machine, const struct kz_actor
 
 /* Returns false if the entry imports an application from an older register after the territory's
  * register has been closed (R14). */
-static bool register_allows(const struct kz_machine *machine, const struct kz_case *context)
+static bool register_allows(const struct kz_machine *machine, const struct kz_rule_context *context)
 {
     if (context->entry->type != KZ_APPLICATION || !context->entry->application.has_applied_at)
         return true;
     return !kz_territory_at(machine, context->territory)->policy.register_closed;
 }
 
-enum kz_result kz_permission_judge(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_case *out_context)
+enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
+                                   const struct kz_entry *entry, struct kz_rule_context *out_context)
 {
-    struct kz_case context = {.entry = entry,
+    struct kz_rule_context context = {.entry = entry,
                               .territory = KZ_NO_SLOT,
                               .kindergarten = KZ_NO_SLOT,
                               .application = KZ_NO_SLOT,

@@ -23,7 +23,7 @@ bool kz_place_is_wanted(const struct kz_place *place)
     return count > 0;
 }
 
-void kz_place_seek(struct kz_machine *machine, uint32_t slot)
+void kz_place_update_sought(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_place *place = kz_place_at(machine, slot);
     struct kz_queue *queue = kz_queue_at(machine, place->queue);
@@ -33,7 +33,7 @@ void kz_place_seek(struct kz_machine *machine, uint32_t slot)
 
     place->is_sought = is_sought;
     kz_set_change(machine, &queue->sought, key, is_sought);
-    kz_queue_fit_calling(machine, place->queue);
+    kz_queue_update_calling(machine, place->queue);
 }
 
 void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change)
@@ -45,7 +45,7 @@ void kz_place_add_open(struct kz_machine *machine, uint32_t slot, int64_t change
     kz_digest_touch(machine, KZ_OBJECT_PLACE, slot, &place->marks);
     place->open += (uint64_t)change;
     queue->open += (uint64_t)change;
-    kz_place_seek(machine, slot);
+    kz_place_update_sought(machine, slot);
 }
 
 void kz_place_add_reported(struct kz_machine *machine, uint32_t slot, int64_t change)

@@ -9,10 +9,10 @@
 
 /* ---- The sets that contain a waiting application ---- */
 
-void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
+void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool enters)
 {
     const struct kz_application *application = kz_application_at(machine, slot);
-    const struct kz_plan *preferences = kz_plan_of(machine, slot);
+    const struct kz_preferences *preferences = kz_preferences_of(machine, slot);
     struct kz_queue *queue = kz_queue_at(machine, application->queue);
     struct kz_rank_key key = kz_queue_key(application, slot);
     unsigned set = kz_queue_set(application);
@@ -23,58 +23,58 @@ void kz_plan_stand(struct kz_machine *machine, uint32_t slot, bool enters)
         struct kz_place *place = kz_place_at(machine, preferences->places[i]);
         struct kz_ranked *wanted = &place->wanted[set];
         kz_set_change(machine, wanted, key, enters);
-        place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_nobody;
-        kz_place_seek(machine, preferences->places[i]);
+        place->first[set] = wanted->count > 0 ? kz_ranked_at(machine->ranks, wanted, 0) : kz_no_key;
+        kz_place_update_sought(machine, preferences->places[i]);
     }
 }
 
 /* ---- Reading and changing preferences ---- */
 
-void kz_plan_set(struct kz_machine *machine, uint32_t application, struct kz_plan preferences)
+void kz_preferences_set(struct kz_machine *machine, uint32_t application, struct kz_preferences preferences)
 {
     struct kz_application *owner = kz_application_at(machine, application);
-    uint32_t slot = kz_plan_find(machine, application);
+    uint32_t slot = kz_preferences_find(machine, application);
     bool has_preferences = preferences.count > 0 || preferences.twin != 0;
 
     kz_digest_touch(machine, KZ_OBJECT_APPLICATION, application, &owner->marks);
     if (has_preferences && slot == KZ_NO_SLOT) {
         slot = kz_table_add(&machine->preferences);
-        kz_index_add(&machine->preferences_index, kz_directory_hash(machine, application), slot);
-        owner->flags |= KZ_FLAG_PLANNED;
+        kz_index_add(&machine->preferences_index, kz_lookup_hash(machine, application), slot);
+        owner->flags |= KZ_FLAG_HAS_PREFERENCES;
     } else if (!has_preferences && slot != KZ_NO_SLOT) {
-        kz_index_remove(&machine->preferences_index, kz_directory_hash(machine, application), slot);
+        kz_index_remove(&machine->preferences_index, kz_lookup_hash(machine, application), slot);
         kz_table_remove(&machine->preferences, slot);
-        owner->flags &= (uint8_t)~KZ_FLAG_PLANNED;
+        owner->flags &= (uint8_t)~KZ_FLAG_HAS_PREFERENCES;
     }
     preferences.application = application;
-    if (has_preferences) *kz_plan_at(machine, slot) = preferences;
+    if (has_preferences) *kz_preferences_at(machine, slot) = preferences;
 }
 
-void kz_plan_decline(struct kz_machine *machine, uint32_t application, uint32_t place)
+void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place)
 {
-    struct kz_plan preferences = *kz_plan_of(machine, application);
+    struct kz_preferences preferences = *kz_preferences_of(machine, application);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < preferences.count; i++) {
         if (preferences.places[i] != place) preferences.places[kept++] = preferences.places[i];
     }
     preferences.count = kept;
-    kz_plan_set(machine, application, preferences);
+    kz_preferences_set(machine, application, preferences);
 }
 
-void kz_plan_move(struct kz_machine *machine, uint32_t application)
+void kz_preferences_move(struct kz_machine *machine, uint32_t application)
 {
-    uint32_t slot = kz_plan_find(machine, application);
+    uint32_t slot = kz_preferences_find(machine, application);
     if (slot == KZ_NO_SLOT) return;
-    struct kz_plan *preferences = kz_plan_at(machine, slot);
+    struct kz_preferences *preferences = kz_preferences_at(machine, slot);
     uint32_t queue = kz_application_at(machine, application)->queue;
     struct kz_queue_id id = kz_queue_at(machine, queue)->id;
     for (uint32_t i = 0; i < preferences->count; i++) {
         uint32_t kindergarten = kz_place_at(machine, preferences->places[i])->kindergarten;
-        preferences->places[i] = kz_place_of(machine, kindergarten, id.birth_year, id.kind);
+        preferences->places[i] = kz_place_find_or_add(machine, kindergarten, id.birth_year, id.kind);
     }
 }
 
-unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
+unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t application,
                        uint32_t out_twins[static KZ_TWINS_MAX])
 {
     uint32_t queue = kz_application_at(machine, application)->queue;
@@ -82,7 +82,7 @@ unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
     unsigned count = 0;
 
     for (unsigned i = 0; i < KZ_TWINS_MAX; i++) {
-        uint32_t named = kz_plan_of(machine, twin)->twin;
+        uint32_t named = kz_preferences_of(machine, twin)->twin;
         twin = named == 0 ? KZ_NO_SLOT : kz_number_find(machine, named);
         if (twin == KZ_NO_SLOT || twin == application) break;
         if (kz_application_at(machine, twin)->queue == queue) out_twins[count++] = twin;
@@ -94,12 +94,12 @@ unsigned kz_plan_twins(const struct kz_machine *machine, uint32_t application,
 
 /* The order of preference is a wish to which a twin is referred, then a wish with two free places
  * if a twin is waiting, and then the first wish with a free place (R32). */
-unsigned kz_plan_choose(const struct kz_machine *machine, uint32_t application,
+unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
                         const uint64_t free[static KZ_WISHES_MAX])
 {
-    const struct kz_plan *preferences = kz_plan_of(machine, application);
+    const struct kz_preferences *preferences = kz_preferences_of(machine, application);
     uint32_t twins[KZ_TWINS_MAX];
-    unsigned count = kz_plan_twins(machine, application, twins);
+    unsigned count = kz_preferences_twins(machine, application, twins);
     uint64_t wanted = 1;
 
     for (unsigned i = 0; i < count; i++) {

@@ -34,7 +34,7 @@ static void prefetch_group(const struct kz_machine *machine, const struct kz_ent
         const struct kz_entry *entry = &entries[i];
         numbers[i] = kz_record_application(entry);
         if (numbers[i] != 0) kz_number_prefetch(machine, numbers[i]);
-        if (kz_request_counts(entry))
+        if (kz_request_is_tracked(entry))
             kz_index_prefetch(&machine->request_index, kz_id_hash(machine, entry->request));
         if (entry->type == KZ_APPLICATION)
             kz_index_prefetch(&machine->child_index, kz_id_hash(machine, entry->application.child));

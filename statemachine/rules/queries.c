@@ -6,7 +6,7 @@
 
 static uint32_t clamp(uint64_t count)
 {
-    return (uint32_t)kz_smaller(count, UINT32_MAX);
+    return (uint32_t)kz_min_u64(count, UINT32_MAX);
 }
 
 bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
@@ -16,7 +16,7 @@ bool kz_machine_application(const struct kz_machine *machine, uint64_t number,
     if (slot == KZ_NO_SLOT) return false;
 
     const struct kz_application *application = kz_application_at(machine, slot);
-    const struct kz_plan *preferences = kz_plan_of(machine, slot);
+    const struct kz_preferences *preferences = kz_preferences_of(machine, slot);
     struct kz_application_view view = {
         .number = number,
         .queue = kz_queue_at(machine, application->queue)->id,
@@ -258,9 +258,9 @@ uint64_t kz_machine_waiting(const struct kz_machine *machine)
     return machine->waiting;
 }
 
-void kz_machine_figures(const struct kz_machine *machine, struct kz_machine_figures *out_metrics)
+void kz_machine_metrics(const struct kz_machine *machine, struct kz_machine_metrics *out_metrics)
 {
-    *out_metrics = (struct kz_machine_figures){
+    *out_metrics = (struct kz_machine_metrics){
         .applications = machine->applications.count,
         .waiting = machine->waiting,
         .requests = machine->requests.count,

@@ -20,16 +20,16 @@ bool kz_queue_is_by_wishes(const struct kz_machine *machine, const struct kz_que
     return kz_territory_at(machine, queue->territory)->policy.by_wishes == KZ_SETTING_ON;
 }
 
-bool kz_queue_is_seeking(const struct kz_machine *machine, const struct kz_queue *queue)
+bool kz_queue_has_sought_places(const struct kz_machine *machine, const struct kz_queue *queue)
 {
     return queue->sought.count > 0 && kz_queue_is_by_wishes(machine, queue);
 }
 
-void kz_queue_fit_calling(struct kz_machine *machine, uint32_t slot)
+void kz_queue_update_calling(struct kz_machine *machine, uint32_t slot)
 {
     struct kz_queue *queue = kz_queue_at(machine, slot);
     struct kz_rank_key key = {queue->id.territory, kz_year_and_kind(queue->id), slot};
-    bool is_calling = queue->calls_due > 0 || kz_queue_is_seeking(machine, queue);
+    bool is_calling = queue->calls_due > 0 || kz_queue_has_sought_places(machine, queue);
     if (is_calling == queue->is_calling) return;
 
     queue->is_calling = is_calling;
@@ -42,7 +42,7 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
     if (queue->bulletins.count == 0 || (queue->marks & KZ_MARK_UNSETTLED) != 0) return;
 
     queue->marks |= KZ_MARK_UNSETTLED;
-    uint32_t *unsettled = kz_work_push(&machine->allocator, &machine->unsettled, sizeof(uint32_t));
+    uint32_t *unsettled = kz_vector_push(&machine->allocator, &machine->unsettled, sizeof(uint32_t));
     *unsettled = slot;
 }
 
@@ -73,12 +73,12 @@ static struct turns turns_of(const struct kz_calling *calling)
  * general, respectively. */
 static uint64_t offset_of_first_priority(const struct turns *t, uint64_t i)
 {
-    return i + kz_smaller(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
+    return i + kz_min_u64(t->G, i < t->f0 ? 0 : t->g0 + t->g * ((i - t->f0) / t->f));
 }
 
 static uint64_t offset_of_general(const struct turns *t, uint64_t j)
 {
-    return j + kz_smaller(t->F, j < t->g0 ? t->f0 : t->f0 + t->f * ((j - t->g0) / t->g + 1));
+    return j + kz_min_u64(t->F, j < t->g0 ? t->f0 : t->f0 + t->f * ((j - t->g0) / t->g + 1));
 }
 
 uint32_t kz_calling_position(const struct kz_calling *calling, unsigned set, uint32_t rank)
@@ -191,7 +191,7 @@ uint32_t kz_machine_queue_order(const struct kz_machine *machine, struct kz_queu
         [KZ_FIRST_PRIORITY] = {&queue->waiting[KZ_FIRST_PRIORITY], .rank = i},
         [KZ_GENERAL] = {&queue->waiting[KZ_GENERAL], .rank = turn - i},
     };
-    uint64_t end = kz_smaller(kz_waiting_count(queue), (uint64_t)offset + capacity);
+    uint64_t end = kz_min_u64(kz_waiting_count(queue), (uint64_t)offset + capacity);
     uint32_t count = 0;
     for (; offset < end; offset++) {
         unsigned set = KZ_GENERAL;

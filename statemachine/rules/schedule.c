@@ -18,7 +18,7 @@ static bool is_due(const struct kz_territory *territory, enum kz_entry_type type
 }
 
 /* A `publish` or a `morning` is accepted only if it is due (R22, R23). */
-enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_territory *territory = kz_territory_at(machine, context->territory);
     const struct kz_entry *entry = context->entry;
@@ -30,7 +30,7 @@ enum kz_result kz_validate_clock(const struct kz_machine *machine, struct kz_cas
 
 /* A `publish` entry moves the territory's reported places into bulletins, unless publication is
  * halted (R22). */
-void kz_execute_publish(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_publish(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
 
@@ -109,7 +109,7 @@ static void open_bulletins(struct kz_machine *machine, const struct kz_queue *qu
         uint32_t slot = kz_slot_at(machine, &queue->bulletins, rank);
         struct kz_bulletin *bulletin = kz_bulletin_at(machine, slot);
         if (bulletin->stage == KZ_PUBLISHED && bulletin->published_at < morning) {
-            uint64_t calls = kz_smaller(bulletin->free, callable);
+            uint64_t calls = kz_min_u64(bulletin->free, callable);
             kz_bulletin_set_calls_due(machine, slot, (uint32_t)calls);
             bulletin->stage = KZ_PRIORITY;
             bulletin->last_day = last_day;
@@ -127,7 +127,7 @@ static int32_t access_last_day(const struct kz_machine *machine,
 }
 
 /* A `morning` entry performs the four stages of R23 for its territory. */
-void kz_execute_morning(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_morning(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     int32_t date = context->entry->clock.date;
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
@@ -151,7 +151,7 @@ void kz_execute_morning(struct kz_machine *machine, const struct kz_case *contex
 /* ---- Grants ---- */
 
 /* A `grant` entry must name the bulletin and the application of the queue's next call (R25). */
-enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_turns turns;
@@ -164,13 +164,13 @@ enum kz_result kz_validate_grant(const struct kz_machine *machine, struct kz_cas
     return KZ_RESULT_OK;
 }
 
-void kz_execute_grant(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_grant(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_queue *queue = kz_queue_at(machine, application->queue);
     const struct kz_turn *turn = &context->turn;
     uint32_t twins[KZ_TWINS_MAX];
-    unsigned count = kz_plan_twins(machine, context->application, twins);
+    unsigned count = kz_preferences_twins(machine, context->application, twins);
     if ((application->flags & KZ_FLAG_OWED) != 0) count = 0;
 
     if (turn->cycle != queue->cycle)

@@ -26,7 +26,7 @@
  * 3. An application is in exactly the sets that belong to its state. Only a `waiting` application
  *    can be owed a call.
  * 4. In every bulletin in priority, grants + calls due ≤ free places.
- * 5. An application has a struct kz_plan if and only if KZ_FLAG_PLANNED is set.
+ * 5. An application has a struct kz_preferences if and only if KZ_FLAG_HAS_PREFERENCES is set.
  */
 #ifndef KZ_RULES_STATE_H
 #define KZ_RULES_STATE_H
@@ -110,7 +110,7 @@ struct kz_place {
     uint64_t reported;
     uint64_t open;
     struct kz_ranked wanted[KZ_WAITING_SETS]; /* The waiting applications that wish this place. */
-    /* The first key of each set in WANTED, or kz_nobody if the set is empty. */
+    /* The first key of each set in WANTED, or kz_no_key if the set is empty. */
     struct kz_rank_key first[KZ_WAITING_SETS];
     /* True if there are open places here and a waiting application wishes them. */
     bool is_sought;
@@ -147,7 +147,7 @@ struct kz_share {
 #define KZ_FLAG_OWED     1
 #define KZ_FLAG_BY_GRANT 2 /* The application's referral was obtained by a grant. */
 #define KZ_FLAG_EXTENDED 4 /* The application's referral has been extended (R36). */
-#define KZ_FLAG_PLANNED  8 /* The application has wishes or names a twin. */
+#define KZ_FLAG_HAS_PREFERENCES  8 /* The application has wishes or names a twin. */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];
@@ -170,7 +170,7 @@ struct KZ_DENSE kz_application {
 _Static_assert(sizeof(struct kz_application) == 64, "an application must fill one cache line");
 
 /* The preferences of an application: its wishes (R31) and its twin (R35). */
-struct kz_plan {
+struct kz_preferences {
     uint32_t application; /* The slot of the application. */
     /* The application number of the named twin, or 0 if there is none. */
     uint32_t twin;
@@ -218,17 +218,17 @@ struct kz_touched {
 };
 
 /* A growable array. */
-struct kz_work {
+struct kz_vector {
     void *items;
     uint32_t count;
     size_t size; /* The allocated size of ITEMS in bytes. */
 };
 
 /* Scratch space for calling_order.c. It is not part of the replicated state. */
-struct kz_room {
-    struct kz_work offers; /* An array of struct kz_offer. */
+struct kz_calling_scratch {
+    struct kz_vector offers; /* An array of struct kz_offer. */
     /* For each waiting set, an array with one struct kz_rank_key per offer. */
-    struct kz_work firsts[KZ_WAITING_SETS];
+    struct kz_vector firsts[KZ_WAITING_SETS];
 };
 
 struct kz_machine {
@@ -262,11 +262,11 @@ struct kz_machine {
 
     /* The objects that the last entry changed (struct kz_touched). The list is kept until the next
      * entry is applied. */
-    struct kz_work touched;
-    struct kz_work
+    struct kz_vector touched;
+    struct kz_vector
         unsettled; /* The u32 slots of the queues whose bulletins must be rechecked (R25a). */
-    struct kz_work ended; /* The u32 slots of the bulletins that ended during this entry. */
-    struct kz_room *scratch;
+    struct kz_vector ended; /* The u32 slots of the bulletins that ended during this entry. */
+    struct kz_calling_scratch *scratch;
 
     /* The members from here on are saved byte for byte in a state image. */
     /* The identifier of the record layout. An image with a different one is not loaded
@@ -311,7 +311,7 @@ KZ_AT(place, places)
 KZ_AT(bulletin, bulletins)
 KZ_AT(share, shares)
 KZ_AT(application, applications)
-KZ_AT(plan, preferences)
+KZ_AT(preferences, preferences)
 KZ_AT(request, requests)
 #undef KZ_AT
 
@@ -369,7 +369,7 @@ struct kz_turn {
 /* An entry that is being validated and executed, with the objects that were found for it, so that
  * nothing is looked up twice. TERRITORY, KINDERGARTEN and APPLICATION are the slots of the objects
  * that the entry refers to, or KZ_NO_SLOT if it refers to none. */
-struct kz_case {
+struct kz_rule_context {
     const struct kz_entry *entry;
     uint32_t index;
     uint32_t territory;
@@ -403,12 +403,12 @@ static inline uint32_t kz_waiting_count(const struct kz_queue *queue)
     return count;
 }
 
-static inline uint64_t kz_smaller(uint64_t a, uint64_t b)
+static inline uint64_t kz_min_u64(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
 }
 
 /* A sentinel key that sorts after all others. It represents the first key of an empty set. */
-static const struct kz_rank_key kz_nobody = {INT64_MAX, UINT32_MAX, KZ_NO_SLOT};
+static const struct kz_rank_key kz_no_key = {INT64_MAX, UINT32_MAX, KZ_NO_SLOT};
 
 #endif

@@ -20,7 +20,7 @@ static const struct kz_policy_fields default_policy = {
 };
 
 /* A `territory` entry creates a territory, or changes its name and UTC offset (R10). */
-void kz_execute_territory(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_territory_fields *fields = &context->entry->territory;
     uint32_t slot = kz_territory_find(machine, fields->territory);
@@ -35,7 +35,7 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_case *cont
         territory->policy.territory = territory->number;
         territory->last_publish = KZ_DATE_NEVER;
         territory->last_morning = KZ_DATE_NEVER;
-        kz_index_add(&machine->territory_index, kz_directory_hash(machine, territory->number),
+        kz_index_add(&machine->territory_index, kz_lookup_hash(machine, territory->number),
                      slot);
         kz_ranked_insert(machine->ranks, &machine->territory_order,
                          (struct kz_rank_key){0, territory->number, slot});
@@ -56,13 +56,13 @@ static void update_queues(struct kz_machine *machine, const struct kz_territory 
         struct kz_queue *queue = kz_queue_at(machine, slot);
         kz_digest_touch(machine, KZ_OBJECT_QUEUE, slot, &queue->marks);
         queue->cycle %= length;
-        kz_queue_fit_calling(machine, slot);
+        kz_queue_update_calling(machine, slot);
         kz_queue_unsettle(machine, slot);
     }
 }
 
 /* A `policy` entry changes the settings of a territory (R11). */
-enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_policy_fields *fields = &context->entry->policy;
     const struct kz_policy_fields *policy = &kz_territory_at(machine, context->territory)->policy;
@@ -72,12 +72,12 @@ enum kz_result kz_validate_policy(const struct kz_machine *machine, struct kz_ca
     return KZ_RESULT_OK;
 }
 
-void kz_execute_policy(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_policy(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     struct kz_territory *territory = kz_territory_at(machine, context->territory);
     struct kz_policy_fields policy = context->entry->policy;
-    if (policy.by_wishes == KZ_SETTING_LEFT) policy.by_wishes = territory->policy.by_wishes;
-    if (policy.halted == KZ_SETTING_LEFT) policy.halted = territory->policy.halted;
+    if (policy.by_wishes == KZ_SETTING_OMITTED) policy.by_wishes = territory->policy.by_wishes;
+    if (policy.halted == KZ_SETTING_OMITTED) policy.halted = territory->policy.halted;
 
     kz_digest_touch(machine, KZ_OBJECT_TERRITORY, context->territory, &territory->marks);
     territory->policy = policy;
@@ -95,15 +95,15 @@ static void move_last_days(struct kz_machine *machine, const struct kz_territory
     for (uint32_t rank = referrals->count; rank > first; rank--) {
         struct kz_rank_key key = kz_ranked_at(machine->ranks, referrals, rank - 1);
         int32_t next = kz_calendar_working_day(machine, (int32_t)key.applied_at + 1, 1);
-        kz_application_lift(machine, key.slot)->last_day = next;
-        kz_application_put(machine, key.slot);
+        kz_application_unlink(machine, key.slot)->last_day = next;
+        kz_application_link(machine, key.slot);
     }
     if (territory->policy.access_unit == KZ_WORKING)
         kz_bulletin_move_last_days(machine, territory, date);
 }
 
 /* A `calendar` entry declares whether a date is a working day (R12). */
-void kz_execute_calendar(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_calendar(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_calendar_fields *fields = &context->entry->calendar;
     bool is_lost = kz_calendar_is_working(machine, fields->date) && !fields->working;

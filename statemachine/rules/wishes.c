@@ -15,7 +15,7 @@ static bool has_gap_or_duplicate(const uint32_t kindergartens[static KZ_WISHES_M
 }
 
 /* A `wish` entry replaces the list of kindergartens that the family wants (R31). */
-enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     uint32_t territory = kz_queue_at(machine, application->queue)->territory;
@@ -29,25 +29,25 @@ enum kz_result kz_validate_wish(const struct kz_machine *machine, struct kz_case
     return KZ_RESULT_OK;
 }
 
-void kz_execute_wish(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_wish(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     struct kz_queue_id id = kz_queue_at(machine, application->queue)->id;
-    struct kz_plan preferences = *kz_plan_of(machine, context->application);
+    struct kz_preferences preferences = *kz_preferences_of(machine, context->application);
     preferences.count = context->wish_count;
     for (uint32_t i = 0; i < preferences.count; i++)
-        preferences.places[i] = kz_place_of(machine, context->wishes[i], id.birth_year, id.kind);
+        preferences.places[i] = kz_place_find_or_add(machine, context->wishes[i], id.birth_year, id.kind);
 
-    kz_application_lift(machine, context->application);
-    kz_plan_set(machine, context->application, preferences);
-    kz_application_put(machine, context->application);
+    kz_application_unlink(machine, context->application);
+    kz_preferences_set(machine, context->application, preferences);
+    kz_application_link(machine, context->application);
     if (application->state == KZ_RESTING && context->wish_count > 0)
         kz_execute_ready(machine, context);
 }
 
 /* A `twin` entry links an application to a sibling's, so that both children are placed together
  * (R35). */
-enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_case *context)
+enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     bool is_live = kz_is_in(application, KZ_IN_LIVE);
@@ -60,9 +60,9 @@ enum kz_result kz_validate_twin(const struct kz_machine *machine, struct kz_case
     return is_live ? KZ_RESULT_OK : KZ_RESULT_WRONG_STATE;
 }
 
-void kz_execute_twin(struct kz_machine *machine, const struct kz_case *context)
+void kz_execute_twin(struct kz_machine *machine, const struct kz_rule_context *context)
 {
-    struct kz_plan preferences = *kz_plan_of(machine, context->application);
+    struct kz_preferences preferences = *kz_preferences_of(machine, context->application);
     preferences.twin = (uint32_t)context->entry->twin.twin;
-    kz_plan_set(machine, context->application, preferences);
+    kz_preferences_set(machine, context->application, preferences);
 }

@@ -67,7 +67,7 @@ static void append(struct kz_wal *journal, const struct kz_wal_record *record)
                                        .batch_count = batch != NULL,
                                        .results = results,
                                        .result_count = record->result_count};
-    kz_wal_begin(journal);
+    kz_wal_rewind(journal);
     enum kz_status status = kz_wal_append(journal, HEAD, &write, NULL);
     KZ_ASSERT(status == KZ_OK);
 }

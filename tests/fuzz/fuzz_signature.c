@@ -11,6 +11,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     const uint8_t *signature = data + 1 + data[0];
     const uint8_t *text = signature + KZ_SIGNATURE_SIZE;
-    (void)kz_signature_is_right(data + 1, data[0], text, (size_t)(data + size - text), signature);
+    (void)kz_signature_verify(data + 1, data[0], text, (size_t)(data + size - text), signature);
     return 0;
 }

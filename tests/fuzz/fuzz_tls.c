@@ -50,7 +50,7 @@ static bool step(struct pair *pair, uint8_t what, size_t amount)
         return true;
     default:
         if (!kz_tls_is_ready(side->tls) || side->output.size > ROOM) return true;
-        if (amount > 60) kz_tls_end(side->tls, &side->output);
+        if (amount > 60) kz_tls_shutdown(side->tls, &side->output);
         return amount > 60 || kz_tls_write(side->tls, TEXT, 1 + amount * 64, &side->output);
     }
 }

@@ -54,7 +54,7 @@ bool kz_tls_is_ready(const struct kz_tls *tls)
     return tls->is_ready;
 }
 
-const uint8_t *kz_tls_other_key(const struct kz_tls *tls)
+const uint8_t *kz_tls_peer_key(const struct kz_tls *tls)
 {
     static const uint8_t key[KZ_KEY_SIZE] = {1};
     (void)tls;

@@ -298,7 +298,7 @@ static void who_opened_a_ledger_in_a_child_can_write_to_it(void **state)
         if (first == 0 && WIFSIGNALED(open_in_child(true)))
             fail_msg("a write ends the process: page %zu, byte %zu", page, at % PAGE_SIZE);
         write_at(0, image, image_size);
-        assert_int_equal(kz_reached_forget(directory, NULL), KZ_OK);
+        assert_int_equal(kz_high_water_mark_remove(directory, NULL), KZ_OK);
     }
     assert_true(ended > 0);
 }

@@ -53,12 +53,12 @@ static void note(struct kz_digests *digests, struct model *model, enum kz_entry_
     model->results[index] = (uint8_t)result;
     model->is_point[index] = index % INTERVAL == 0 ||
                              (result == KZ_RESULT_OK && (type == KZ_PUBLISH || type == KZ_MORNING));
-    kz_digests_note(digests, index, type, result);
+    kz_digests_record(digests, index, type, result);
     assert_int_equal(kz_digests_is_point(digests, 2), model->is_point[index]);
     if (!model->is_point[index]) return;
     uint8_t state[KZ_ID_SIZE];
     state_of(index, state);
-    kz_digests_note_point(digests, 1 + (index > 100), state);
+    kz_digests_record_point(digests, 1 + (index > 100), state);
 }
 
 /* Returns: the index that the next digest is about; 0: none. */
@@ -107,7 +107,7 @@ static struct kz_digests *clone_of(const struct kz_digests *digests)
     kz_image_writer_init(&writer, &image, memory_write, 0);
     kz_digests_save(digests, TAG, &writer);
     struct kz_digests *clone = open_notes(image);
-    assert_int_equal(kz_digests_noted(clone), kz_digests_noted(digests));
+    assert_int_equal(kz_digests_recorded_index(clone), kz_digests_recorded_index(digests));
     return clone;
 }
 
@@ -126,7 +126,7 @@ static void values_are_those_of_a_naive_model(void **state)
             if (next == 0 || below(8) > 0) continue;
             struct kz_digest_value own;
             struct kz_digest_fields fields = digest_of(&model, next);
-            assert_int_equal(kz_digests_judge(digests, &fields, &own), KZ_DIGEST_RIGHT);
+            assert_int_equal(kz_digests_check(digests, &fields, &own), KZ_DIGEST_RIGHT);
             assert_int_equal(own.at, next);
             model.last = next;
             assert_int_equal(kz_digests_last(digests), next);
@@ -159,8 +159,8 @@ static void each_wrong_field_is_wrong(void **state)
         fields.version += what == 1;
         fields.state[15] ^= what == 2;
         fields.results[31] ^= what == 3;
-        enum kz_digest_verdict expected = what == 0 ? KZ_DIGEST_RIGHT : KZ_DIGEST_WRONG;
-        assert_int_equal(kz_digests_judge(digests, &fields, &own), expected);
+        enum kz_digest_outcome expected = what == 0 ? KZ_DIGEST_RIGHT : KZ_DIGEST_WRONG;
+        assert_int_equal(kz_digests_check(digests, &fields, &own), expected);
         assert_int_equal(own.at, 20);
         assert_int_equal(kz_digests_last(digests), 20);
         kz_digests_destroy(digests);
@@ -178,7 +178,7 @@ static void a_digest_of_what_is_no_point_is_unknown(void **state)
         struct kz_digest_value own;
         struct kz_digests *digests = some(&model);
         struct kz_digest_fields fields = {.at = cases[i].at, .version = 1};
-        assert_int_equal(kz_digests_judge(digests, &fields, &own), KZ_DIGEST_UNKNOWN);
+        assert_int_equal(kz_digests_check(digests, &fields, &own), KZ_DIGEST_UNKNOWN);
         assert_int_equal(kz_digests_last(digests), cases[i].last);
         model.last = cases[i].last;
         check_next(digests, &model);
@@ -193,10 +193,10 @@ static void an_index_is_not_judged_twice(void **state)
     struct kz_digest_value own;
     struct kz_digests *digests = some(&model);
     struct kz_digest_fields second = digest_of(&model, 20);
-    assert_int_equal(kz_digests_judge(digests, &second, &own), KZ_DIGEST_RIGHT);
-    assert_int_equal(kz_digests_judge(digests, &second, &own), KZ_DIGEST_UNKNOWN);
+    assert_int_equal(kz_digests_check(digests, &second, &own), KZ_DIGEST_RIGHT);
+    assert_int_equal(kz_digests_check(digests, &second, &own), KZ_DIGEST_UNKNOWN);
     struct kz_digest_fields first = digest_of(&model, 10);
-    assert_int_equal(kz_digests_judge(digests, &first, &own), KZ_DIGEST_UNKNOWN);
+    assert_int_equal(kz_digests_check(digests, &first, &own), KZ_DIGEST_UNKNOWN);
     assert_int_equal(kz_digests_last(digests), 20);
     kz_digests_destroy(digests);
 }
@@ -207,17 +207,17 @@ static void the_oldest_points_make_room(void **state)
     struct kz_digests *digests = kz_digests_create(1000000);
     uint8_t digest[KZ_ID_SIZE] = {0};
     for (uint64_t index = 1; index <= KZ_DIGEST_POINTS_MAX + 5; index++) {
-        kz_digests_note(digests, index, KZ_CLAIM, KZ_RESULT_OK);
-        kz_digests_note_point(digests, 1, digest);
+        kz_digests_record(digests, index, KZ_CLAIM, KZ_RESULT_OK);
+        kz_digests_record_point(digests, 1, digest);
     }
     assert_int_equal(kz_digests_points(digests), KZ_DIGEST_POINTS_MAX);
     struct kz_digest_value value;
     assert_true(kz_digests_next(digests, &value));
     assert_int_equal(value.at, KZ_DIGEST_POINTS_MAX + 5);
     struct kz_digest_fields fields = {.at = 5, .version = 1};
-    assert_int_equal(kz_digests_judge(digests, &fields, &value), KZ_DIGEST_UNKNOWN);
+    assert_int_equal(kz_digests_check(digests, &fields, &value), KZ_DIGEST_UNKNOWN);
     fields.at = 6;
-    assert_int_equal(kz_digests_judge(digests, &fields, &value), KZ_DIGEST_WRONG);
+    assert_int_equal(kz_digests_check(digests, &fields, &value), KZ_DIGEST_WRONG);
     assert_int_equal(value.since, 5);
     kz_digests_destroy(digests);
 }
@@ -262,10 +262,10 @@ static void checkpoints_are_about_the_newest_barrier(void **state)
     struct kz_digest_value value;
     const uint8_t digest[KZ_ID_SIZE] = {1};
     for (uint64_t index = 1; index <= 5; index++) {
-        kz_digests_note(digests, index, types[index - 1], KZ_RESULT_OK);
+        kz_digests_record(digests, index, types[index - 1], KZ_RESULT_OK);
         assert_int_equal(kz_digests_is_point(digests, 3), types[index - 1] == KZ_BARRIER);
         assert_true(kz_digests_has_positions(digests, UINT64_MAX));
-        if (kz_digests_is_point(digests, 3)) kz_digests_note_point(digests, 3, digest);
+        if (kz_digests_is_point(digests, 3)) kz_digests_record_point(digests, 3, digest);
     }
     assert_true(kz_digests_next(digests, &value));
     assert_int_equal(value.at, 4);
@@ -276,7 +276,7 @@ static void checkpoints_are_about_the_newest_barrier(void **state)
     memcpy(entry.checkpoint.state, digest, KZ_ID_SIZE);
     kz_sha256("\0\0", 2, entry.checkpoint.results);
     const struct kz_digest_fields claim = kz_digests_claim(&entry);
-    assert_int_equal(kz_digests_judge(digests, &claim, &value), KZ_DIGEST_RIGHT);
+    assert_int_equal(kz_digests_check(digests, &claim, &value), KZ_DIGEST_RIGHT);
     assert_false(kz_digests_has_positions(digests, 10001)); /* it had them */
     assert_true(kz_digests_has_positions(digests, 10000));
     kz_digests_destroy(digests);

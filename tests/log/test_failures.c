@@ -237,19 +237,19 @@ static void the_room_for_a_full_disk_is_used_and_made_whole_again(void **state)
     struct kz_log *log = open_log(directory);
     struct kz_error error = {.text = ""};
     struct rlimit old_limit;
-    kz_log_keep_room(log, 2 << 20);
+    kz_log_set_reserve(log, 2 << 20);
     append(log, 100, 1);
-    assert_true(kz_log_has_room(log));
+    assert_true(kz_log_has_reserve(log));
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &old_limit), 0);
     struct rlimit limit = {4 << 20, old_limit.rlim_max};
     (void)signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
 
     uint32_t taken = 0;
-    while (kz_log_has_room(log))
+    while (kz_log_has_reserve(log))
         append(log, 100, 1);
     while (try_append(log, 0, 100, 1, &error) == KZ_OK) {
-        assert_false(kz_log_has_room(log));
+        assert_false(kz_log_has_reserve(log));
         taken += 100;
     }
     assert_int_equal(error.status, KZ_NO_SPACE);
@@ -258,7 +258,7 @@ static void the_room_for_a_full_disk_is_used_and_made_whole_again(void **state)
     (void)signal(SIGXFSZ, SIG_DFL);
 
     assert_int_equal(kz_log_append(log, &(struct kz_log_write){0}, &error), KZ_OK);
-    assert_true(kz_log_has_room(log));
+    assert_true(kz_log_has_reserve(log));
     assert_entries(log, kz_log_last_index(log));
     kz_log_close(log);
 }
@@ -270,13 +270,13 @@ static void the_room_is_kept_below_the_end_of_the_map_too(void **state)
     struct kz_log *log = NULL;
     struct kz_error error = {.text = ""};
     assert_int_equal(kz_log_open(directory, KZ_LOG_CREATE, 8 << 20, &log, &error), KZ_OK);
-    kz_log_keep_room(log, 16 << 20);
-    while (kz_log_has_room(log))
+    kz_log_set_reserve(log, 16 << 20);
+    while (kz_log_has_reserve(log))
         append(log, 100, 1);
     uint64_t used = kz_log_used_bytes(log);
     assert_in_range(used, 6 << 20, 7 << 20); /* an eighth is kept */
     append(log, 1000, 1);
-    assert_false(kz_log_has_room(log));
+    assert_false(kz_log_has_reserve(log));
     kz_log_close(log);
 }
 

@@ -66,7 +66,7 @@ static struct kz_readers look(struct kz_log *log)
 {
     struct kz_readers readers;
     struct kz_error error = {.text = ""};
-    assert_int_equal(kz_readers_look(kz_log_store(log), &readers, &error), KZ_OK);
+    assert_int_equal(kz_readers_inspect(kz_log_store(log), &readers, &error), KZ_OK);
     return readers;
 }
 
@@ -154,20 +154,20 @@ static void pages_that_are_free_again_are_room_in_a_full_map(void **state)
     struct kz_log *log = NULL;
     struct kz_error error = {.text = ""};
     assert_int_equal(kz_log_open(directory, KZ_LOG_CREATE, MAP_SIZE, &log, &error), KZ_OK);
-    kz_log_keep_room(log, ROOM_SIZE);
+    kz_log_set_reserve(log, ROOM_SIZE);
     append_times(log, 10);
     pid_t child = start_reader();
     enum kz_status status;
     while ((status = try_append(log)) == KZ_OK)
         continue;
     assert_int_equal(status, KZ_NO_SPACE);
-    assert_false(kz_log_has_room(log));
+    assert_false(kz_log_has_reserve(log));
     uint64_t last = kz_log_last_index(log);
 
     kill_reader(child);
     (void)look(log);
     append_times(log, 50);
-    assert_true(kz_log_has_room(log));
+    assert_true(kz_log_has_reserve(log));
     assert_entries(log, last + 50);
     kz_log_close(log);
 }

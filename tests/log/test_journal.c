@@ -22,7 +22,7 @@ static struct kz_log *open_with_journal(const char *path)
 {
     struct kz_error error;
     struct kz_log *log = open_log(path);
-    assert_int_equal(kz_log_use_journal(log, path, &error), KZ_OK);
+    assert_int_equal(kz_log_enable_wal(log, path, &error), KZ_OK);
     return log;
 }
 
@@ -116,8 +116,8 @@ static void an_interrupted_record_is_the_end(void **state)
     append(log, 1, 1);
     append(log, 1, 1);
     /* The last record was never acknowledged. */
-    const struct kz_reached reached = {log->transaction, 1};
-    assert_int_equal(kz_reached_note(&log->mark_file, reached, NULL), KZ_OK);
+    const struct kz_high_water_mark reached = {log->transaction, 1};
+    assert_int_equal(kz_high_water_mark_write(&log->mark_file, reached, NULL), KZ_OK);
     const char *copy = crash();
     damage(copy, STEP + 40);
     expect_entries(copy, 2);
@@ -242,8 +242,8 @@ static const char *crash_with_stale_mark(void)
     append(log, 1, 1);
     assert_int_equal(log->wal.count, 3);
     assert_true(log->wal.end > 3 * STEP);
-    const struct kz_reached stale = {log->transaction, 0};
-    assert_int_equal(kz_reached_note(&log->mark_file, stale, NULL), KZ_OK);
+    const struct kz_high_water_mark stale = {log->transaction, 0};
+    assert_int_equal(kz_high_water_mark_write(&log->mark_file, stale, NULL), KZ_OK);
     const char *copy = crash();
     kz_log_close(log);
     snprintf(path, sizeof path, "%s/journal", copy);
@@ -354,7 +354,7 @@ static void a_failure_to_end_the_journal_is_reported_and_loses_nothing(void **st
     failing = FAIL_SYNCS;
     call_errno = EIO;
     calls_left = 0;
-    assert_int_equal(kz_log_end_journal(log, &error), KZ_IO);
+    assert_int_equal(kz_log_disable_wal(log, &error), KZ_IO);
     kz_log_close(log);
     expect_entries(directory, 2);
 }
@@ -429,7 +429,7 @@ static void whatever_was_written_is_there_after_a_crash(void **state)
             write_something(log);
             assert_int_equal(kz_log_last_index(log), model.last);
             if (draw(40) == 0) compare(crash());
-            if (draw(60) == 0) assert_int_equal(kz_log_settle(log, NULL), KZ_OK);
+            if (draw(60) == 0) assert_int_equal(kz_log_flush_wal(log, NULL), KZ_OK);
         }
         kz_log_close(log);
         compare(directory);
@@ -446,15 +446,15 @@ static void what_the_journal_has_finds_room_in_a_full_map(void **state)
     struct kz_error error;
     struct kz_log *log;
     assert_int_equal(kz_log_open(directory, KZ_LOG_CREATE, MAP_SIZE, &log, &error), KZ_OK);
-    kz_log_keep_room(log, MAP_SIZE);
-    assert_int_equal(kz_log_use_journal(log, directory, &error), KZ_OK);
+    kz_log_set_reserve(log, MAP_SIZE);
+    assert_int_equal(kz_log_enable_wal(log, directory, &error), KZ_OK);
     while (kz_log_used_bytes(log) < MAP_SIZE - MAP_SIZE / 5) {
         append(log, 300, 1);
-        assert_int_equal(kz_log_settle(log, &error), KZ_OK);
+        assert_int_equal(kz_log_flush_wal(log, &error), KZ_OK);
     }
-    while (kz_log_has_room(log))
+    while (kz_log_has_reserve(log))
         append(log, 300, 1);
-    assert_int_equal(kz_log_settle(log, &error), KZ_OK);
+    assert_int_equal(kz_log_flush_wal(log, &error), KZ_OK);
     append(log, 2000, 1); /* what was in flight */
     kz_log_close(log);
 }

@@ -190,7 +190,7 @@ static void every_position_is_proved_and_no_other(void **state)
     struct kz_positions_queue named;
     uint8_t root[HASH];
     uint32_t count = make_queues(numbers, queues);
-    struct kz_kept_positions *kept = kz_kept_positions_create(queues, count);
+    struct kz_position_tree *kept = kz_position_tree_create(queues, count);
     (void)state;
 
     assert_non_null(kept);
@@ -198,28 +198,28 @@ static void every_position_is_proved_and_no_other(void **state)
     for (uint32_t i = 0; i < count; i++) {
         for (uint64_t position = 1; position <= queues[i].count; position++) {
             struct kz_position_proof proof;
-            kz_kept_positions_prove(kept, i, position, &proof);
+            kz_position_tree_prove(kept, i, position, &proof);
             assert_int_equal(proof.application, numbers[i][position - 1]);
-            assert_true(kz_position_proof_is_right(&proof, count, root));
+            assert_true(kz_position_proof_is_valid(&proof, count, root));
             assert_true(kz_position_proof_queue(&proof, &named));
             assert_int_equal(named.birth_year, queues[i].birth_year);
             assert_int_equal(named.count, queues[i].count);
 
             proof.position--;
-            assert_false(kz_position_proof_is_right(&proof, count, root));
+            assert_false(kz_position_proof_is_valid(&proof, count, root));
             proof.position++;
             proof.application++;
-            assert_false(kz_position_proof_is_right(&proof, count, root));
+            assert_false(kz_position_proof_is_valid(&proof, count, root));
             proof.application--;
             for (size_t byte = 0; byte < sizeof proof.leaf; byte++) {
                 proof.leaf[byte] ^= 1;
-                assert_false(kz_position_proof_is_right(&proof, count, root));
+                assert_false(kz_position_proof_is_valid(&proof, count, root));
                 proof.leaf[byte] ^= 1;
             }
-            assert_false(kz_position_proof_is_right(&proof, count + 8, root));
+            assert_false(kz_position_proof_is_valid(&proof, count + 8, root));
         }
     }
-    kz_kept_positions_destroy(kept);
+    kz_position_tree_destroy(kept);
 }
 
 /* The hash of a known city: whoever hashes positions in another language compares with it. */

@@ -6,7 +6,7 @@ MUTANTS = [
      "    kz_storage_begin_step(core);\n",
      """    if (core->phase == KZ_RUNNING) {
         const struct kz_event early = {.type = KZ_EVENT_STORED, .ticket = core->storing.last_ticket};
-        kz_events_take(core, &early);
+        kz_events_add(core, &early);
     }
     kz_storage_begin_step(core);
 """),
@@ -50,7 +50,7 @@ MUTANTS = [
      "if (pinned != NULL && memcmp(pinned->incarnation, hello->incarnation, KZ_ID_SIZE) != 0 && !hello->state.empty)",
      "if (memcmp(hello->known, core->identity.incarnation, KZ_ID_SIZE) == 0) return;", "return;"),
     ("old-copy-votes: an old copy of a whole directory is taken in",
-     "if (!kz_durable_has_fallen(now, &reported)) return true;", "return true;"),
+     "if (!kz_durable_has_regressed(now, &reported)) return true;", "return true;"),
     ("reordered-link: messages are heard in whatever order they come, and late ones are believed",
      "if (frame->tag != link->numbered + 1) {", "if (false) {",
      "if (result->rejected == 0 || result->term != driver->led_term) return;", "return;",
@@ -62,7 +62,7 @@ MUTANTS = [
     ("anybody-signs: a signature may be by any key, and not by the actor's alone",
      "return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;", "return actor->number > 0;"),
     ("signature-unread: the actor's key is enough, whatever it signed",
-     "return checked == KZ_CHECK_RIGHT ? allowed : deny(KZ_REASON_SIGNATURE);", "return allowed;"),
+     "return checked == KZ_CHECK_VALID ? allowed : deny(KZ_REASON_SIGNATURE);", "return allowed;"),
     ("code-unread: a portal acts for a family without its code",
      "return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? allowed : deny(KZ_REASON_CODE);", "return allowed;"),
     ("signs-at-once: a node signs its checkpoint before a majority has the same",

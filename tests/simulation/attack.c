@@ -20,12 +20,12 @@
 #define NOTICING_MS 400 /* until half-open connections are found */
 #define STAYING_MS  5000
 #define SETTLE_MS   30000
-#define POINTS_MS   (3 * KZ_LOST_POINT_MS) /* one may find damage, and the next one more */
+#define POINTS_MS   (3 * KZ_CHECKPOINT_TIMEOUT_MS) /* one may find damage, and the next one more */
 #define RESULTS_MS  400                    /* results are stored lazily */
 #define REAL_S_MAX  120                    /* a run that takes longer in this world hangs */
 
 struct attack {
-    const struct kz_plan *plan;
+    const struct kz_preferences *plan;
     uint32_t next; /* fault */
     struct kz_sim sim;
     struct kz_family_model families;
@@ -62,7 +62,7 @@ static void do_fault(struct attack *attack, const struct kz_sim_fault *fault)
 
 static void attack_cluster(struct attack *attack)
 {
-    const struct kz_plan *plan = attack->plan;
+    const struct kz_preferences *plan = attack->plan;
     while (attack->sim.now_ms < plan->run_ms || attack->harm.put_back != 0) {
         while (attack->next < plan->count && plan->faults[attack->next].at_ms <= attack->sim.now_ms)
             do_fault(attack, &plan->faults[attack->next++]);
@@ -168,7 +168,7 @@ static bool is_converged(const struct attack *attack)
 {
     for (unsigned id = 1; id <= attack->sim.options.nodes; id++) {
         if (!takes_part(attack, id)) continue;
-        struct kz_core_figures figures = kz_sim_figures(&attack->sim, id);
+        struct kz_core_metrics figures = kz_sim_figures(&attack->sim, id);
         if (figures.applied_index != attack->checks.count || !figures.serves) return false;
         if (figures.last_index != attack->checks.count) return false;
         if (attack->sim.nodes[id].disk.applied != attack->checks.count) return false;
@@ -197,7 +197,7 @@ static void settle(struct attack *attack)
         if (attack->sim.now_ms > end) {
             const struct kz_errand *errand = &attack->families.errands[waiting];
             kz_broken("command %u, %s, is not settled %d ms after healing (state %d)", waiting + 1,
-                      kz_enum_name(&kz_entry_type_words, errand->entry.type), SETTLE_MS,
+                      kz_enum_name(&kz_entry_type_names, errand->entry.type), SETTLE_MS,
                       errand->state);
         }
         tick(attack);
@@ -218,7 +218,7 @@ static void settle(struct attack *attack)
         tick(attack);
 }
 
-static FILE *open_journal(const struct kz_plan *plan)
+static FILE *open_journal(const struct kz_preferences *plan)
 {
     if (plan->trace == NULL) return NULL;
     if (strcmp(plan->trace, "-") == 0) return stdout;
@@ -227,7 +227,7 @@ static FILE *open_journal(const struct kz_plan *plan)
     return file;
 }
 
-void kz_attack(const struct kz_plan *plan, struct kz_membership_check_result *verdict)
+void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_result *verdict)
 {
     static struct attack attack;
     kz_membership_check_result = verdict;
@@ -264,7 +264,7 @@ void kz_attack(const struct kz_plan *plan, struct kz_membership_check_result *ve
     verdict->passed = true;
 }
 
-void kz_attack_apart(const struct kz_plan *plan, struct kz_membership_check_result *out_verdict)
+void kz_attack_apart(const struct kz_preferences *plan, struct kz_membership_check_result *out_verdict)
 {
     struct kz_membership_check_result *shared =
         mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

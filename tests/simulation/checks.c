@@ -167,7 +167,7 @@ static void commit_entry(struct kz_checks *checks, const struct kz_sim_entry *st
 
 /* ---- A node's step ---- */
 
-static void one_leader(struct kz_checks *checks, uint64_t id, const struct kz_core_figures *figures)
+static void one_leader(struct kz_checks *checks, uint64_t id, const struct kz_core_metrics *figures)
 {
     if (figures->role != 2 || figures->term >= KZ_CHECKED_TERMS_MAX) return;
     uint64_t *leader = &checks->leaders[figures->term];
@@ -178,7 +178,7 @@ static void one_leader(struct kz_checks *checks, uint64_t id, const struct kz_co
 }
 
 static void never_back(struct kz_checked_node *seen, const struct kz_sim_node *node,
-                       const struct kz_core_figures *figures)
+                       const struct kz_core_metrics *figures)
 {
     if (seen->starts != node->starts) *seen = (struct kz_checked_node){.starts = node->starts};
     if (figures->applied_index < seen->applied || figures->commit_index < seen->commit) {
@@ -228,7 +228,7 @@ static void never_lost(struct kz_checks *checks, const struct kz_sim_node *node)
         ++*held;
 }
 
-static void judge_bounds(const struct kz_sim_node *node, const struct kz_core_figures *figures)
+static void judge_bounds(const struct kz_sim_node *node, const struct kz_core_metrics *figures)
 {
     if (figures->pending_commands > PENDING_MAX || figures->pending_reads > PENDING_MAX)
         kz_broken("node %" PRIu64 " keeps more in flight than it may", node->id);
@@ -243,8 +243,8 @@ static void judge_refusals(const struct kz_sim_node *node)
 
 void kz_checks_step(struct kz_checks *checks, struct kz_sim_node *node)
 {
-    struct kz_core_figures figures;
-    kz_core_figures(node->core, &figures);
+    struct kz_core_metrics figures;
+    kz_core_metrics(node->core, &figures);
     one_leader(checks, node->id, &figures);
     never_back(&checks->nodes[node->id], node, &figures);
     compare_entries(checks, node);

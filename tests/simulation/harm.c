@@ -212,8 +212,8 @@ static bool remembers(struct kz_harm *harm, struct kz_sim_node *witness, uint64_
     const struct kz_peer *peer = kz_peers_find(witness->core, id);
     if (peer == NULL) return false;
     const struct kz_durable now = durable_of(copy);
-    const struct kz_durable heard = kz_peer_admission_heard_of(witness->core, peer);
-    return kz_durable_has_fallen(&now, &heard);
+    const struct kz_durable heard = kz_peer_admission_reported_durable(witness->core, peer);
+    return kz_durable_has_regressed(&now, &heard);
 }
 
 /* Someone puts the copy back, and starts the node with it. Without a witness nobody does. */

@@ -48,7 +48,7 @@ static double seconds(void)
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void tell(const struct kz_plan *plan, const struct kz_membership_check_result *verdict)
+static void tell(const struct kz_preferences *plan, const struct kz_membership_check_result *verdict)
 {
     printf("seed %" PRIu64 " %s trace %016" PRIx64 " ms %" PRIu64 " entries %" PRIu64
            " answers %" PRIu64 " faults %u recovered_ms %" PRIu64 "\n",
@@ -56,7 +56,7 @@ static void tell(const struct kz_plan *plan, const struct kz_membership_check_re
            verdict->entries, verdict->answers, plan->count, verdict->recover_ms);
 }
 
-static void write_shrunk(const struct options *options, const struct kz_plan *plan,
+static void write_shrunk(const struct options *options, const struct kz_preferences *plan,
                          const struct kz_membership_check_result *verdict)
 {
     char name[64];
@@ -73,7 +73,7 @@ static void write_shrunk(const struct options *options, const struct kz_plan *pl
     printf("shrunk to %u faults: kezek-sim --replay %s\n", plan->count, path);
 }
 
-static int break_down(const struct options *options, struct kz_plan *plan,
+static int break_down(const struct options *options, struct kz_preferences *plan,
                       struct kz_membership_check_result *verdict)
 {
     printf("seed %" PRIu64 " (%s) broken at %" PRIu64 " ms: %s\n", plan->seed,
@@ -95,7 +95,7 @@ static int run_seeds(const struct options *options)
     uint64_t entries = 0;
     uint64_t slowest_ms = 0;
     for (uint64_t i = 0; i < options->seeds; i++) {
-        struct kz_plan plan;
+        struct kz_preferences plan;
         struct kz_membership_check_result verdict;
         kz_plan_make(&plan, options->from + i, options->mode);
         kz_attack_apart(&plan, &verdict);
@@ -116,7 +116,7 @@ static int run_seeds(const struct options *options)
     return 0;
 }
 
-static int run_plan(const struct options *options, struct kz_plan *plan)
+static int run_plan(const struct options *options, struct kz_preferences *plan)
 {
     struct kz_membership_check_result verdict;
     plan->trace = options->trace;
@@ -130,7 +130,7 @@ static int run_plan(const struct options *options, struct kz_plan *plan)
 
 static int replay(const struct options *options)
 {
-    struct kz_plan plan;
+    struct kz_preferences plan;
     unsigned line;
     FILE *file = fopen(options->replay, "r");
     if (file == NULL) {
@@ -226,7 +226,7 @@ int main(int argc, char **argv)
     if (!can_write(options.trace)) return 2;
     if (options.replay != NULL) return replay(&options);
     if (!options.one) return run_seeds(&options);
-    struct kz_plan plan;
+    struct kz_preferences plan;
     kz_plan_make(&plan, options.from, options.mode);
     return run_plan(&options, &plan);
 }

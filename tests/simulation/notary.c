@@ -44,7 +44,7 @@ static const char *judge(struct kz_notary *notary, const struct kz_machine *mach
     if (claim.at == 0) return NULL;
     if ((entry->type == KZ_CHECKPOINT) != (kz_machine_rules(machine) >= KZ_RULES_WITH_CHECKPOINTS))
         return "is of other rules";
-    if (kz_digests_judge(notary->digests, &claim, &own) != KZ_DIGEST_RIGHT)
+    if (kz_digests_check(notary->digests, &claim, &own) != KZ_DIGEST_RIGHT)
         return "has another state or other results than a replay";
     notary->digest_count++;
     if (entry->type == KZ_DIGEST) return NULL;
@@ -68,14 +68,14 @@ static void note_point(struct kz_notary *notary, const struct kz_machine *machin
     struct kz_waiting_copy waiting = {0};
     struct kz_hashes hashes = {.at = notary->tree.size};
     kz_machine_digest(machine, state);
-    kz_digests_note_point(notary->digests, kz_machine_rules(machine), state);
+    kz_digests_record_point(notary->digests, kz_machine_rules(machine), state);
     kz_tree_root(&notary->tree, hashes.root);
     if (kz_digests_has_positions(notary->digests, kz_machine_waiting(machine)))
-        kz_waiting_take(machine, &kz_allocator_system, &waiting);
+        kz_waiting_capture(machine, &kz_allocator_system, &waiting);
     hashes.queues = waiting.count;
     if (waiting.count > 0) kz_positions_root(waiting.queues, waiting.count, hashes.positions);
     kz_waiting_release(&waiting, &kz_allocator_system);
-    notary->points = kz_memory_room(notary->points, notary->point_count, &notary->point_capacity,
+    notary->points = kz_memory_reserve(notary->points, notary->point_count, &notary->point_capacity,
                                     sizeof(notary->points[0]));
     notary->points[notary->point_count++] = hashes;
 }
@@ -92,7 +92,7 @@ const char *kz_notary_take(struct kz_notary *notary, const struct kz_machine *ma
     if (entry->type == KZ_MEMBERSHIP) kz_members_copy(&notary->members, &entry->membership);
 
     const char *wrong = judge(notary, machine, entry);
-    kz_digests_note(notary->digests, notary->tree.size, entry->type, result);
+    kz_digests_record(notary->digests, notary->tree.size, entry->type, result);
     if (kz_digests_is_point(notary->digests, kz_machine_rules(machine)))
         note_point(notary, machine);
     return wrong;

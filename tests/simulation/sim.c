@@ -26,9 +26,9 @@ struct kz_sim_order {
     uint64_t done_ms;
     bool is_load;
     bool is_repair;
-    struct kz_repair_order repair;
-    struct kz_write_order write;
-    struct kz_load_order load;
+    struct kz_repair_request repair;
+    struct kz_write_request write;
+    struct kz_load_request load;
 };
 
 /* ---- Chance ---- */
@@ -55,11 +55,11 @@ void kz_sim_event(struct kz_sim_node *node, const struct kz_event *event, void *
         free(garbage);
         return;
     }
-    node->events = kz_memory_room(node->events, node->event_count, &node->event_capacity,
+    node->events = kz_memory_reserve(node->events, node->event_count, &node->event_capacity,
                                   sizeof(node->events[0]));
     node->events[node->event_count++] = *event;
     if (garbage == NULL) return;
-    node->garbage = kz_memory_room(node->garbage, node->garbage_count, &node->garbage_capacity,
+    node->garbage = kz_memory_reserve(node->garbage, node->garbage_count, &node->garbage_capacity,
                                    sizeof(node->garbage[0]));
     node->garbage[node->garbage_count++] = garbage;
 }
@@ -97,7 +97,7 @@ static void free_order(struct kz_sim_order *order)
 }
 
 /* Returns: false when it waits for room on the disk. */
-static bool complete_write(struct kz_sim_node *node, const struct kz_write_order *write)
+static bool complete_write(struct kz_sim_node *node, const struct kz_write_request *write)
 {
     struct kz_event event = {.type = KZ_EVENT_STORED, .ticket = write->ticket};
     event.status = kz_sim_disk_write(&node->disk, write);
@@ -108,7 +108,7 @@ static bool complete_write(struct kz_sim_node *node, const struct kz_write_order
     return !waits;
 }
 
-static void complete_load(struct kz_sim_node *node, const struct kz_load_order *load)
+static void complete_load(struct kz_sim_node *node, const struct kz_load_request *load)
 {
     struct kz_event event = {.type = KZ_EVENT_LOADED, .ticket = load->ticket};
     struct kz_error error;
@@ -125,19 +125,19 @@ static void complete_load(struct kz_sim_node *node, const struct kz_load_order *
     kz_sim_event(node, &event, results);
 }
 
-static void complete_repair(struct kz_sim_node *node, const struct kz_repair_order *repair)
+static void complete_repair(struct kz_sim_node *node, const struct kz_repair_request *repair)
 {
     struct kz_event event = {.type = KZ_EVENT_REPAIRED, .ticket = repair->ticket};
     event.status = kz_sim_disk_repair(&node->disk, repair);
     kz_sim_event(node, &event, NULL);
 }
 
-static void hash(struct kz_sim_node *node, struct kz_hash_order order)
+static void hash(struct kz_sim_node *node, struct kz_hash_request order)
 {
     static const atomic_bool never;
     struct kz_error error;
     struct kz_hashes *hashes = kz_memory_zeroed(sizeof(*hashes));
-    (void)kz_hashing_work(&order, node->disk.log, &node->tree, &never, hashes, &error);
+    (void)kz_checkpoint_hashing_run(&order, node->disk.log, &node->tree, &never, hashes, &error);
     hashes->root[0] ^= node->lies;
     const struct kz_event event = {.type = KZ_EVENT_HASHED, .hashes = hashes};
     kz_sim_event(node, &event, hashes);
@@ -508,10 +508,10 @@ void kz_sim_finish(struct kz_sim *sim)
 
 /* ---- What tests wait for ---- */
 
-struct kz_core_figures kz_sim_figures(const struct kz_sim *sim, uint64_t id)
+struct kz_core_metrics kz_sim_figures(const struct kz_sim *sim, uint64_t id)
 {
-    struct kz_core_figures figures = {0};
-    if (sim->nodes[id].core != NULL) kz_core_figures(sim->nodes[id].core, &figures);
+    struct kz_core_metrics figures = {0};
+    if (sim->nodes[id].core != NULL) kz_core_metrics(sim->nodes[id].core, &figures);
     return figures;
 }
 
@@ -520,7 +520,7 @@ uint64_t kz_sim_leader(struct kz_sim *sim)
     uint64_t leader = 0;
     uint64_t term = 0;
     for (unsigned id = 1; id <= sim->options.nodes; id++) {
-        struct kz_core_figures figures = kz_sim_figures(sim, id);
+        struct kz_core_metrics figures = kz_sim_figures(sim, id);
         if (figures.role != 2 || figures.term < term) continue;
         leader = id;
         term = figures.term;
@@ -533,7 +533,7 @@ uint64_t kz_sim_elect(struct kz_sim *sim, uint64_t limit_ms)
     for (uint64_t end = sim->now_ms + limit_ms; sim->now_ms < end;) {
         uint64_t leader = kz_sim_leader(sim);
         if (leader != 0) {
-            struct kz_core_figures figures = kz_sim_figures(sim, leader);
+            struct kz_core_metrics figures = kz_sim_figures(sim, leader);
             if (figures.serves && figures.clock_trouble == KZ_REASON_NONE &&
                 figures.applied_index == figures.last_index) {
                 return leader;
@@ -549,7 +549,7 @@ static bool is_converged(struct kz_sim *sim)
     uint64_t applied = 0;
     for (unsigned id = 1; id <= sim->options.nodes; id++) {
         if (sim->nodes[id].core == NULL) continue;
-        struct kz_core_figures figures = kz_sim_figures(sim, id);
+        struct kz_core_metrics figures = kz_sim_figures(sim, id);
         if (figures.applied_index != figures.last_index || !figures.serves) return false;
         if (applied != 0 && applied != figures.applied_index) return false;
         applied = figures.applied_index;

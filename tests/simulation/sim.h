@@ -193,7 +193,7 @@ uint64_t kz_sim_leader(struct kz_sim *sim);
 bool kz_sim_converge(struct kz_sim *sim, uint64_t limit_ms);
 /* Returns: what NODE's wall clock shows; 0: one that is right. */
 int64_t kz_sim_wall(const struct kz_sim *sim, uint64_t node);
-struct kz_core_figures kz_sim_figures(const struct kz_sim *sim, uint64_t id);
+struct kz_core_metrics kz_sim_figures(const struct kz_sim *sim, uint64_t id);
 
 /* Clients. */
 struct kz_sim_client {

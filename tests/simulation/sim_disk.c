@@ -59,7 +59,7 @@ static void list_batch(struct kz_sim_disk *disk, const struct kz_batch *batch)
     }
 }
 
-static void list_write(struct kz_sim_disk *disk, const struct kz_write_order *order)
+static void list_write(struct kz_sim_disk *disk, const struct kz_write_request *order)
 {
     if (order->drop_from > 0) {
         KZ_ASSERT(order->drop_from > disk->applied);
@@ -143,7 +143,7 @@ enum kz_status kz_sim_disk_open(struct kz_sim_disk *disk, struct kz_error *error
     if (status == KZ_OK) list_all(disk);
     KZ_ASSERT(!has_failed_read || status == KZ_IO);
     if (status != KZ_OK) return status;
-    (void)kz_log_use_journal(disk->log, kz_sim_medium_directory(disk->medium), error);
+    (void)kz_log_enable_wal(disk->log, kz_sim_medium_directory(disk->medium), error);
     disk->doubtful = false;
     return KZ_OK;
 }
@@ -186,7 +186,7 @@ static void must_open(struct kz_sim_disk *disk)
     KZ_ASSERT(status == KZ_OK);
 }
 
-enum kz_status kz_sim_disk_write(struct kz_sim_disk *disk, const struct kz_write_order *order)
+enum kz_status kz_sim_disk_write(struct kz_sim_disk *disk, const struct kz_write_request *order)
 {
     struct kz_error error;
     must_open(disk);
@@ -219,7 +219,7 @@ static bool is_listed(const struct kz_sim_disk *disk, const struct kz_batch *bat
     return true;
 }
 
-enum kz_status kz_sim_disk_read(struct kz_sim_disk *disk, const struct kz_load_order *order,
+enum kz_status kz_sim_disk_read(struct kz_sim_disk *disk, const struct kz_load_request *order,
                                 struct kz_batch **out_batch, uint8_t *out_results,
                                 struct kz_error *error)
 {
@@ -241,7 +241,7 @@ enum kz_status kz_sim_disk_read(struct kz_sim_disk *disk, const struct kz_load_o
 
 /* ---- Damage ---- */
 
-void kz_sim_disk_examine(struct kz_sim_disk *disk, const struct kz_load_order *order,
+void kz_sim_disk_examine(struct kz_sim_disk *disk, const struct kz_load_request *order,
                          struct kz_fault *out_fault)
 {
     struct kz_error error;
@@ -252,7 +252,7 @@ void kz_sim_disk_examine(struct kz_sim_disk *disk, const struct kz_load_order *o
     KZ_ASSERT(status == KZ_OK);
 }
 
-enum kz_status kz_sim_disk_repair(struct kz_sim_disk *disk, const struct kz_repair_order *order)
+enum kz_status kz_sim_disk_repair(struct kz_sim_disk *disk, const struct kz_repair_request *order)
 {
     struct kz_error error;
     const struct kz_log_repair *repair = &order->repair;
@@ -265,7 +265,7 @@ static void settle(struct kz_sim_disk *disk)
 {
     struct kz_error error;
     if (disk->log != NULL && !disk->doubtful) {
-        (void)kz_log_settle(disk->log, &error);
+        (void)kz_log_flush_wal(disk->log, &error);
         return;
     }
     kz_sim_disk_close(disk);

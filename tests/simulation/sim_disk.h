@@ -19,19 +19,19 @@ void kz_sim_disk_clear(struct kz_sim_disk *disk);
 void kz_sim_disk_copy(const struct kz_sim_disk *disk, struct kz_sim_disk *out_copy);
 
 /* One transaction of kz_log_append(); opens the ledger when it has to. */
-enum kz_status kz_sim_disk_write(struct kz_sim_disk *disk, const struct kz_write_order *order);
+enum kz_status kz_sim_disk_write(struct kz_sim_disk *disk, const struct kz_write_request *order);
 
 /* Reads a batch as kz_log_read() does, and its results to OUT_RESULTS when it is not NULL (room for
  * COUNT_MAX). */
-enum kz_status kz_sim_disk_read(struct kz_sim_disk *disk, const struct kz_load_order *order,
+enum kz_status kz_sim_disk_read(struct kz_sim_disk *disk, const struct kz_load_request *order,
                                 struct kz_batch **out_batch, uint8_t *out_results,
                                 struct kz_error *error);
 
 /* Says what a read that gave KZ_CORRUPT met. */
-void kz_sim_disk_examine(struct kz_sim_disk *disk, const struct kz_load_order *order,
+void kz_sim_disk_examine(struct kz_sim_disk *disk, const struct kz_load_request *order,
                          struct kz_fault *out_fault);
 /* kz_log_repair() */
-enum kz_status kz_sim_disk_repair(struct kz_sim_disk *disk, const struct kz_repair_order *order);
+enum kz_status kz_sim_disk_repair(struct kz_sim_disk *disk, const struct kz_repair_request *order);
 /* As kz_sim_rot(), kz_sim_is_rotten(). */
 void kz_sim_disk_rot(struct kz_sim_disk *disk, uint64_t index, enum kz_damage damage);
 bool kz_sim_disk_is_rotten(struct kz_sim_disk *disk);

@@ -31,15 +31,15 @@ void kz_sim_image_clear(struct kz_sim_disk *disk)
 void kz_sim_image_save(struct kz_sim_node *node)
 {
     struct kz_sim_disk *disk = &node->disk;
-    struct kz_core_figures figures;
+    struct kz_core_metrics figures;
     struct kz_batch *entry;
     struct kz_error error;
 
-    kz_core_figures(node->core, &figures);
+    kz_core_metrics(node->core, &figures);
     if (disk->full || disk->unreadable || figures.applied_index == 0) return;
     if (figures.applied_index < figures.replay_target || figures.applied_index != disk->applied)
         return;
-    const struct kz_load_order order = {
+    const struct kz_load_request order = {
         .first = disk->applied, .count_max = 1, .size_max = KZ_RECORD_SIZE_MAX};
     if (kz_sim_disk_read(disk, &order, &entry, NULL, &error) != KZ_OK) return;
     kz_sim_image_clear(disk);
@@ -68,7 +68,7 @@ struct kz_core_image *kz_sim_image_open(struct kz_sim_node *node,
     const struct kz_sim_image *saved = &node->disk.image;
     struct kz_core_image *image = NULL;
     struct kz_batch *entry = NULL;
-    const struct kz_load_order order = {
+    const struct kz_load_request order = {
         .first = saved->index, .count_max = 1, .size_max = KZ_RECORD_SIZE_MAX};
 
     node->image_refused = (struct kz_error){0};

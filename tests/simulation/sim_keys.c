@@ -52,15 +52,15 @@ enum kz_check kz_sim_check(const uint8_t *record, size_t size,
     uint8_t text[KZ_SIGNED_TEXT_SIZE_MAX];
     uint8_t right[KZ_SIGNATURE_SIZE];
     struct kz_entry entry;
-    if (kz_record_decode(record, size, &entry) != KZ_OK) return KZ_CHECK_WRONG;
+    if (kz_record_decode(record, size, &entry) != KZ_OK) return KZ_CHECK_INVALID;
     const struct kz_signature *signature = &entry.signature;
-    if (signature->key_size == 0) return KZ_CHECK_WRONG;
+    if (signature->key_size == 0) return KZ_CHECK_INVALID;
     size_t text_size = kz_record_signed_text(record, size - kz_record_signature_size(&entry),
                                              cluster, signature->signed_at, text);
     sign(signature->key, signature->key_size, text, text_size, right);
-    if (memcmp(right, signature->bytes, KZ_SIGNATURE_SIZE) != 0) return KZ_CHECK_WRONG;
+    if (memcmp(right, signature->bytes, KZ_SIGNATURE_SIZE) != 0) return KZ_CHECK_INVALID;
     int64_t off_ms = now_ms - signature->signed_at;
-    return off_ms >= -KZ_SIGNED_MS && off_ms <= KZ_SIGNED_MS ? KZ_CHECK_RIGHT : KZ_CHECK_STALE;
+    return off_ms >= -KZ_SIGNED_MS && off_ms <= KZ_SIGNED_MS ? KZ_CHECK_VALID : KZ_CHECK_STALE;
 }
 
 /* Asserts that NODE signs no second text of one entry. After results rotted it may sign the same
@@ -74,7 +74,7 @@ static void note_text(struct kz_sim_node *node, const char *text, size_t size)
         KZ_ASSERT(memcmp(node->texts[i].hash, made.hash, KZ_HASH_SIZE) == 0);
         return;
     }
-    node->texts = kz_memory_room(node->texts, node->text_count, &node->text_capacity, sizeof(made));
+    node->texts = kz_memory_reserve(node->texts, node->text_count, &node->text_capacity, sizeof(made));
     node->texts[node->text_count++] = made;
 }
 

@@ -39,7 +39,7 @@ struct damage {
 
 /* The files of log/files/append_files.h. */
 struct kz_sim_files {
-    struct kz_reached reached;
+    struct kz_high_water_mark reached;
     bool has_journal;
     uint8_t journal[JOURNAL_SIZE];
 };

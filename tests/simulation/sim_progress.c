@@ -17,7 +17,7 @@ void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium)
 
 /* ---- The high-water mark ---- */
 
-enum kz_status kz_reached_open(struct kz_append_file *file, const char *directory,
+enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
                                struct kz_error *error)
 {
     (void)error;
@@ -25,7 +25,7 @@ enum kz_status kz_reached_open(struct kz_append_file *file, const char *director
     return KZ_OK;
 }
 
-enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_reached,
+enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_water_mark *out_reached,
                                struct kz_error *error)
 {
     struct kz_sim_medium *medium = kz_sim_medium_by_directory(directory);
@@ -34,14 +34,14 @@ enum kz_status kz_reached_read(const char *directory, struct kz_reached *out_rea
     return status;
 }
 
-enum kz_status kz_reached_forget(const char *directory, struct kz_error *error)
+enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error *error)
 {
     (void)directory;
     (void)error;
     return KZ_OK;
 }
 
-enum kz_status kz_reached_note(const struct kz_append_file *file, struct kz_reached reached,
+enum kz_status kz_high_water_mark_write(const struct kz_append_file *file, struct kz_high_water_mark reached,
                                struct kz_error *error)
 {
     (void)error;

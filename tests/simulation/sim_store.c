@@ -151,7 +151,7 @@ static bool has_row(const struct table *table, uint32_t place, uint64_t key)
 
 static void insert(struct table *table, uint32_t place, struct row row)
 {
-    table->rows = kz_memory_room(table->rows, table->count, &table->capacity, sizeof(struct row));
+    table->rows = kz_memory_reserve(table->rows, table->count, &table->capacity, sizeof(struct row));
     memmove(table->rows + place + 1, table->rows + place,
             (table->count - place) * sizeof(struct row));
     table->rows[place] = row;
@@ -218,7 +218,7 @@ unsigned kz_sim_medium_damages(const struct kz_sim_medium *medium)
 
 static void remember(struct kz_sim_medium *medium, enum kz_store_table_id table, struct row row)
 {
-    medium->undo = kz_memory_room(medium->undo, medium->undo_count, &medium->undo_capacity,
+    medium->undo = kz_memory_reserve(medium->undo, medium->undo_count, &medium->undo_capacity,
                                   sizeof(struct undo));
     medium->undo[medium->undo_count++] = (struct undo){table, row};
 }
@@ -443,19 +443,19 @@ void kz_store_close(struct kz_store *store)
 }
 
 /* Room is the medium's own matter: it is full, or it is not. */
-void kz_store_keep_room(struct kz_store *store, uint64_t size)
+void kz_store_set_reserve(struct kz_store *store, uint64_t size)
 {
     (void)store;
     (void)size;
 }
 
-uint64_t kz_store_room(const struct kz_store *store)
+uint64_t kz_store_reserve(const struct kz_store *store)
 {
     (void)store;
     return 0;
 }
 
-bool kz_store_has_room(const struct kz_store *store)
+bool kz_store_has_reserve(const struct kz_store *store)
 {
     return !store->medium->full;
 }

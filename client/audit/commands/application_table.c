@@ -75,9 +75,9 @@ static void write_columns(struct kz_csv *csv)
                                           "kindergarten", "last_day"};
     static const char *const more[] = {"entered", "entered_by", "paper", "child"};
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(csv, "table", columns[i]);
+        kz_csv_message(csv, "table", columns[i]);
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
-        kz_csv_word(csv, "journal", more[i]);
+        kz_csv_message(csv, "journal", more[i]);
     kz_csv_end_row(csv);
 }
 
@@ -91,7 +91,7 @@ static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
     kz_describe_author(csv->catalogue, origin, author, sizeof author);
     kz_csv_time(csv, origin->time, origin->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
-    kz_describe_paper(csv, origin);
+    kz_describe_evidence(csv, origin);
     kz_hex_write(view->child, KZ_ID_SIZE, child);
     kz_csv_text(csv, child, strlen(child));
 }
@@ -104,7 +104,7 @@ static void write_kindergarten(struct kz_csv *csv, const struct kz_machine *mach
     if (number != 0 && kz_actions_kindergarten(machine, number, &fields))
         kz_csv_text(csv, fields.name.bytes, fields.name.size);
     else
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
 }
 
 static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
@@ -118,19 +118,19 @@ static void write_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_number(csv, view->number);
     kz_csv_text(csv, territory.name.bytes, territory.name.size);
     kz_csv_number(csv, view->queue.birth_year);
-    kz_csv_word(csv, "kind", kz_enum_name(&kz_kind_words, view->queue.kind));
-    kz_csv_word(csv, "category", kz_enum_name(&kz_category_words, view->category));
+    kz_csv_message(csv, "kind", kz_enum_name(&kz_kind_names, view->queue.kind));
+    kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, view->category));
     kz_csv_date(csv, kz_date_at(view->applied_at, territory.utc_offset_minutes, &minutes));
-    kz_csv_word(csv, "listed", kz_enum_name(&kz_application_state_words, view->state));
+    kz_csv_message(csv, "listed", kz_enum_name(&kz_application_state_names, view->state));
     if (view->position != 0)
         kz_csv_number(csv, view->position);
     else
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
     write_kindergarten(csv, machine, view->kindergarten);
     if (view->last_day != 0)
         kz_csv_date(csv, view->last_day);
     else
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
     write_origin(csv, find(origins, view->number), view);
     kz_csv_end_row(csv);
 }
@@ -154,7 +154,7 @@ int kz_audit_table(const struct kz_audit_command *self, int count, char **argume
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
     const char *language = "en";
-    struct kz_point at = {0};
+    struct kz_when at = {0};
     uint64_t territory = 0;
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},

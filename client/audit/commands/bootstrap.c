@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-int kz_audit_found(const struct kz_audit_command *self, int count, char **arguments)
+int kz_audit_bootstrap(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;

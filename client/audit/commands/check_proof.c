@@ -36,7 +36,7 @@ static enum kz_status print_position(const struct kz_position_proof *proof, uint
     (void)printf("right: after entry %" PRIu64 ", application %" PRIu64 " was number %" PRIu64
                  " of %" PRIu64 " waiting in territory %" PRIu32 ", birth year %u, %s\n",
                  at, proof->application, proof->position, queue.count, queue.territory,
-                 queue.birth_year, kz_enum_name(&kz_kind_words, queue.kind));
+                 queue.birth_year, kz_enum_name(&kz_kind_names, queue.kind));
     return KZ_OK;
 }
 

@@ -11,7 +11,7 @@ int kz_audit_digest(const struct kz_audit_command *self, int count, char **argum
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
-    struct kz_point point = {0};
+    struct kz_when point = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
         {"--at", kz_option_when, .out = &point},

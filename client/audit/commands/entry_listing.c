@@ -16,8 +16,8 @@
 struct request {
     const char *data;
     const char *language;
-    struct kz_point from;
-    struct kz_point to;
+    struct kz_when from;
+    struct kz_when to;
     uint64_t territory; /* The territory to list, or 0 for all. */
 };
 
@@ -52,9 +52,9 @@ static int write(const struct kz_source *source, const struct request *request,
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
     uint32_t territory = (uint32_t)request->territory;
-    int exit_code = kz_point_find_first(source, &request->from, territory, &entry_listing->from);
+    int exit_code = kz_when_find_first(source, &request->from, territory, &entry_listing->from);
     if (exit_code == KZ_EXIT_OK)
-        exit_code = kz_point_find_last(source, &request->to, territory, &to);
+        exit_code = kz_when_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     kz_describe_columns(&entry_listing->csv);
@@ -72,7 +72,7 @@ static int write(const struct kz_source *source, const struct request *request,
     return KZ_EXIT_OK;
 }
 
-int kz_audit_journal(const struct kz_audit_command *self, int count, char **arguments)
+int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
     struct request request = {.language = "en"};

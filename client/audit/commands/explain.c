@@ -24,8 +24,8 @@ struct request {
     const char *data;
     uint64_t application;
     uint64_t passed_by; /* The application given with --passed-by, or 0. */
-    struct kz_point from;
-    struct kz_point to;
+    struct kz_when from;
+    struct kz_when to;
     const char *language;
     const char *format;
     const char *by; /* The value of --by, or NULL to explain each entry. */
@@ -57,18 +57,18 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
     (void)snprintf(count, sizeof count, "%" PRIu32, move->count);
     write_ratio(old, move->old_first_priority, move->old_general);
     write_ratio(ratio, move->first_priority, move->general);
-    kz_catalogue_say(catalogue, "category", kz_enum_name(&kz_category_words, move->category), NULL,
+    kz_catalogue_format(catalogue, "category", kz_enum_name(&kz_category_names, move->category), NULL,
                      0, category, sizeof category);
-    const struct kz_filling placeholders[] = {
+    const struct kz_placeholder placeholders[] = {
         {"n", count}, {"old", old}, {"new", ratio}, {"ratio", ratio}, {"category", category}};
-    kz_catalogue_say(catalogue, "cause", kz_cause_name(move->cause), placeholders,
+    kz_catalogue_format(catalogue, "cause", kz_cause_name(move->cause), placeholders,
                      sizeof placeholders / sizeof placeholders[0], out, TEXT_SIZE);
     if (!has_between) return;
 
     size_t size = strlen(out);
     (void)snprintf(out + size, TEXT_SIZE - size, ". ");
     size = strlen(out);
-    kz_catalogue_say(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
+    kz_catalogue_format(catalogue, "note", "between", NULL, 0, out + size, TEXT_SIZE - size);
 }
 
 /* ---- Printing ---- */
@@ -77,7 +77,7 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
 static void print_explained(const struct kz_catalogue *catalogue, const char *name)
 {
     char text[TEXT_SIZE];
-    kz_catalogue_say(catalogue, "explained", name, NULL, 0, text, sizeof text);
+    kz_catalogue_format(catalogue, "explained", name, NULL, 0, text, sizeof text);
     (void)puts(text);
 }
 
@@ -192,15 +192,15 @@ static int explain(const struct kz_source *source, const struct request *request
     struct kz_change_index changes;
     struct kz_error error = {.text = ""};
     enum kz_status status =
-        kz_point_territory_of(source->log, request->application, &territory, &error);
+        kz_when_territory_of(source->log, request->application, &territory, &error);
     if (status != KZ_OK) {
         int failed = kz_report_error(&error);
         return status == KZ_NOT_FOUND ? KZ_EXIT_NOT_FOUND : failed;
     }
 
-    int exit_code = kz_point_find_first(source, &request->from, territory, &explanation->from);
+    int exit_code = kz_when_find_first(source, &request->from, territory, &explanation->from);
     if (exit_code == KZ_EXIT_OK)
-        exit_code = kz_point_find_last(source, &request->to, territory, &to);
+        exit_code = kz_when_find_last(source, &request->to, territory, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (explanation->from > to + 1) {
         kz_report("nothing to explain: the range would begin at entry %" PRIu64
@@ -208,7 +208,7 @@ static int explain(const struct kz_source *source, const struct request *request
                   explanation->from, to);
         return KZ_EXIT_USAGE;
     }
-    if (kz_audit_open_trail(request->data, source->log, to, &changes, &error) != KZ_OK)
+    if (kz_audit_open_change_index(request->data, source->log, to, &changes, &error) != KZ_OK)
         return kz_report_error(&error);
     if (request->passed_by != 0) {
         exit_code = kz_passed_by_explain(source->log, &changes, request->application,

@@ -108,7 +108,7 @@ static enum kz_status write_entry(struct writer *writer, const struct kz_read_ah
                                   uint32_t i, struct kz_error *error)
 {
     struct kz_entry entry;
-    enum kz_status status = kz_feed_entry(chunk->batch, i, &entry, error);
+    enum kz_status status = kz_read_ahead_decode(chunk->batch, i, &entry, error);
     if (status != KZ_OK) return status;
     if (BUFFER_SIZE - writer->size <= KZ_LINE_SIZE_MAX && !flush_lines(writer)) {
         return kz_error_set(error, KZ_IO, "cannot write the export: %s", strerror(errno));
@@ -156,13 +156,13 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
     writer->size = 0;
     writer->tail = (struct tail){0};
     enum kz_status status = KZ_OK;
-    enum kz_read_ahead_kind kind = KZ_FEED_RESULTS;
+    enum kz_read_ahead_kind kind = KZ_READ_AHEAD_RESULTS;
     if (has_results(directory->log, &error)) {
         status = recompute_tail(directory->log, to, &writer->tail, &error);
     } else {
         kz_report("%s: the export has no results; `kezek-audit import` recomputes them",
                   error.text);
-        kind = KZ_FEED_RECORDS;
+        kind = KZ_READ_AHEAD_RECORDS;
     }
     if (status == KZ_OK)
         status = kz_read_ahead_start(directory->log, from, to, kind, &reader, &error);
@@ -173,7 +173,7 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
     free(writer->tail.results);
     free(writer);
     if (status != KZ_OK) return kz_report_error(&error);
-    return kind == KZ_FEED_RESULTS ? KZ_EXIT_OK : KZ_EXIT_NOT_VERIFIED;
+    return kind == KZ_READ_AHEAD_RESULTS ? KZ_EXIT_OK : KZ_EXIT_NOT_VERIFIED;
 }
 
 /* Exports to the file OUT, which is created or truncated, or to standard output if OUT is NULL. */
@@ -196,13 +196,13 @@ static int export_directory(const struct kz_source *directory, uint64_t from, ui
     return exit_code;
 }
 
-static int export_range(const struct kz_source *directory, const struct kz_point *first,
-                        const struct kz_point *last, const char *out)
+static int export_range(const struct kz_source *directory, const struct kz_when *first,
+                        const struct kz_when *last, const char *out)
 {
     uint64_t from = 0;
     uint64_t to = 0;
-    int exit_code = kz_point_find_first(directory, first, 0, &from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(directory, last, 0, &to);
+    int exit_code = kz_when_find_first(directory, first, 0, &from);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(directory, last, 0, &to);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (from <= to + 1) return export_directory(directory, from, to, out);
 
@@ -217,8 +217,8 @@ int kz_audit_export(const struct kz_audit_command *self, int count, char **argum
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
     const char *out = NULL;
-    struct kz_point first = {0};
-    struct kz_point last = {0};
+    struct kz_when first = {0};
+    struct kz_when last = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
         {"--from", kz_option_when, .out = &first},

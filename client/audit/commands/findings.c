@@ -34,14 +34,14 @@ static void print_finding(const struct kz_catalogue *catalogue, const struct kz_
                           const struct kz_finding *finding)
 {
     char text[HEADING_SIZE];
-    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
+    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++)
         kz_describe_line(catalogue, machine, &finding->actions[i], stdout);
-    if (finding->count <= KZ_FINDING_DEEDS) return;
+    if (finding->count <= KZ_FINDING_ACTIONS_MAX) return;
 
     char number[24];
-    (void)snprintf(number, sizeof number, "%" PRIu64, finding->count - KZ_FINDING_DEEDS);
-    const struct kz_filling filling = {"n", number};
-    kz_catalogue_say(catalogue, "notice", "more", &filling, 1, text, sizeof text);
+    (void)snprintf(number, sizeof number, "%" PRIu64, finding->count - KZ_FINDING_ACTIONS_MAX);
+    const struct kz_placeholder filling = {"n", number};
+    kz_catalogue_format(catalogue, "notice", "more", &filling, 1, text, sizeof text);
     (void)printf("            %s\n", text);
 }
 
@@ -55,7 +55,7 @@ static void print_kind(const struct kz_catalogue *catalogue, const struct kz_mac
         if (notices->list[i].kind == kind) count += notices->list[i].count;
     if (count == 0) return;
 
-    kz_catalogue_say(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);
+    kz_catalogue_format(catalogue, "notice", kz_finding_name(kind), NULL, 0, text, sizeof text);
     (void)printf("%s: %" PRIu64 "\n", text, count);
     for (size_t i = 0; i < notices->count; i++)
         if (notices->list[i].kind == kind) print_finding(catalogue, machine, &notices->list[i]);
@@ -63,15 +63,15 @@ static void print_kind(const struct kz_catalogue *catalogue, const struct kz_mac
 }
 
 static int find(const struct kz_source *source, const struct kz_catalogue *catalogue,
-                const struct kz_point *from, const struct kz_point *to, struct collector *collector)
+                const struct kz_when *from, const struct kz_when *to, struct collector *collector)
 {
     uint64_t last = 0;
     uint32_t territory = collector->findings.territory;
     char text[HEADING_SIZE];
     struct kz_machine *machine = NULL;
     struct kz_error error = {.text = ""};
-    int exit_code = kz_point_find_first(source, from, territory, &collector->from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(source, to, territory, &last);
+    int exit_code = kz_when_find_first(source, from, territory, &collector->from);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(source, to, territory, &last);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     const struct kz_replay replay = {
         .log = source->log, .to = last, .verb = "read", .on_step = take_step, .context = collector};
@@ -80,7 +80,7 @@ static int find(const struct kz_source *source, const struct kz_catalogue *catal
     const char *end = collector->findings.count == 0 ? "nothing" : "note";
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++)
         print_kind(catalogue, machine, &collector->findings, kind);
-    kz_catalogue_say(catalogue, "notice", end, NULL, 0, text, sizeof text);
+    kz_catalogue_format(catalogue, "notice", end, NULL, 0, text, sizeof text);
     (void)puts(text);
     kz_machine_destroy(machine);
     return KZ_EXIT_OK;
@@ -91,8 +91,8 @@ int kz_audit_findings(const struct kz_audit_command *self, int count, char **arg
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
     const char *language = "en";
-    struct kz_point from = {0};
-    struct kz_point to = {0};
+    struct kz_when from = {0};
+    struct kz_when to = {0};
     uint64_t territory = 0;
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},

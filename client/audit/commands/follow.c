@@ -91,7 +91,7 @@ static void on_timer(uv_timer_t *timer)
 {
     struct session *session = timer->data;
     enum kz_status status = kz_mirror_stopped(session->mirror, NULL);
-    enum kz_status apart = kz_mirror_apart(session->mirror, NULL);
+    enum kz_status apart = kz_mirror_cluster_mismatch(session->mirror, NULL);
     if (status == KZ_OK && apart == KZ_MISMATCH) status = apart;
     if (status == KZ_OK && !session->is_reached) {
         if (apart == KZ_OK) show_progress(session);

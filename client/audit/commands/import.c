@@ -140,8 +140,8 @@ static enum kz_status take_line(struct import *import, struct kz_error *error)
     if (line->result != KZ_RESULT_NONE && line->result != outcome.result) {
         import->difference_count++;
         kz_report("%s:%" PRIu64 ": the result is %s, but the rules give %s", import->file_name,
-                  import->line_count, kz_enum_name(&kz_result_words, line->result),
-                  kz_enum_name(&kz_result_words, outcome.result));
+                  import->line_count, kz_enum_name(&kz_result_names, line->result),
+                  kz_enum_name(&kz_result_names, outcome.result));
     }
     return KZ_OK;
 }
@@ -201,7 +201,7 @@ static int import_file(struct import *import, const char *data)
     status = kz_staging_open(data, false, &staging, &error);
     if (status == KZ_OK) {
         status = build(import, reader, staging.draft_path, &error);
-        if (status == KZ_OK) status = kz_staging_keep(&staging, &error);
+        if (status == KZ_OK) status = kz_staging_commit(&staging, &error);
         kz_staging_close(&staging);
     }
     kz_line_reader_close(reader);

@@ -26,7 +26,7 @@ static enum kz_status compute_root(struct kz_log *log, uint64_t at,
                                    struct kz_error *error)
 {
     struct kz_read_ahead *reader = NULL;
-    enum kz_status status = kz_read_ahead_start(log, 1, at, KZ_FEED_RECORDS, &reader, error);
+    enum kz_status status = kz_read_ahead_start(log, 1, at, KZ_READ_AHEAD_RECORDS, &reader, error);
     if (status != KZ_OK) return status;
 
     struct kz_tree tree = {0};
@@ -44,10 +44,10 @@ static enum kz_status compute_root(struct kz_log *log, uint64_t at,
     return KZ_OK;
 }
 
-static int print_root(const struct kz_source *source, const struct kz_point *point)
+static int print_root(const struct kz_source *source, const struct kz_when *point)
 {
     uint64_t at = 0;
-    int exit_code = kz_point_find_last(source, point, 0, &at);
+    int exit_code = kz_when_find_last(source, point, 0, &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     uint8_t root[KZ_LEAF_HASH_SIZE];
@@ -65,7 +65,7 @@ int kz_audit_root(const struct kz_audit_command *self, int count, char **argumen
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
-    struct kz_point point = {0};
+    struct kz_when point = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},
         {"--at", kz_option_when, .out = &point},

@@ -41,7 +41,7 @@ static bool passes(const struct filter *filter, const struct kz_application_view
     if (filter->territory != 0 && filter->territory != view->queue.territory) return false;
     if (filter->birth_year != 0 && filter->birth_year != view->queue.birth_year) return false;
     return filter->kind == NULL ||
-           strcmp(filter->kind, kz_enum_name(&kz_kind_words, view->queue.kind)) == 0;
+           strcmp(filter->kind, kz_enum_name(&kz_kind_names, view->queue.kind)) == 0;
 }
 
 /* Collects the rows that match FILTER, sorts them, and returns their number. OUT_ROWS is set to
@@ -49,8 +49,8 @@ static bool passes(const struct filter *filter, const struct kz_application_view
 static size_t collect(const struct kz_machine *machine, const struct filter *filter,
                       struct row **out_rows)
 {
-    struct kz_machine_figures metrics;
-    kz_machine_figures(machine, &metrics);
+    struct kz_machine_metrics metrics;
+    kz_machine_metrics(machine, &metrics);
     struct row *rows = calloc(metrics.applications + 1, sizeof *rows);
     *out_rows = rows;
     if (rows == NULL) return 0;
@@ -72,9 +72,9 @@ static void print_row(const struct kz_machine *machine, uint64_t number)
     struct kz_application_view view;
     if (!kz_machine_application(machine, number, &view)) return;
     (void)printf("%" PRIu32 ",%u,%s,%" PRIu32 ",%" PRIu64 ",%s,%s\n", view.queue.territory,
-                 view.queue.birth_year, kz_enum_name(&kz_kind_words, view.queue.kind),
-                 view.position, number, kz_enum_name(&kz_category_words, view.category),
-                 kz_enum_name(&kz_application_state_words, view.state));
+                 view.queue.birth_year, kz_enum_name(&kz_kind_names, view.queue.kind),
+                 view.position, number, kz_enum_name(&kz_category_names, view.category),
+                 kz_enum_name(&kz_application_state_names, view.state));
 }
 
 static int print(const struct kz_machine *machine, const struct filter *filter)
@@ -106,7 +106,7 @@ int kz_audit_positions(const struct kz_audit_command *self, int count, char **ar
 {
     int exit_code = KZ_EXIT_OK;
     const char *data = NULL;
-    struct kz_point at = {0};
+    struct kz_when at = {0};
     struct filter filter = {0};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &data, .flags = KZ_OPTION_REQUIRED},

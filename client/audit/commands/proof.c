@@ -21,7 +21,7 @@ struct request {
     /* The application whose position is to be proved, or 0 to prove an entry. */
     uint64_t application;
     uint64_t index;
-    struct kz_point at;
+    struct kz_when at;
 };
 
 struct found {
@@ -138,7 +138,7 @@ static enum kz_status prove_in(const struct kz_machine *machine, const struct fo
     struct kz_waiting_copy waiting;
     struct kz_proved_positions *positions = NULL;
 
-    kz_waiting_take(machine, &kz_allocator_system, &waiting);
+    kz_waiting_capture(machine, &kz_allocator_system, &waiting);
     enum kz_status status = kz_proved_positions_create(found->cluster, &found->checkpoint, &waiting,
                                                        &kz_allocator_system, &positions, error);
     if (status == KZ_OK) {
@@ -174,7 +174,7 @@ static int print_proof(const struct kz_source *source, const struct request *req
     uint64_t at = 0;
     char text[KZ_PROOF_TEXT_SIZE];
     struct kz_error error = {.text = ""};
-    int exit_code = kz_point_find_last(source, &request->at, 0, &at);
+    int exit_code = kz_when_find_last(source, &request->at, 0, &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
 
     enum kz_status status = request->application == 0

@@ -33,21 +33,21 @@ static const struct subcommand *find(int count, const char *const *arguments, in
     return NULL;
 }
 
-bool kz_audit_is_question(int count, char **arguments)
+bool kz_audit_is_query(int count, char **arguments)
 {
     int used = 0;
     return find(count, (const char *const *)arguments, &used) != NULL;
 }
 
-size_t kz_audit_question_names(const char *out_names[static KZ_QUESTIONS_MAX])
+size_t kz_audit_query_names(const char *out_names[static KZ_AUDIT_QUERIES_MAX])
 {
-    static_assert(NAME_COUNT <= KZ_QUESTIONS_MAX, "the array must hold all names");
+    static_assert(NAME_COUNT <= KZ_AUDIT_QUERIES_MAX, "the array must hold all names");
     for (size_t i = 0; i < NAME_COUNT; i++)
         out_names[i] = names[i];
     return NAME_COUNT;
 }
 
-void kz_audit_print_questions(FILE *out)
+void kz_audit_print_queries(FILE *out)
 {
     for (size_t i = 0; i < NAME_COUNT; i++) {
         for (int j = 0; j < kz_subcommand_count; j++) {
@@ -69,7 +69,7 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_source *sour
     if (application == NULL && cli->argument_count > 0) application = cli->arguments[0];
     if (named != NULL) return (uint32_t)strtoul(named, NULL, 10);
     if (application != NULL)
-        (void)kz_point_territory_of(source->log, strtoull(application, NULL, 10), &territory,
+        (void)kz_when_territory_of(source->log, strtoull(application, NULL, 10), &territory,
                                     &error);
     return territory;
 }
@@ -84,16 +84,16 @@ static int run_query(const struct cli *given, const struct subcommand *query,
 {
     uint64_t at = 0;
     struct cli cli = *given;
-    struct kz_point point = {0};
+    struct kz_when point = {0};
     struct kz_history_state state;
     struct kz_state_query state_query;
     struct kz_error error = {.text = ""};
     const char *text = kz_cli_value(given, "at");
-    if (text != NULL && !kz_point_parse(text, &point)) {
-        kz_report("--at must be " KZ_POINT_FORMS ", not \"%s\"", text);
+    if (text != NULL && !kz_when_parse(text, &point)) {
+        kz_report("--at must be " KZ_WHEN_FORMS ", not \"%s\"", text);
         return KZ_EXIT_USAGE;
     }
-    int exit_code = kz_point_find_last(source, &point, territory_of(given, source), &at);
+    int exit_code = kz_when_find_last(source, &point, territory_of(given, source), &at);
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (kz_history_state_open(source->path, source->log, at, &state, &error) != KZ_OK)
         return kz_report_error(&error);
@@ -107,7 +107,7 @@ static int run_query(const struct cli *given, const struct subcommand *query,
     return exit_code;
 }
 
-int kz_audit_question(int count, char **arguments)
+int kz_audit_query(int count, char **arguments)
 {
     struct cli cli;
     int used = 0;

@@ -8,18 +8,18 @@
 #include <stdio.h>
 
 /* Returns true if the COUNT ARGUMENTS begin with the name of a supported query. */
-bool kz_audit_is_question(int count, char **arguments);
+bool kz_audit_is_query(int count, char **arguments);
 
 /* Runs the query that ARGUMENTS describe. Returns an exit code, which may be any of those of
  * `kezek`. */
-int kz_audit_question(int count, char **arguments);
+int kz_audit_query(int count, char **arguments);
 
 /* Lists the supported queries for the help page. */
-void kz_audit_print_questions(FILE *out);
+void kz_audit_print_queries(FILE *out);
 
-#define KZ_QUESTIONS_MAX 16
+#define KZ_AUDIT_QUERIES_MAX 16
 
 /* Stores the names of the supported queries in OUT_NAMES, and returns their number. */
-size_t kz_audit_question_names(const char *out_names[static KZ_QUESTIONS_MAX]);
+size_t kz_audit_query_names(const char *out_names[static KZ_AUDIT_QUERIES_MAX]);
 
 #endif

@@ -26,8 +26,8 @@ struct request {
     const char *csv;          /* The path of the CSV file, or NULL for none. */
     const char *cluster_file; /* The path of the cluster file, or NULL for none. */
     const char *language;
-    struct kz_point from;
-    struct kz_point to;
+    struct kz_when from;
+    struct kz_when to;
 };
 
 struct report_collector {
@@ -74,7 +74,7 @@ static int write_file(const char *path, bool is_csv, const struct kz_report_data
             kz_csv_begin(&csv_writer, file, catalogue);
             kz_statistics_csv_write(&csv_writer, report_data);
         } else {
-            kz_page_write(&html, request->language, report_data);
+            kz_html_report_write(&html, request->language, report_data);
         }
         /* Some write errors show only in a sync. Pipes and devices cannot be synced (EINVAL). */
         bool is_written = fflush(file) == 0 && ferror(file) == 0 &&
@@ -154,8 +154,8 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
                                      .verb = "verified",
                                      .on_step = verify_step,
                                      .context = checks};
-    const struct kz_vouched *vouched =
-        kz_checkpoint_verifier_vouched(kz_checkpoint_checks_verifier(checks));
+    const struct kz_verified_checkpoint *vouched =
+        kz_checkpoint_verifier_last_trusted(kz_checkpoint_checks_verifier(checks));
     enum kz_status status = kz_replay_run(&replay, &machine, &error);
     if (status == KZ_CORRUPT && vouched->entry != 0 && vouched->checkpoint.at >= to) status = KZ_OK;
     if (status == KZ_OK) status = kz_checkpoint_checks_finish(checks, &error);
@@ -172,8 +172,8 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
     uint64_t from = 0;
     uint64_t to = 0;
     uint64_t signed_up_to = 0;
-    int exit_code = kz_point_find_first(source, &request->from, 0, &from);
-    if (exit_code == KZ_EXIT_OK) exit_code = kz_point_find_last(source, &request->to, 0, &to);
+    int exit_code = kz_when_find_first(source, &request->from, 0, &from);
+    if (exit_code == KZ_EXIT_OK) exit_code = kz_when_find_last(source, &request->to, 0, &to);
     if (exit_code == KZ_EXIT_OK && request->cluster_file != NULL)
         exit_code = find_signed(source->log, request->cluster_file, to, &signed_up_to);
     if (exit_code != KZ_EXIT_OK) return exit_code;

@@ -69,7 +69,7 @@ static enum kz_status check_checkpoints(struct verification *verification,
                                         const struct kz_replay_step *step, struct kz_error *error)
 {
     kz_saved_proof_take(&verification->saved, step,
-                        kz_checkpoint_verifier_vouched(verification->verifier));
+                        kz_checkpoint_verifier_last_trusted(verification->verifier));
     if (step->root != NULL) memcpy(verification->root, step->root, KZ_HASH_SIZE);
     return kz_checkpoint_checks_take(verification->checks, step, error);
 }
@@ -140,8 +140,8 @@ static enum kz_status check_ledger(struct kz_log *log, struct verification *veri
     status = compare_saved_proof(log, &verification->saved, status, error);
     if (status != KZ_OK) return status;
 
-    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(verification->verifier);
-    status = kz_saved_proof_judge(&verification->saved, kz_log_last_index(log), vouched, error);
+    const struct kz_verified_checkpoint *vouched = kz_checkpoint_verifier_last_trusted(verification->verifier);
+    status = kz_saved_proof_evaluate(&verification->saved, kz_log_last_index(log), vouched, error);
     return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->checks,
                                                            request->cluster_file, error)
                            : status;
@@ -178,7 +178,7 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
         .cluster = kz_checkpoint_verifier_cluster(verification->verifier),
         .root = verification->root,
         .cluster_file = request->cluster_file,
-        .vouched = kz_checkpoint_verifier_vouched(verification->verifier)};
+        .vouched = kz_checkpoint_verifier_last_trusted(verification->verifier)};
     if (finding == NULL)
         print_counts(log, verification, request);
     else

@@ -134,10 +134,10 @@ int kz_cli_unknown_command(const char *const *arguments, int count)
     if (!list_group(arguments[0])) {
         for (int i = 0; i < kz_subcommand_count; i++)
             names[i] = kz_subcommands[i].name;
-        const char *nearest = kz_cli_nearest(given, names, kz_subcommand_count);
+        const char *nearest = kz_cli_suggest(given, names, kz_subcommand_count);
         if (nearest[0] == '\0' && count > 1) {
             (void)snprintf(given, sizeof given, "%s %s", arguments[0], arguments[1]);
-            nearest = kz_cli_nearest(given, names, kz_subcommand_count);
+            nearest = kz_cli_suggest(given, names, kz_subcommand_count);
         }
         if (nearest[0] != '\0') (void)fprintf(stderr, "; did you mean \"%s\"?", nearest);
     }

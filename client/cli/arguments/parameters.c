@@ -26,7 +26,7 @@ const struct kz_schema *kz_cli_schema(const struct subcommand *subcommand)
 {
     uint8_t type;
     if (subcommand->entry_type == NULL ||
-        !kz_enum_name_find(&kz_entry_type_words, subcommand->entry_type,
+        !kz_enum_name_find(&kz_entry_type_names, subcommand->entry_type,
                            strlen(subcommand->entry_type), &type)) {
         return NULL;
     }

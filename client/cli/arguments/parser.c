@@ -122,7 +122,7 @@ static bool fail_unknown_option(const struct subcommand *subcommand, const char 
     for (int i = 0; count < CANDIDATES_MAX && kz_cli_describe(subcommand, i, &all[i]); i++)
         candidates[count++] = all[i].option;
     kz_cli_option_name(name, given);
-    const char *near = kz_cli_nearest(given, candidates, count);
+    const char *near = kz_cli_suggest(given, candidates, count);
     (void)kz_cli_fail(EXIT_USAGE, "%s has no option --%s; %s%s%s: kezek help %s", subcommand->name,
                       given, near[0] == '\0' ? "" : "did you mean --", near,
                       near[0] == '\0' ? "see" : "? See", subcommand->name);

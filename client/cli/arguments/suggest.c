@@ -34,7 +34,7 @@ static unsigned distance(const char *a, const char *b)
     return row[width];
 }
 
-const char *kz_cli_nearest(const char *text, const char *const *names, int count)
+const char *kz_cli_suggest(const char *text, const char *const *names, int count)
 {
     const char *nearest = "";
     unsigned shortest = (unsigned)strlen(text) / 2 + 1; /* Allow edits to half of TEXT. */

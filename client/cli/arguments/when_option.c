@@ -14,17 +14,17 @@
 #define DATE_SIZE 10 /* The length of "2024-05-14". */
 #define HOUR_SIZE 5  /* The length of "07:00". */
 
-static bool parse_index(const char *text, struct kz_point *out_point)
+static bool parse_index(const char *text, struct kz_when *out_point)
 {
     char *end = NULL;
     errno = 0;
     uint64_t index = strtoull(text, &end, 10);
     if (text[0] < '0' || text[0] > '9' || *end != 0 || errno != 0 || index == 0) return false;
-    *out_point = (struct kz_point){.index = index};
+    *out_point = (struct kz_when){.index = index};
     return true;
 }
 
-static bool parse_offset(const char *text, struct kz_point *point)
+static bool parse_offset(const char *text, struct kz_when *point)
 {
     int32_t minutes = 0;
     if (*text == 0) return true;
@@ -38,7 +38,7 @@ static bool parse_offset(const char *text, struct kz_point *point)
 }
 
 /* Parses the time that follows a date: "T07:00" or "T07:00:30", with an optional UTC offset. */
-static bool parse_time(const char *text, struct kz_point *point)
+static bool parse_time(const char *text, struct kz_when *point)
 {
     int32_t minutes = 0;
     if (strnlen(text, 1 + HOUR_SIZE) < 1 + HOUR_SIZE || text[0] != 'T') return false;
@@ -65,19 +65,19 @@ static bool parse_date(const char *text, int32_t *out_date)
     return kz_date_parse(date, DATE_SIZE, out_date);
 }
 
-bool kz_point_parse(const char *text, struct kz_point *out_point)
+bool kz_when_parse(const char *text, struct kz_when *out_point)
 {
     int32_t date = 0;
     if (parse_index(text, out_point)) return true;
     if (!parse_date(text, &date)) return false;
 
-    struct kz_point point = {.is_time = true, .begin = date * DAY_MS, .end = (date + 1) * DAY_MS};
+    struct kz_when point = {.is_time = true, .begin = date * DAY_MS, .end = (date + 1) * DAY_MS};
     if (text[DATE_SIZE] != 0 && !parse_time(text + DATE_SIZE, &point)) return false;
     *out_point = point;
     return true;
 }
 
-bool kz_point_is_day(const struct kz_point *point)
+bool kz_when_is_day(const struct kz_when *point)
 {
     return point->is_time && point->end - point->begin == DAY_MS;
 }

@@ -8,10 +8,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define KZ_POINT_FORMS "an index, a date or a time (2024-05-14, 14.05.2024, 2024-05-14T07:00)"
+#define KZ_WHEN_FORMS "an index, a date or a time (2024-05-14, 14.05.2024, 2024-05-14T07:00)"
 
 /* A parsed WHEN. All members are zero if the option was not given. */
-struct kz_point {
+struct kz_when {
     uint64_t index; /* The number, or 0 if the WHEN is a time or was not given. */
     bool is_time;
     int64_t begin; /* The start of the period, in milliseconds since 1970 in local time. */
@@ -23,9 +23,9 @@ struct kz_point {
 /* Parses "17", "2024-05-14", "14.05.2024", "2024-05-14T07:00" or "2024-05-14T07:00:30". A time of
  * day may be followed by "Z" or by an offset such as "+05:00". Returns true if TEXT has one of
  * these forms. */
-bool kz_point_parse(const char *text, struct kz_point *out_point);
+bool kz_when_parse(const char *text, struct kz_when *out_point);
 
 /* Returns true if POINT is a date without a time of day. */
-bool kz_point_is_day(const struct kz_point *point);
+bool kz_when_is_day(const struct kz_when *point);
 
 #endif

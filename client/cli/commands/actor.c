@@ -48,7 +48,7 @@ int kz_cli_actor_list(const struct cli *cli, const struct subcommand *self)
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_ACTORS, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;
-    int code = kz_cli_ask(cli, &question, add_actors, &builder, false, "actor");
+    int code = kz_cli_query(cli, &question, add_actors, &builder, false, "actor");
     if (code == EXIT_OK) kz_cli_warn_of_one_administrator(cli);
     return code;
 }

@@ -36,7 +36,7 @@ static int show(const struct cli *cli, struct kezek_connection *connection, uint
     struct kezek_application application = *answer->application;
     uint64_t as_of = answer->applied;
     if (!kz_cli_is_json(cli)) { /* Get the UTC offset. On failure, times are shown in UTC. */
-        (void)kz_cli_ask_territory(connection, cli, application.territory, &territory, &error);
+        (void)kz_cli_fetch_territory(connection, cli, application.territory, &territory, &error);
     }
     json_t *row = json_object();
     kz_cli_add_fields(cli, row, KZ_ITEM_APPLICATION, &application, COLUMNS,
@@ -114,7 +114,7 @@ int kz_cli_position(const struct cli *cli, const struct subcommand *self)
     }
     if (question.count == 0) return kz_cli_fail_usage(self);
     int code =
-        kz_cli_ask(cli, &question, add_positions, &builder, question.count == 1, "application");
+        kz_cli_query(cli, &question, add_positions, &builder, question.count == 1, "application");
     if (code != EXIT_OK || builder.unknown == 0) return code;
     if (question.count == 1)
         return kz_cli_fail(EXIT_NOT_FOUND, "there is no application %" PRIu64, numbers[0]);

@@ -11,7 +11,7 @@ static bool closes(const struct kezek_command *command)
     return strcmp(command->type, "policy") == 0 && command->register_closed;
 }
 
-int kz_cli_ask_before_closing(const struct kezek_command *command,
+int kz_cli_confirm_closing(const struct kezek_command *command,
                               const struct kezek_territory *territory)
 {
     char answer[8] = "";
@@ -27,7 +27,7 @@ int kz_cli_ask_before_closing(const struct kezek_command *command,
     return kz_cli_fail(EXIT_REFUSED, "nothing was changed");
 }
 
-void kz_cli_tell_closed(const struct kezek_command *command,
+void kz_cli_print_register_closed(const struct kezek_command *command,
                         const struct kezek_territory *territory)
 {
     if (closes(command) && !territory->register_closed)

@@ -101,7 +101,7 @@ static int find_territory(struct command_builder *builder)
     if (builder->has_territory) return EXIT_OK;
     int found = find_territory_number(builder, &number);
     if (found != EXIT_OK) return found;
-    enum kezek_code code = kz_cli_ask_territory(builder->connection, builder->cli, (uint32_t)number,
+    enum kezek_code code = kz_cli_fetch_territory(builder->connection, builder->cli, (uint32_t)number,
                                                 &builder->territory, &error);
     builder->has_territory = code == KEZEK_OK;
     if (code == KEZEK_OK) return EXIT_OK;
@@ -125,7 +125,7 @@ static int find_kindergarten(struct command_builder *builder)
     if (!kz_cli_number_value(builder->cli, "kindergarten", 1, UINT32_MAX, &number)) {
         return EXIT_USAGE;
     }
-    enum kezek_code code = kz_cli_ask_kindergarten(builder->connection, (uint32_t)number,
+    enum kezek_code code = kz_cli_fetch_kindergarten(builder->connection, (uint32_t)number,
                                                    &builder->kindergarten, &error);
     if (code == KEZEK_OK || code == KEZEK_NOT_FOUND) return kz_cli_exit_code(code, NULL);
     return kz_cli_fail(kz_cli_exit_code(code, NULL), "%s", error.text);
@@ -177,10 +177,10 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
  * YYYY-MM-DD. */
 static int set_date(struct command_builder *builder, const char *name, const char *value)
 {
-    struct kz_point point;
+    struct kz_when point;
     char text[KZ_DATE_TEXT_SIZE];
 
-    if (!kz_point_parse(value, &point) || !kz_point_is_day(&point)) {
+    if (!kz_when_parse(value, &point) || !kz_when_is_day(&point)) {
         return set(builder, name, value); /* This reports an invalid value. */
     }
     kz_date_format((int32_t)(point.begin / DAY_MS), text);
@@ -193,10 +193,10 @@ static int set_date(struct command_builder *builder, const char *name, const cha
  * who may have applied earlier. Otherwise it means the start of the day, because a register has
  * only dates and is imported in its own order.
  */
-static int64_t local_time(const struct command_builder *builder, const struct kz_point *point)
+static int64_t local_time(const struct command_builder *builder, const struct kz_when *point)
 {
     bool is_redate = strcmp(builder->self->entry_type, "redate") == 0;
-    return is_redate && kz_point_is_day(point) ? point->end - 1 : point->begin;
+    return is_redate && kz_when_is_day(point) ? point->end - 1 : point->begin;
 }
 
 /* Sets a time field from a date, a time, or a number of milliseconds since 1970. A date or time
@@ -205,13 +205,13 @@ static int64_t local_time(const struct command_builder *builder, const struct kz
 static int set_time(struct command_builder *builder, const char *name, const char *value)
 {
     const struct cli *cli = builder->cli;
-    struct kz_point point;
+    struct kz_when point;
     struct kz_error error;
     char text[24];
     bool has_time_zone =
         kz_cli_value(cli, "territory") != NULL || kz_cli_value(cli, "application") != NULL;
 
-    if (!kz_point_parse(value, &point)) {
+    if (!kz_when_parse(value, &point)) {
         return kz_cli_fail(EXIT_USAGE,
                            "--applied-at must be a date or a time (2025-09-01, "
                            "01.09.2025, 2025-09-01T09:30), not \"%s\"",
@@ -349,7 +349,7 @@ static void print_outcome(const struct command_builder *builder,
         outcome->text[0] == '\0' &&
         kz_cli_explain_refusal(builder->connection, &builder->command, outcome->result, why);
     (void)kz_cli_fail(EXIT_REFUSED, "%s: %s", outcome->result,
-                      is_explained ? why : kz_cli_why(outcome, builder->self->entry_type));
+                      is_explained ? why : kz_cli_explain_outcome(outcome, builder->self->entry_type));
 }
 
 static int report_outcome(const struct command_builder *builder,
@@ -381,8 +381,8 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     const struct cli *cli = builder->cli;
     const struct kezek_command *command = &builder->command;
 
-    if (builder->has_territory) kz_cli_tell_closed(command, &builder->territory);
-    if (builder->has_territory) kz_cli_warn_of_clock(command, &builder->territory, outcome->time);
+    if (builder->has_territory) kz_cli_print_register_closed(command, &builder->territory);
+    if (builder->has_territory) kz_cli_warn_of_offset_change(command, &builder->territory, outcome->time);
     if (strcmp(command->type, "actor") == 0) kz_cli_warn_of_one_administrator(cli);
     kz_cli_warn_of_twin(builder->connection, command);
     /* Catch a user who enters hours instead of minutes. Every real UTC offset is a multiple of 15
@@ -419,7 +419,7 @@ int kz_cli_entry(const struct cli *cli, const struct subcommand *self)
         code = kz_cli_check_actor(builder.connection, &builder.command);
     }
     if (code == EXIT_OK) code = find_changed(&builder);
-    if (code == EXIT_OK) code = kz_cli_ask_before_closing(&builder.command, &builder.territory);
+    if (code == EXIT_OK) code = kz_cli_confirm_closing(&builder.command, &builder.territory);
     if (code == EXIT_OK) {
         struct kezek_outcome outcome = *kezek_submit(builder.connection, &builder.command);
         if (outcome.record != NULL) builder.command.actor = kz_record_actor(outcome.record);

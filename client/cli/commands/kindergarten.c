@@ -34,7 +34,7 @@ static enum kezek_code find_in(struct kezek_connection *connection, uint32_t ter
     return KEZEK_NOT_FOUND;
 }
 
-enum kezek_code kz_cli_ask_kindergarten(struct kezek_connection *connection, uint32_t number,
+enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, uint32_t number,
                                         struct kezek_kindergarten *out_kindergarten,
                                         struct kezek_error *error)
 {
@@ -74,6 +74,6 @@ int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *sel
 {
     struct row_builder builder = {.by_number = true,
                                   .empty_message = "this territory has no kindergartens yet"};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &builder,
+    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &builder,
                                    false);
 }

@@ -56,7 +56,7 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     }
     if (kz_type_is_clock(line.entry.type) || kz_type_is_cluster(line.entry.type)) {
         (void)snprintf(message, sizeof message, "only the cluster can write a \"%s\" entry",
-                       kz_enum_name(&kz_entry_type_words, line.entry.type));
+                       kz_enum_name(&kz_entry_type_names, line.entry.type));
         kz_load_report_malformed(load, message);
         return 0;
     }
@@ -185,7 +185,7 @@ static void fetch_utc_offset(struct load *load)
 {
     struct kezek_error error;
     struct kezek_territory territory;
-    if (load->territory != 0 && kz_cli_ask_territory(load->connection, load->cli, load->territory,
+    if (load->territory != 0 && kz_cli_fetch_territory(load->connection, load->cli, load->territory,
                                                      &territory, &error) == KEZEK_OK)
         load->utc_offset_minutes = territory.utc_offset_minutes;
 }

@@ -23,7 +23,7 @@ static void note_result(const struct loaded_line *line, const struct kezek_outco
     struct load *load = line->load;
     uint8_t result = KZ_RESULT_OK;
 
-    (void)kz_enum_name_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
+    (void)kz_enum_name_find(&kz_result_names, outcome->result, strlen(outcome->result), &result);
     load->counts[result]++;
     load->repeated += outcome->repeated;
     if (!kz_cli_is_json(load->cli)) return;
@@ -36,7 +36,7 @@ static const char *type_of(const struct kezek_outcome *outcome)
 {
     struct kz_entry entry;
     bool is_known = kz_record_decode(outcome->record, outcome->record_size, &entry) == KZ_OK;
-    return is_known ? kz_enum_name(&kz_entry_type_words, entry.type) : "";
+    return is_known ? kz_enum_name(&kz_entry_type_names, entry.type) : "";
 }
 
 void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_outcome *outcome)
@@ -60,7 +60,7 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
         bool is_known = strcmp(outcome->result, "duplicate") == 0 &&
                         kz_load_explain_duplicate(load, outcome, reason);
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s: %s\n", load->path, line->number, outcome->result,
-                      is_known ? reason : kz_cli_why(outcome, type_of(outcome)));
+                      is_known ? reason : kz_cli_explain_outcome(outcome, type_of(outcome)));
     } else {
         (void)fprintf(stderr, "%s:%" PRIu64 ": %s\n", load->path, line->number, outcome->text);
     }
@@ -123,7 +123,7 @@ void kz_load_report_summary(const struct load *load)
     for (unsigned result = 0; result < KZ_RESULT_END; result++) {
         if (load->counts[result] == 0) continue;
         (void)fprintf(out, ", %" PRIu64 " %s", load->counts[result],
-                      kz_enum_name(&kz_result_words, result));
+                      kz_enum_name(&kz_result_names, result));
     }
     if (load->repeated > 0) {
         (void)fprintf(out, " (%" PRIu64 " of them repeated: they were there already)",

@@ -52,7 +52,7 @@ int kz_cli_member_list(const struct cli *cli, const struct subcommand *self)
     (void)self;
     if (connection == NULL) return EXIT_USAGE;
 
-    int code = kz_member_finish(connection, cli, kz_member_ask(connection, cli, &list));
+    int code = kz_member_finish(connection, cli, kz_member_fetch_list(connection, cli, &list));
     if (code != EXIT_OK) return code;
 
     json_t *rows = json_array();
@@ -69,7 +69,7 @@ int kz_cli_member_list(const struct cli *cli, const struct subcommand *self)
 static int check_member(struct kezek_connection *connection, const struct cli *cli, uint64_t id)
 {
     struct member_list list;
-    int code = kz_member_ask(connection, cli, &list);
+    int code = kz_member_fetch_list(connection, cli, &list);
     if (code != EXIT_OK || kz_member_find(&list, id) != NULL) return code;
     return kz_cli_fail(EXIT_NOT_FOUND, "the cluster has no member %llu", (unsigned long long)id);
 }
@@ -80,7 +80,7 @@ static void warn_of_even_voters(struct kezek_connection *connection, const struc
 {
     struct member_list list;
     unsigned voters = 0;
-    if (kz_member_ask(connection, cli, &list) != EXIT_OK) return;
+    if (kz_member_fetch_list(connection, cli, &list) != EXIT_OK) return;
     for (uint32_t i = 0; i < list.members.count; i++)
         voters += strcmp(list.items[i].role, "voter") == 0;
     if (voters == 0 || voters % 2 == 1) return;
@@ -171,8 +171,8 @@ static const char *await_connection(struct kezek_connection *connection, const s
     struct member_list list;
     const struct kezek_member *member = NULL;
     for (unsigned i = 0; i < CONNECT_ATTEMPTS; i++) {
-        if (i > 0) kz_member_pass(connection, CONNECT_POLL_MS);
-        if (kz_member_ask(connection, cli, &list) != EXIT_OK) return "standby";
+        if (i > 0) kz_member_wait(connection, CONNECT_POLL_MS);
+        if (kz_member_fetch_list(connection, cli, &list) != EXIT_OK) return "standby";
         member = kz_member_find(&list, id);
         if (member == NULL || member->connected) break;
     }
@@ -254,7 +254,7 @@ static int move_to_best(struct kezek_connection *connection, const struct cli *c
 {
     struct kezek_change change = {sizeof change, .what = KEZEK_LEADER_MOVE};
     struct member_list list;
-    int code = kz_member_ask(connection, cli, &list);
+    int code = kz_member_fetch_list(connection, cli, &list);
     if (code != EXIT_OK) return code;
 
     struct kezek_member *best = best_successor(&list);

@@ -10,7 +10,7 @@
 
 /* ---- The list of members ---- */
 
-int kz_member_ask(struct kezek_connection *connection, const struct cli *cli,
+int kz_member_fetch_list(struct kezek_connection *connection, const struct cli *cli,
                   struct member_list *out_list)
 {
     const struct kezek_question question = {
@@ -37,7 +37,7 @@ const struct kezek_member *kz_member_find(const struct member_list *list, uint64
     return NULL;
 }
 
-void kz_member_pass(struct kezek_connection *connection, uint32_t ms)
+void kz_member_wait(struct kezek_connection *connection, uint32_t ms)
 {
     uint64_t until_ms = kezek_now_ms() + ms;
     for (uint64_t now_ms = kezek_now_ms(); now_ms < until_ms; now_ms = kezek_now_ms())

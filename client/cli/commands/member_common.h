@@ -16,14 +16,14 @@ struct member_list {
 };
 
 /* Queries the list of members. Reports any error, and returns an exit code. */
-int kz_member_ask(struct kezek_connection *connection, const struct cli *cli,
+int kz_member_fetch_list(struct kezek_connection *connection, const struct cli *cli,
                   struct member_list *out_list);
 
 /* Returns the member with the given ID, or NULL if there is none. */
 const struct kezek_member *kz_member_find(const struct member_list *list, uint64_t id);
 
 /* Waits for MS milliseconds while it keeps the connection alive. */
-void kz_member_pass(struct kezek_connection *connection, uint32_t ms);
+void kz_member_wait(struct kezek_connection *connection, uint32_t ms);
 
 /* Returns EXIT_OK if CHANGED shows that CHANGE succeeded. Otherwise, reports the error and returns
  * its exit code. */

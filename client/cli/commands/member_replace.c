@@ -107,7 +107,7 @@ static int wait_for_ledger(struct replacement *job)
     uint64_t moved_ms = kezek_now_ms();
     for (;;) {
         struct member_list list;
-        int code = kz_member_ask(job->connection, job->cli, &list);
+        int code = kz_member_fetch_list(job->connection, job->cli, &list);
         if (code != EXIT_OK) return code;
         const struct kezek_member *member = kz_member_find(&list, job->added.node);
         if (member == NULL) {
@@ -125,7 +125,7 @@ static int wait_for_ledger(struct replacement *job)
         if ((caught_up || stalled) && job->on_terminal) (void)fputc('\n', stderr);
         if (caught_up) return EXIT_OK;
         if (stalled) return fail_stalled(job, member);
-        kz_member_pass(job->connection, POLL_MS);
+        kz_member_wait(job->connection, POLL_MS);
     }
 }
 
@@ -138,8 +138,8 @@ static int check_lost(const struct replacement *job, bool *out_is_member)
 {
     for (unsigned i = 0; i < LOST_POLL_COUNT; i++) {
         struct member_list list;
-        if (i > 0) kz_member_pass(job->connection, POLL_MS);
-        int code = kz_member_ask(job->connection, job->cli, &list);
+        if (i > 0) kz_member_wait(job->connection, POLL_MS);
+        int code = kz_member_fetch_list(job->connection, job->cli, &list);
         if (code != EXIT_OK) return code;
         const struct kezek_member *old = kz_member_find(&list, job->old);
         *out_is_member = old != NULL;

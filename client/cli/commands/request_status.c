@@ -24,5 +24,5 @@ int kz_cli_request(const struct cli *cli, const struct subcommand *self)
     if (!kz_hex_read(id, question.request, sizeof question.request)) {
         return kz_cli_fail(EXIT_USAGE, "\"%s\" is not 32 hex digits", id);
     }
-    return kz_cli_ask(cli, &question, add_request, &builder, true, "entry with this request id");
+    return kz_cli_query(cli, &question, add_request, &builder, true, "entry with this request id");
 }

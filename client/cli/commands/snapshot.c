@@ -102,12 +102,12 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
         return;
     }
     for (uint32_t i = 0; i < count && !is_done(save); i++) {
-        struct kz_copied entry = {.index = entries[i].index,
+        struct kz_copied_entry entry = {.index = entries[i].index,
                                   .term = entries[i].term,
                                   .record = entries[i].record,
                                   .size = (uint32_t)entries[i].size,
                                   .result = KZ_RESULT_NONE};
-        if (!kz_enum_name_find(&kz_result_words, entries[i].result, strlen(entries[i].result),
+        if (!kz_enum_name_find(&kz_result_names, entries[i].result, strlen(entries[i].result),
                                &entry.result)) {
             save->status = kz_error_set(&save->error, KZ_CORRUPT,
                                         "entry %" PRIu64 " has a result that this program does not "
@@ -160,7 +160,7 @@ static enum kz_status save_to(const struct cli *cli, struct kezek_connection *co
         status = kz_integrity_check_run(kz_ledger_copy_log(save->copy), "checked", NULL, &end,
                                         &save->error);
     }
-    if (status == KZ_OK) status = kz_staging_keep(staging, &save->error);
+    if (status == KZ_OK) status = kz_staging_commit(staging, &save->error);
     if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(save->copy));
     kz_ledger_copy_destroy(save->copy);
     return status;
@@ -202,7 +202,7 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
     enum kz_status status = kz_ledger_copy_create(staging->draft_path, &copy, error);
     if (status == KZ_OK) status = kz_integrity_check_run(log, "saved", copy, &end, error);
     if (status == KZ_OK) status = kz_ledger_copy_finish(copy, error);
-    if (status == KZ_OK) status = kz_staging_keep(staging, error);
+    if (status == KZ_OK) status = kz_staging_commit(staging, error);
     if (status == KZ_OK) print_contents(cli, staging->path, &end, kz_ledger_copy_log(copy));
     kz_ledger_copy_destroy(copy);
     return status;

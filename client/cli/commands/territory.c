@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum kezek_code kz_cli_ask_territory(struct kezek_connection *connection, const struct cli *cli,
+enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, const struct cli *cli,
                                      uint32_t number, struct kezek_territory *out_territory,
                                      struct kezek_error *error)
 {
@@ -24,7 +24,7 @@ enum kezek_code kz_cli_ask_territory(struct kezek_connection *connection, const 
     return answer->code;
 }
 
-void kz_cli_warn_of_clock(const struct kezek_command *command,
+void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                           const struct kezek_territory *territory, int64_t time)
 {
     int32_t minutes = 0;
@@ -56,7 +56,7 @@ static void add_shown(struct row_builder *builder, const struct kezek_answer *an
 int kz_cli_territory_show(const struct cli *cli, const struct subcommand *self)
 {
     struct row_builder builder = {.empty_message = NULL};
-    return kz_cli_ask_of_territory(cli, self, KEZEK_ASK_TERRITORY, add_shown, &builder, true);
+    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_TERRITORY, add_shown, &builder, true);
 }
 
 /* ---- territory list ---- */
@@ -80,5 +80,5 @@ int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self)
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;
-    return kz_cli_ask(cli, &question, add_territories, &builder, false, "territory");
+    return kz_cli_query(cli, &question, add_territories, &builder, false, "territory");
 }

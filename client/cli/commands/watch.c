@@ -20,7 +20,7 @@ bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_
     struct kz_entry entry;
     uint8_t result = KZ_RESULT_NONE;
 
-    (void)kz_enum_name_find(&kz_result_words, applied->result, strlen(applied->result), &result);
+    (void)kz_enum_name_find(&kz_result_names, applied->result, strlen(applied->result), &result);
     if (kz_record_decode(applied->record, applied->size, &entry) != KZ_OK) return false;
     if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* Exports omit this result. */
     (void)kz_line_format(applied->index, applied->term, &entry, result, out);
@@ -36,7 +36,7 @@ bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static EN
         kz_record_decode(outcome->record, outcome->record_size, &entry) != KZ_OK) {
         return false;
     }
-    (void)kz_enum_name_find(&kz_result_words, outcome->result, strlen(outcome->result), &result);
+    (void)kz_enum_name_find(&kz_result_names, outcome->result, strlen(outcome->result), &result);
     entry.time = outcome->time > 0 ? outcome->time : -1; /* -1 means unknown. */
     (void)kz_line_format(outcome->index, 0, &entry, result, out);
     return true;
@@ -111,7 +111,7 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     if (fflush(stdout) != 0) watch_state->ended = true;
 }
 
-int kz_cli_find_end(const struct cli *cli, struct kezek_connection *connection, uint64_t *out_index)
+int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *connection, uint64_t *out_index)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = kz_cli_freshness(cli)};
@@ -143,7 +143,7 @@ static int watch(const struct cli *cli, struct kezek_connection *connection, uin
     struct kezek_error error;
     uint64_t last_index = 0;
 
-    int code = kz_cli_find_end(cli, connection, &last_index);
+    int code = kz_cli_fetch_applied_index(cli, connection, &last_index);
     if (code != EXIT_OK) return code;
     if (from == 0 && watch_state->to <= last_index) {
         return kz_cli_fail(EXIT_USAGE,

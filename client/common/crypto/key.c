@@ -29,7 +29,7 @@ static struct kz_key *create(EVP_PKEY *pair)
 
 struct kz_key *kz_key_create(void)
 {
-    return kz_crypto_is_there() ? create(EVP_PKEY_Q_keygen(NULL, NULL, "ED25519")) : NULL;
+    return kz_crypto_is_available() ? create(EVP_PKEY_Q_keygen(NULL, NULL, "ED25519")) : NULL;
 }
 
 void kz_key_destroy(struct kz_key *key)

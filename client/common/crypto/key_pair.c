@@ -16,7 +16,7 @@
 
 #define FILE_SIZE_MAX 4096 /* Keys take 119 or 241 bytes; the rest allows for comments. */
 
-bool kz_crypto_is_there(void)
+bool kz_crypto_is_available(void)
 {
     return OSSL_LIB_CTX_get0_global_default() != NULL;
 }
@@ -73,7 +73,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
     enum kz_status status = read_file(path, text, &size, &mode, error);
     if (status != KZ_OK) return status;
 
-    BIO *memory = kz_crypto_is_there() ? BIO_new_mem_buf(text, (int)size) : NULL;
+    BIO *memory = kz_crypto_is_available() ? BIO_new_mem_buf(text, (int)size) : NULL;
     if (memory == NULL) {
         OPENSSL_cleanse(text, sizeof text);
         return kz_error_set(error, KZ_NO_MEMORY, "out of memory for the key %s", path);
@@ -108,7 +108,7 @@ enum kz_status kz_pair_read(const char *path, const struct kz_pair_kind *kind, E
 static enum kz_status create_file(const char *path, const struct kz_pair_kind *kind,
                                   struct kz_error *error)
 {
-    EVP_PKEY *pair = kz_crypto_is_there() ? kind->generate() : NULL;
+    EVP_PKEY *pair = kz_crypto_is_available() ? kind->generate() : NULL;
     BIO *memory = pair == NULL ? NULL : BIO_new(BIO_s_secmem());
     enum kz_status status = KZ_OK;
 

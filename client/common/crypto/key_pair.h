@@ -28,6 +28,6 @@ enum kz_status kz_pair_open(const char *path, const struct kz_pair_kind *kind, E
 
 /* Returns true if libcrypto is usable. If memory ran out during its initialization, it may have no
  * default context, and many of its functions would then crash. */
-bool kz_crypto_is_there(void);
+bool kz_crypto_is_available(void);
 
 #endif

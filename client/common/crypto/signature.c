@@ -70,13 +70,13 @@ static bool verify_p256(EVP_PKEY *key, const void *text, size_t text_size, const
     return is_valid;
 }
 
-bool kz_signature_is_right(const uint8_t *spki, size_t spki_size, const void *text,
+bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text,
                            size_t text_size, const uint8_t signature[static KZ_SIGNATURE_SIZE])
 {
     EVP_PKEY *key = NULL;
     bool is_valid = false;
 
-    if (!kz_crypto_is_there()) return false;
+    if (!kz_crypto_is_available()) return false;
     if (spki_size == KZ_KEY_SPKI_SIZE) {
         key = read_ed25519(spki);
         is_valid = key != NULL && verify_ed25519(key, text, text_size, signature);

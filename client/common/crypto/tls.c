@@ -329,7 +329,7 @@ bool kz_tls_is_ready(const struct kz_tls *tls)
     return tls->is_ready;
 }
 
-const uint8_t *kz_tls_other_key(const struct kz_tls *tls)
+const uint8_t *kz_tls_peer_key(const struct kz_tls *tls)
 {
     KZ_ASSERT(tls->is_ready);
     return tls->peer_key;
@@ -385,7 +385,7 @@ bool kz_tls_write(struct kz_tls *tls, const uint8_t *plain, size_t size,
     return true;
 }
 
-void kz_tls_end(struct kz_tls *tls, struct kz_tls_output *output)
+void kz_tls_shutdown(struct kz_tls *tls, struct kz_tls_output *output)
 {
     struct kz_tls_input nothing = {NULL, 0};
 

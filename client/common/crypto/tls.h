@@ -65,7 +65,7 @@ bool kz_tls_is_ready(const struct kz_tls *tls);
 
 /* Returns the KZ_KEY_SIZE bytes of the peer's public key. The peer has proved that it holds the
  * private key. The bytes are valid from the end of the handshake until TLS is destroyed. */
-const uint8_t *kz_tls_other_key(const struct kz_tls *tls);
+const uint8_t *kz_tls_peer_key(const struct kz_tls *tls);
 
 /* Decrypts up to CAPACITY bytes into OUT_PLAIN. If OUT_SIZE is less than CAPACITY, all of INPUT has
  * been consumed, and any incomplete record is buffered in the session. The handshake must be
@@ -84,6 +84,6 @@ bool kz_tls_write(struct kz_tls *tls, const uint8_t *plain, size_t size,
                   struct kz_tls_output *output);
 
 /* Appends a close_notify alert to OUTPUT, which signals to the peer that no more data follows. */
-void kz_tls_end(struct kz_tls *tls, struct kz_tls_output *output);
+void kz_tls_shutdown(struct kz_tls *tls, struct kz_tls_output *output);
 
 #endif

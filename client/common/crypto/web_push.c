@@ -183,7 +183,7 @@ bool kz_push_encrypt(const uint8_t point[static KZ_POINT_SIZE],
     uint8_t nonce[NONCE_SIZE];
 
     KZ_ASSERT(size <= KZ_PUSH_TEXT_MAX);
-    if (!kz_crypto_is_there()) return false;
+    if (!kz_crypto_is_available()) return false;
     EVP_PKEY *own = generate();
     out[SALT_SIZE] = out[SALT_SIZE + 1] = out[SALT_SIZE + 3] = 0;
     out[SALT_SIZE + 2] = RECORD >> 8;

@@ -80,7 +80,7 @@ static void append(struct output *output, const char *text, size_t size)
     output->size += size;
 }
 
-static const char *find(const struct kz_filling *fillings, size_t count, const char *name,
+static const char *find(const struct kz_placeholder *fillings, size_t count, const char *name,
                         size_t size)
 {
     for (size_t i = 0; i < count; i++) {
@@ -90,8 +90,8 @@ static const char *find(const struct kz_filling *fillings, size_t count, const c
     return NULL;
 }
 
-void kz_catalogue_say(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                      const struct kz_filling *fillings, size_t count, char *out, size_t capacity)
+void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
+                      const struct kz_placeholder *fillings, size_t count, char *out, size_t capacity)
 {
     const char *text =
         json_string_value(json_object_get(json_object_get(catalogue->groups, group), name));

@@ -10,7 +10,7 @@
 struct kz_catalogue; /* The messages of one language. */
 
 /* The value for a placeholder such as {name} in a message. */
-struct kz_filling {
+struct kz_placeholder {
     const char *name; /* The placeholder's name, without the braces. */
     const char *text;
 };
@@ -28,7 +28,7 @@ struct json_t *kz_catalogue_group(const struct kz_catalogue *catalogue, const ch
  * {placeholder} is replaced by the text of the matching one of the COUNT FILLINGS. Every
  * placeholder must have a filling, but unused fillings are allowed. Output that does not fit is
  * truncated at a character boundary. */
-void kz_catalogue_say(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                      const struct kz_filling *fillings, size_t count, char *out, size_t capacity);
+void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
+                      const struct kz_placeholder *fillings, size_t count, char *out, size_t capacity);
 
 #endif

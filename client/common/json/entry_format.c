@@ -47,7 +47,7 @@ static char *put_member(char *out, const struct kz_member *member)
     out = kz_put_text(stpcpy(out, ",\"peer\":"), member->peer);
     out = kz_put_text(stpcpy(out, ",\"client\":"), member->client);
     out =
-        kz_put_quoted(stpcpy(out, ",\"role\":"), kz_enum_name(&kz_member_role_words, member->role));
+        kz_put_quoted(stpcpy(out, ",\"role\":"), kz_enum_name(&kz_member_role_names, member->role));
     if (!is_zero(member->key, KZ_PUBLIC_KEY_SIZE))
         out = kz_put_hex(stpcpy(out, ",\"key\":"), member->key, KZ_PUBLIC_KEY_SIZE);
     *out++ = '}';
@@ -124,11 +124,11 @@ size_t kz_line_format(uint64_t index, uint64_t term, const struct kz_entry *entr
     if (kz_has_request(entry->request))
         next = kz_put_hex(kz_put_key(next, "request"), entry->request, KZ_ID_SIZE);
     if (shows_actor(entry)) next = kz_put_unsigned(kz_put_key(next, "actor"), entry->actor);
-    next = kz_put_quoted(kz_put_key(next, "type"), kz_enum_name(&kz_entry_type_words, entry->type));
+    next = kz_put_quoted(kz_put_key(next, "type"), kz_enum_name(&kz_entry_type_names, entry->type));
     next = put_fields(next, entry);
     if (entry->signature.key_size > 0) next = put_signature(next, &entry->signature);
     if (result != KZ_RESULT_NONE)
-        next = kz_put_quoted(kz_put_key(next, "result"), kz_enum_name(&kz_result_words, result));
+        next = kz_put_quoted(kz_put_key(next, "result"), kz_enum_name(&kz_result_names, result));
     out[0] = '{'; /* Overwrites the comma before the first key. */
     *next++ = '}';
     *next = '\0';

@@ -63,7 +63,7 @@ static enum kz_status read_member_key(struct parser *parser, enum member_key key
     case MEMBER_PEER: return read_address(parser, name, value, &member->peer);
     case MEMBER_CLIENT: return read_address(parser, name, value, &member->client);
     case MEMBER_ROLE:
-        return kz_value_word(name, value, &kz_member_role_words, &member->role, parser->error);
+        return kz_value_enum(name, value, &kz_member_role_names, &member->role, parser->error);
     case MEMBER_KEY:
         return kz_value_hex(name, value, KZ_PUBLIC_KEY_SIZE, member->key, parser->error);
     case MEMBER_KEY_END: break;
@@ -235,7 +235,7 @@ static enum kz_status read_common(struct parser *parser, enum kz_line_mode mode)
     const json_t *result = take(parser, "result");
     uint8_t number = KZ_RESULT_NONE;
     if (result != NULL)
-        status = kz_value_word("result", result, &kz_result_words, &number, parser->error);
+        status = kz_value_enum("result", result, &kz_result_names, &number, parser->error);
     line->result = (enum kz_result)number;
     return status;
 }
@@ -278,7 +278,7 @@ static enum kz_status read_type(struct parser *parser, enum kz_entry_type *out_t
 
     if (value == NULL) return kz_value_fail_missing("type", parser->error);
     enum kz_status status =
-        kz_value_word("type", value, &kz_entry_type_words, &number, parser->error);
+        kz_value_enum("type", value, &kz_entry_type_names, &number, parser->error);
     *out_type = (enum kz_entry_type)number;
     return status;
 }

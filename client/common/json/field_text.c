@@ -45,7 +45,7 @@ static bool parse_bool(const char *text, size_t size, bool *out)
 bool kz_field_parse(const struct kz_field *field, const char *text, size_t size,
                     struct kz_entry *entry)
 {
-    const struct kz_field_type *form = &kz_forms[field->type];
+    const struct kz_field_type *form = &kz_field_types[field->type];
     void *member = (uint8_t *)entry + field->offset;
     int64_t number;
     bool is_on;
@@ -82,7 +82,7 @@ char *kz_field_put(char *out, const struct kz_field *field, const void *member)
 {
     static_assert(KZ_DATE_TEXT_SIZE >= KZ_HOUR_TEXT_SIZE,
                   "the buffer for a date must also fit a time of day");
-    const struct kz_field_type *form = &kz_forms[field->type];
+    const struct kz_field_type *form = &kz_field_types[field->type];
     char text[KZ_DATE_TEXT_SIZE];
 
     if (form->is_number) return kz_put_signed(out, kz_field_type_get(field->type, member));
@@ -116,7 +116,7 @@ char *kz_enum_names_join(char *out, const struct kz_enum_names *words, const cha
 
 void kz_field_describe(const struct kz_field *field, char out[static KZ_ALLOWED_SIZE])
 {
-    const struct kz_field_type *form = &kz_forms[field->type];
+    const struct kz_field_type *form = &kz_field_types[field->type];
     char min[KZ_DATE_TEXT_SIZE];
     char max[KZ_DATE_TEXT_SIZE];
 

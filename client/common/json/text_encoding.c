@@ -12,7 +12,7 @@ static bool begins(const char *text, size_t size, const char *with, size_t with_
     return size >= with_size && memcmp(text, with, with_size) == 0;
 }
 
-size_t kz_text_encoding_mark_size(const char *text, size_t size)
+size_t kz_text_encoding_bom_size(const char *text, size_t size)
 {
     return begins(text, size, "\xef\xbb\xbf", 3) ? 3 : 0;
 }

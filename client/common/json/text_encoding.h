@@ -8,7 +8,7 @@
 
 /* Returns the size of the UTF-8 byte order mark at the start of TEXT, or 0 if there is none.
  * Windows programs often write such a mark. */
-size_t kz_text_encoding_mark_size(const char *text, size_t size);
+size_t kz_text_encoding_bom_size(const char *text, size_t size);
 
 /* If TEXT is not UTF-8, returns a message that says what format it appears to have and how to fix
  * it. Otherwise returns NULL. */

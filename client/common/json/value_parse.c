@@ -22,7 +22,7 @@
 
 json_t *kz_value_load(const char *text, size_t size, json_error_t *out_reason)
 {
-    size_t skipped = kz_text_encoding_mark_size(text, size);
+    size_t skipped = kz_text_encoding_bom_size(text, size);
     json_t *json = json_loadb(text + skipped, size - skipped,
                               JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, out_reason);
     const char *fault = json == NULL ? kz_text_encoding_fault(text, size) : NULL;
@@ -108,7 +108,7 @@ enum kz_status kz_value_fail_unknown(const char *key, enum kz_entry_type type,
     struct shown shown = {.size = 0};
     (void)show_part(key, strlen(key), &shown);
     return kz_error_set(error, KZ_MALFORMED, "\"%s\" is not a field of an entry of type \"%s\"",
-                        shown.text, kz_enum_name(&kz_entry_type_words, type));
+                        shown.text, kz_enum_name(&kz_entry_type_names, type));
 }
 
 /* ---- Values ---- */
@@ -149,7 +149,7 @@ enum kz_status kz_value_number(const char *name, const json_t *value, int64_t mi
     return KZ_OK;
 }
 
-enum kz_status kz_value_word(const char *name, const json_t *value,
+enum kz_status kz_value_enum(const char *name, const json_t *value,
                              const struct kz_enum_names *words, uint8_t *out_number,
                              struct kz_error *error)
 {
@@ -170,7 +170,7 @@ enum kz_status kz_value_field(const struct kz_field *field, const json_t *value,
     const char *text = json_string_value(value); /* NULL if VALUE is not a string. */
     size_t size = json_string_length(value);
 
-    if (kz_forms[field->type].is_number && read_number(value, &number)) {
+    if (kz_field_types[field->type].is_number && read_number(value, &number)) {
         size = (size_t)snprintf(digits, sizeof digits, "%" PRId64, number);
         text = digits;
     } else if (json_is_boolean(value)) {

@@ -22,7 +22,7 @@ json_t *kz_value_load_file(const char *path, json_error_t *out_reason);
 
 enum kz_status kz_value_number(const char *name, const json_t *value, int64_t min, int64_t max,
                                int64_t *out_number, struct kz_error *error);
-enum kz_status kz_value_word(const char *name, const json_t *value,
+enum kz_status kz_value_enum(const char *name, const json_t *value,
                              const struct kz_enum_names *words, uint8_t *out_number,
                              struct kz_error *error);
 

@@ -11,13 +11,13 @@
 
 /* Starts a frame by reserving its header. Returns the header's address, or NULL if WRITER is
  * full. */
-static inline uint8_t *kz_parts_begin(struct kz_writer *writer)
+static inline uint8_t *kz_wire_begin_frame(struct kz_writer *writer)
 {
-    return kz_write_room(writer, KZ_FRAME_HEADER_SIZE);
+    return kz_write_reserve(writer, KZ_FRAME_HEADER_SIZE);
 }
 
 /* Completes the frame that starts at FRAME and ends at the writer's current position. */
-static inline void kz_parts_seal(struct kz_writer *writer, uint8_t *frame, uint8_t type,
+static inline void kz_wire_seal_frame(struct kz_writer *writer, uint8_t *frame, uint8_t type,
                                  uint64_t tag)
 {
     if (writer->failed) return;
@@ -26,7 +26,7 @@ static inline void kz_parts_seal(struct kz_writer *writer, uint8_t *frame, uint8
 
 /* Returns a reader for the body of FRAME. The reader is marked as failed if the frame's type is not
  * TYPE. */
-static inline struct kz_reader kz_parts_open(const struct kz_frame *frame, uint8_t type)
+static inline struct kz_reader kz_wire_open_frame(const struct kz_frame *frame, uint8_t type)
 {
     struct kz_reader reader = kz_reader_init(frame->body, frame->body_size);
     reader.failed = frame->type != type;
@@ -34,7 +34,7 @@ static inline struct kz_reader kz_parts_open(const struct kz_frame *frame, uint8
 }
 
 /* Reads one byte, and marks the reader as failed unless the value is less than END. */
-static inline uint8_t kz_parts_read_below(struct kz_reader *reader, unsigned end)
+static inline uint8_t kz_wire_read_below(struct kz_reader *reader, unsigned end)
 {
     uint8_t value = kz_read_u8(reader);
     if (value >= end) reader->failed = true;
@@ -43,7 +43,7 @@ static inline uint8_t kz_parts_read_below(struct kz_reader *reader, unsigned end
 
 /* Reads a string of SIZE bytes. Marks the reader as failed if the string is longer than SIZE_MAX or
  * is not printable UTF-8. */
-static inline struct kz_text kz_parts_read_text(struct kz_reader *reader, size_t size,
+static inline struct kz_text kz_wire_read_text(struct kz_reader *reader, size_t size,
                                                 size_t size_max)
 {
     const char *bytes = (const char *)kz_read_bytes(reader, size);
@@ -55,12 +55,12 @@ static inline struct kz_text kz_parts_read_text(struct kz_reader *reader, size_t
 }
 
 /* Reads an address, which is a u8 size followed by that many bytes. */
-static inline struct kz_text kz_parts_read_address(struct kz_reader *reader)
+static inline struct kz_text kz_wire_read_address(struct kz_reader *reader)
 {
-    return kz_parts_read_text(reader, kz_read_u8(reader), KZ_ADDRESS_SIZE_MAX);
+    return kz_wire_read_text(reader, kz_read_u8(reader), KZ_ADDRESS_SIZE_MAX);
 }
 
-static inline void kz_parts_write_address(struct kz_writer *writer, struct kz_text address)
+static inline void kz_wire_write_address(struct kz_writer *writer, struct kz_text address)
 {
     KZ_ASSERT(address.size <= KZ_ADDRESS_SIZE_MAX);
     kz_write_u8(writer, (uint8_t)address.size);

@@ -51,7 +51,7 @@ struct kz_changed {
 };
 
 /* The maximum size of the message in CHANGED, and of a whole CHANGE or CHANGED frame. */
-#define KZ_CHANGE_SENTENCE_SIZE_MAX 256
+#define KZ_CHANGE_MESSAGE_SIZE_MAX 256
 #define KZ_CHANGE_FRAME_SIZE_MAX    512
 
 void kz_change_encode(struct kz_writer *writer, uint64_t tag, const struct kz_change *change);

@@ -34,20 +34,20 @@ static bool has_space(const struct kz_message_writer *message, size_t limit, siz
 
 void kz_message_finish(struct kz_message_writer *message, uint64_t tag)
 {
-    kz_parts_seal(message->writer, message->frame, message->type, tag);
+    kz_wire_seal_frame(message->writer, message->frame, message->type, tag);
 }
 
 void kz_hello_encode(struct kz_writer *writer, uint64_t tag, const struct kz_hello *hello)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_bytes(writer, hello->cluster, KZ_ID_SIZE);
     kz_write_u32(writer, KZ_PROTOCOL_VERSION);
-    kz_parts_seal(writer, frame, KZ_MESSAGE_HELLO, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_HELLO, tag);
 }
 
 enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *out_hello)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_HELLO);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_HELLO);
     struct kz_hello hello;
     kz_read_array(&reader, hello.cluster, KZ_ID_SIZE);
     hello.version = kz_read_u32(&reader);
@@ -59,11 +59,11 @@ enum kz_status kz_hello_decode(const struct kz_frame *frame, struct kz_hello *ou
 
 void kz_welcome_encode(struct kz_writer *writer, uint64_t tag, const struct kz_welcome *welcome)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_bytes(writer, welcome->cluster, KZ_ID_SIZE);
     kz_write_u64(writer, welcome->node);
     kz_write_u64(writer, welcome->leader);
-    kz_parts_write_address(writer, welcome->leader_client);
+    kz_wire_write_address(writer, welcome->leader_client);
     kz_write_u32(writer, KZ_PROTOCOL_VERSION);
     kz_write_u32(writer, welcome->actor);
     kz_write_u32(writer, welcome->actors);
@@ -72,21 +72,21 @@ void kz_welcome_encode(struct kz_writer *writer, uint64_t tag, const struct kz_w
                                   (welcome->is_local ? FLAG_IS_LOCAL : 0) |
                                   (welcome->is_behind ? FLAG_IS_BEHIND : 0)));
     kz_write_bytes(writer, welcome->leader_key, KZ_PUBLIC_KEY_SIZE);
-    kz_parts_seal(writer, frame, KZ_MESSAGE_WELCOME, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_WELCOME, tag);
 }
 
 enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome *out_welcome)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_WELCOME);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_WELCOME);
     struct kz_welcome welcome = {0};
     kz_read_array(&reader, welcome.cluster, KZ_ID_SIZE);
     welcome.node = kz_read_u64(&reader);
     welcome.leader = kz_read_u64(&reader);
-    welcome.leader_client = kz_parts_read_address(&reader);
+    welcome.leader_client = kz_wire_read_address(&reader);
     welcome.version = kz_read_u32(&reader);
     welcome.actor = kz_read_u32(&reader);
     welcome.actors = kz_read_u32(&reader);
-    welcome.role = kz_parts_read_below(&reader, KZ_ROLE_END);
+    welcome.role = kz_wire_read_below(&reader, KZ_ROLE_END);
     uint8_t flags = kz_read_u8(&reader);
     kz_read_array(&reader, welcome.leader_key, KZ_PUBLIC_KEY_SIZE);
     welcome.has_actors = (flags & FLAG_HAS_ACTORS) != 0;
@@ -101,16 +101,16 @@ enum kz_status kz_welcome_decode(const struct kz_frame *frame, struct kz_welcome
 void kz_goodbye_encode(struct kz_writer *writer, uint64_t tag, const char *text)
 {
     size_t size = strnlen(text, GOODBYE_SIZE_MAX);
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u16(writer, (uint16_t)size);
     kz_write_bytes(writer, text, size);
-    kz_parts_seal(writer, frame, KZ_MESSAGE_GOODBYE, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_GOODBYE, tag);
 }
 
 enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *out_text)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_GOODBYE);
-    struct kz_text text = kz_parts_read_text(&reader, kz_read_u16(&reader), GOODBYE_SIZE_MAX);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_GOODBYE);
+    struct kz_text text = kz_wire_read_text(&reader, kz_read_u16(&reader), GOODBYE_SIZE_MAX);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
     *out_text = text;
@@ -119,7 +119,7 @@ enum kz_status kz_goodbye_decode(const struct kz_frame *frame, struct kz_text *o
 
 void kz_submit_begin(struct kz_message_writer *submit, struct kz_writer *writer)
 {
-    *submit = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_SUBMIT, 0};
+    *submit = (struct kz_message_writer){writer, kz_wire_begin_frame(writer), KZ_MESSAGE_SUBMIT, 0};
     kz_write_u32(writer, 0);
 }
 
@@ -155,7 +155,7 @@ static bool read_command(struct kz_reader *reader, struct kz_command *out_comman
 
 enum kz_status kz_submit_decode(const struct kz_frame *frame, struct kz_command_reader *out_reader)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_SUBMIT);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_SUBMIT);
     uint16_t count = kz_read_u16(&reader);
     uint16_t zero = kz_read_u16(&reader);
     if (reader.failed || zero != 0 || count == 0 || count > KZ_COMMANDS_MAX) return KZ_MALFORMED;
@@ -180,11 +180,11 @@ bool kz_command_next(struct kz_command_reader *commands, struct kz_command *out_
 void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_answer *answers,
                        uint16_t count)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u16(writer, count);
     kz_write_u16(writer, 0);
     for (unsigned i = 0; i < count; i++) {
-        uint8_t *slot = kz_write_room(writer, RESULT_SIZE);
+        uint8_t *slot = kz_write_reserve(writer, RESULT_SIZE);
         if (slot == NULL) return;
         slot[0] = answers[i].code;
         slot[1] = answers[i].result;
@@ -194,13 +194,13 @@ void kz_results_encode(struct kz_writer *writer, uint64_t tag, const struct kz_a
         kz_put_u64(slot + 8, answers[i].index);
         kz_put_u64(slot + 16, (uint64_t)answers[i].time);
     }
-    kz_parts_seal(writer, frame, KZ_MESSAGE_RESULTS, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_RESULTS, tag);
 }
 
 enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer *out_answers,
                                  uint16_t capacity, uint16_t *out_count)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_RESULTS);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_RESULTS);
     uint16_t count = kz_read_u16(&reader);
     uint16_t zero = kz_read_u16(&reader);
     if (reader.failed || zero != 0 || count > capacity) return KZ_MALFORMED;
@@ -225,16 +225,16 @@ enum kz_status kz_results_decode(const struct kz_frame *frame, struct kz_answer 
 void kz_watch_encode(struct kz_writer *writer, uint64_t tag, uint64_t first_index,
                      const uint8_t *last)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u64(writer, first_index);
     if (last != NULL) kz_write_bytes(writer, last, KZ_HASH_SIZE);
-    kz_parts_seal(writer, frame, KZ_MESSAGE_WATCH, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_WATCH, tag);
 }
 
 enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first_index,
                                const uint8_t **out_last)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_WATCH);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_WATCH);
     uint64_t first_index = kz_read_u64(&reader);
     bool has_last = kz_reader_left(&reader) > 0;
     const uint8_t *last = has_last ? kz_read_bytes(&reader, KZ_HASH_SIZE) : NULL;
@@ -248,7 +248,7 @@ enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first
 void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index)
 {
-    *entries = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_ENTRIES, 0};
+    *entries = (struct kz_message_writer){writer, kz_wire_begin_frame(writer), KZ_MESSAGE_ENTRIES, 0};
     kz_write_u64(writer, first_index);
     kz_write_u64(writer, 0);
 }
@@ -270,7 +270,7 @@ bool kz_entries_add(struct kz_message_writer *entries, uint64_t term, uint8_t re
 
 enum kz_status kz_entries_decode(const struct kz_frame *frame, struct kz_entries_reader *out_reader)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_ENTRIES);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_ENTRIES);
     struct kz_entries_reader entries = {0};
     entries.first_index = kz_read_u64(&reader);
     entries.count = kz_read_u32(&reader);

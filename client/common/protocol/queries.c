@@ -23,7 +23,7 @@ static_assert(KZ_FRAME_HEADER_SIZE + 6 + KZ_NUMBERS_MAX * 8 <= KZ_CLIENT_FRAME_S
 /* For each kind of query, the members that are encoded after `what`, `local` and the two reserved
  * bytes, in order. The count and the numbers of POSITIONS are encoded separately. */
 static const struct part {
-    enum kz_field_form form;
+    enum kz_field_type_id form;
     size_t offset; /* The member's offset in struct kz_query, or 0 at the end of the list. */
 } contents[KZ_QUERY_END + 1][7] = {
     [KZ_QUERY_APPLICATION] = {PART(U64, number)},
@@ -40,7 +40,7 @@ static const struct part {
 
 void kz_query_encode(struct kz_writer *writer, uint64_t tag, const struct kz_query *query)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u8(writer, query->what);
     kz_write_u8(writer, query->local);
     kz_write_u16(writer, 0);
@@ -50,7 +50,7 @@ void kz_query_encode(struct kz_writer *writer, uint64_t tag, const struct kz_que
         kz_write_u16(writer, (uint16_t)query->count);
         kz_write_bytes(writer, query->numbers, (size_t)query->count * 8);
     }
-    kz_parts_seal(writer, frame, KZ_MESSAGE_QUERY, tag);
+    kz_wire_seal_frame(writer, frame, KZ_MESSAGE_QUERY, tag);
 }
 
 static bool is_in_range(const struct kz_query *query)
@@ -71,10 +71,10 @@ static bool is_in_range(const struct kz_query *query)
 
 enum kz_status kz_query_decode(const struct kz_frame *frame, struct kz_query *out_query)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_QUERY);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_QUERY);
     struct kz_query query = {0};
-    query.what = kz_parts_read_below(&reader, KZ_QUERY_END);
-    query.local = kz_parts_read_below(&reader, 2) == 1;
+    query.what = kz_wire_read_below(&reader, KZ_QUERY_END);
+    query.local = kz_wire_read_below(&reader, 2) == 1;
     uint16_t zero = kz_read_u16(&reader);
     if (reader.failed || zero != 0) return KZ_MALFORMED;
     for (const struct part *part = contents[query.what]; part->offset != 0; part++)
@@ -94,7 +94,7 @@ enum kz_status kz_query_decode(const struct kz_frame *frame, struct kz_query *ou
 void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
                      const struct kz_answer_header *header)
 {
-    *answer = (struct kz_message_writer){writer, kz_parts_begin(writer), KZ_MESSAGE_ANSWER, 0};
+    *answer = (struct kz_message_writer){writer, kz_wire_begin_frame(writer), KZ_MESSAGE_ANSWER, 0};
     kz_write_u8(writer, header->code);
     kz_write_u8(writer, header->what);
     kz_write_u8(writer, header->reason);
@@ -107,12 +107,12 @@ void kz_answer_begin(struct kz_message_writer *answer, struct kz_writer *writer,
 enum kz_status kz_answer_decode(const struct kz_frame *frame, struct kz_answer_header *out_header,
                                 struct kz_reader *out_content)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_MESSAGE_ANSWER);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_MESSAGE_ANSWER);
     struct kz_answer_header header = {0};
-    header.code = kz_parts_read_below(&reader, KZ_ANSWER_CODE_END);
-    header.what = kz_parts_read_below(&reader, KZ_QUERY_END);
-    header.reason = kz_parts_read_below(&reader, KZ_REASON_END);
-    header.found = kz_parts_read_below(&reader, 2) == 1;
+    header.code = kz_wire_read_below(&reader, KZ_ANSWER_CODE_END);
+    header.what = kz_wire_read_below(&reader, KZ_QUERY_END);
+    header.reason = kz_wire_read_below(&reader, KZ_REASON_END);
+    header.found = kz_wire_read_below(&reader, 2) == 1;
     header.retry_ms = kz_read_u32(&reader);
     header.applied = kz_read_u64(&reader);
     header.time = (int64_t)kz_read_u64(&reader);

@@ -66,9 +66,9 @@ static const struct kz_item_field application_fields[] = {
     APPLICATION(U64, number, number, 1),
     APPLICATION(U32, queue.territory, territory, 1),
     APPLICATION(U16, queue.birth_year, birth_year, 1),
-    APPLICATION(ENUM, queue.kind, kind, 1, .names = &kz_kind_words),
-    APPLICATION(ENUM, category, category, 1, .names = &kz_category_words),
-    APPLICATION(ENUM, state, state, 1, .names = &kz_application_state_words),
+    APPLICATION(ENUM, queue.kind, kind, 1, .names = &kz_kind_names),
+    APPLICATION(ENUM, category, category, 1, .names = &kz_category_names),
+    APPLICATION(ENUM, state, state, 1, .names = &kz_application_state_names),
     APPLICATION(BOOL, owed, owed, 1),
     APPLICATION(BOOL, by_grant, by_grant, 1),
     APPLICATION(U8, unused, unused, 1),
@@ -88,7 +88,7 @@ static const struct kz_item_field application_fields[] = {
     ITEM(kz_position_view, kezek_position, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field position_fields[] = {
     POSITION(U32, position, 1),
-    POSITION(ENUM, state, 1, .names = &kz_application_state_words, .optional = true),
+    POSITION(ENUM, state, 1, .names = &kz_application_state_names, .optional = true),
 };
 
 #define QUEUE(shape, member, ...) \
@@ -104,7 +104,7 @@ static const struct kz_item_field queue_fields[] = {
 static const struct kz_item_field bulletin_fields[] = {
     BULLETIN(U64, index, index, 1),
     BULLETIN(U16, queue.birth_year, birth_year, 1),
-    BULLETIN(ENUM, queue.kind, kind, 1, .names = &kz_kind_words),
+    BULLETIN(ENUM, queue.kind, kind, 1, .names = &kz_kind_names),
     BULLETIN(BOOL, in_priority, in_priority, 1),
     BULLETIN(DATE, last_day, last_day, 1, .optional = true),
     BULLETIN(U32, free_places, free_places, 1),
@@ -117,7 +117,7 @@ static const struct kz_item_field bulletin_fields[] = {
 static const struct kz_item_field places_fields[] = {
     PLACES(U32, kindergarten, kindergarten, 1),
     PLACES(U16, birth_year, birth_year, 1),
-    PLACES(ENUM, kind, kind, 1, .names = &kz_kind_words),
+    PLACES(ENUM, kind, kind, 1, .names = &kz_kind_names),
     PLACES(ENUM, reported, state, 1, .names = &place_state_words),
     PLACES(U64, bulletin, bulletin, 1, .optional = true),
     PLACES(U32, free_places, free_places, 1),
@@ -127,7 +127,7 @@ static const struct kz_item_field places_fields[] = {
     ITEM(kz_request_view, kezek_outcome, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field request_fields[] = {
     REQUEST(U64, index, 1),
-    REQUEST(ENUM, result, 1, .names = &kz_result_words),
+    REQUEST(ENUM, result, 1, .names = &kz_result_names),
 };
 
 #define TERRITORY(shape, from, to, ...) \
@@ -141,7 +141,7 @@ static const struct kz_item_field territory_fields[] = {
     POLICY(I32, first_priority, 1),
     POLICY(I32, general, 1),
     POLICY(I32, access_days, 1),
-    POLICY(ENUM, access_unit, 1, .names = &kz_access_unit_words),
+    POLICY(ENUM, access_unit, 1, .names = &kz_access_unit_names),
     POLICY(I32, referral_days, 1),
     POLICY(I32, stop_list_days, 1),
     POLICY(I32, unused_limit, 1),
@@ -163,7 +163,7 @@ static const struct kz_item_field kindergarten_fields[] = {
 #define ACTOR(shape, member, ...) \
     ITEM(kz_actor_fields, kezek_actor, shape, member, member, __VA_ARGS__)
 static const struct kz_item_field actor_fields[] = {
-    ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .names = &kz_role_words),
+    ACTOR(U32, number, 1),    ACTOR(ENUM, role, 1, .names = &kz_role_names),
     ACTOR(U32, territory, 1), ACTOR(U32, kindergarten, 1),
     ACTOR(HASH, key_hash, 1),
 };
@@ -183,7 +183,7 @@ static const struct kz_item_field members_fields[] = {
 static const struct kz_item_field member_fields[] = {
     MEMBER(U64, member.id, id, 1),
     MEMBER(U64, match, match, 1),
-    MEMBER(ENUM, member.role, role, 1, .names = &kz_member_role_words),
+    MEMBER(ENUM, member.role, role, 1, .names = &kz_member_role_names),
     MEMBER(BOOL, connected, connected, 1),
     MEMBER(TIME, clock_ms, clock_ms, 1, .optional = true),
     MEMBER(BOOL, synchronized, synchronized, 1),
@@ -220,7 +220,7 @@ const struct kz_item_table kz_items[KZ_ITEM_END] = {
  * numbers. */
 static unsigned count_of(const struct kz_item_field *row)
 {
-    const struct kz_field_type *form = &kz_forms[row->field.type];
+    const struct kz_field_type *form = &kz_field_types[row->field.type];
     return form->is_number && row->size > form->size ? row->size / form->size : 1;
 }
 
@@ -239,7 +239,7 @@ static bool is_encoded(const struct kz_item_field *row, uint32_t version)
 void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version, const void *view)
 {
     const struct kz_item_table *table = &kz_items[item];
-    uint8_t *size = is_sized(version) ? kz_write_room(writer, sizeof(uint16_t)) : NULL;
+    uint8_t *size = is_sized(version) ? kz_write_reserve(writer, sizeof(uint16_t)) : NULL;
     const uint8_t *begin = writer->next;
 
     for (unsigned i = 0; i < table->count; i++) {
@@ -248,7 +248,7 @@ void kz_item_write(struct kz_writer *writer, enum kz_item item, uint32_t version
         if (!is_encoded(row, version)) continue;
         for (unsigned left = count_of(row); left > 0; left--) {
             kz_field_type_write(row->field.type, member, writer);
-            member += kz_forms[row->field.type].size;
+            member += kz_field_types[row->field.type].size;
         }
     }
     if (size != NULL && !writer->failed) kz_put_u16(size, (uint16_t)(writer->next - begin));
@@ -273,7 +273,7 @@ static void read_fields(struct kz_reader *reader, const struct kz_item_table *ta
         for (unsigned left = count_of(row); left > 0; left--) {
             kz_field_type_read(row->field.type, reader, member);
             if (!reader->failed && !is_valid(&row->field, member)) reader->failed = true;
-            member += kz_forms[row->field.type].size;
+            member += kz_field_types[row->field.type].size;
         }
     }
 }
@@ -309,7 +309,7 @@ void kz_item_read_members(struct kz_reader *reader, uint32_t version,
 {
     kz_item_read(reader, KZ_ITEM_MEMBERS, version, out_view);
     if (out_view->clock_trouble >= KZ_REASON_END) reader->failed = true;
-    out_view->count = kz_parts_read_below(reader, KZ_MEMBERS_MAX + 1);
+    out_view->count = kz_wire_read_below(reader, KZ_MEMBERS_MAX + 1);
     for (unsigned i = 0; !reader->failed && i < out_view->count; i++)
         kz_item_read(reader, KZ_ITEM_MEMBER, version, &out_view->members[i]);
 }
@@ -324,7 +324,7 @@ static size_t size_of(enum kz_item item, uint32_t version, bool is_maximum)
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_item_field *row = &table->fields[i];
         if (!is_encoded(row, version) || (row->field.since > 1 && !is_maximum)) continue;
-        size += (size_t)kz_forms[row->field.type].size * count_of(row);
+        size += (size_t)kz_field_types[row->field.type].size * count_of(row);
         if (row->field.type == KZ_FIELD_TYPE_TEXT)
             size += sizeof(uint16_t) + (is_maximum ? (size_t)row->field.max : 0);
         if (row->field.type == KZ_FIELD_TYPE_ADDRESS)

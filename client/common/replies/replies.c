@@ -166,7 +166,7 @@ static void write_list(const struct kz_machine *machine, const struct kz_query *
     uint64_t cursor = 0;
     uint32_t count = 0;
     uint32_t max = list_max(query, item_of(query));
-    uint8_t *count_bytes = kz_write_room(writer, 4);
+    uint8_t *count_bytes = kz_write_reserve(writer, 4);
     for (; count < max; count++) {
         bool is_there =
             query->what == KZ_QUERY_PLACES
@@ -217,7 +217,7 @@ static void write_page(const struct kz_machine *machine, const struct kz_query *
     union kz_item_view view;
     uint32_t count = 0;
     uint32_t examined = 0;
-    uint8_t *head = kz_write_room(writer, PAGE_SIZE);
+    uint8_t *head = kz_write_reserve(writer, PAGE_SIZE);
     while (examined < query->count && find_item(machine, query, query->first + examined, &view)) {
         examined++;
         if (query->what == KZ_QUERY_KINDERGARTENS &&

@@ -31,7 +31,7 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today, &past)) {
         struct kz_daily_summary changes = {0};
         (void)kz_mirror_explain(gateway->mirror, application->number, visit, &changes);
-        past.position = kz_changes_position(&changes, today - KZ_PAST_DAYS, &past.date);
+        past.position = kz_position_changes_at(&changes, today - KZ_PAST_DAYS, &past.date);
         kz_daily_summary_finish(&changes);
     }
     return past;
@@ -50,7 +50,7 @@ size_t kz_application_write(const struct kz_call *call, uint64_t number, bool wi
     if (!kz_machine_application(view.machine, number, &application)) return 0;
     if (!kz_local_read(&view, application.queue.territory, &local)) return 0;
     history.past = find_past_position(call->gateway, &application, local.date);
-    history.proven = kz_published_proven(call->gateway, &application, &history.proven_time);
+    history.proven = kz_proofs_last_covered(call->gateway, &application, &history.proven_time);
     return kz_view_application(&view, &local, &application, &history, audience, out);
 }
 
@@ -68,7 +68,7 @@ uint32_t kz_application_first_position(const struct kz_call *call, uint64_t numb
     int32_t date = 0;
 
     (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
-    uint32_t position = kz_changes_position(&changes, date, &date);
+    uint32_t position = kz_position_changes_at(&changes, date, &date);
     kz_daily_summary_finish(&changes);
     return position;
 }
@@ -85,7 +85,7 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
     int32_t from = days == 0 ? 0 : local.date - days + 1;
     struct kz_daily_summary changes = {0};
     (void)kz_mirror_explain(call->gateway->mirror, number, visit, &changes);
-    json_t *list = kz_changes_days(&changes, from, call->principal.is_family, &has_more);
+    json_t *list = kz_position_changes_days(&changes, from, call->principal.is_family, &has_more);
     kz_daily_summary_finish(&changes);
     return json_pack("{sI sI so sb so}", "application", (json_int_t)number, "index",
                      (json_int_t)kz_machine_applied(view.machine), "from", kz_json_date(from),
@@ -103,19 +103,19 @@ void kz_get_changes(struct kz_call *call)
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application) ||
         !kz_local_read(&view, application.queue.territory, &local)) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
         return;
     }
     if (strcmp(call->request->query, "") != 0 &&
         !kz_http_request_field(call->request, "from", from, sizeof from)) {
-        kz_reply_word(call, "invalid", "the only supported query parameter is `from`");
+        kz_reply_error(call, "invalid", "the only supported query parameter is `from`");
         return;
     }
     if (strcmp(from, "all") == 0) {
         days = 0;
     } else if (from[0] != '\0') {
         if (!kz_date_parse(from, strlen(from), &date)) {
-            kz_reply_word(call, "invalid", "from: must be a date such as 2026-11-24, or `all`");
+            kz_reply_error(call, "invalid", "from: must be a date such as 2026-11-24, or `all`");
             return;
         }
         days = date > local.date ? 1 : local.date - date + 1;
@@ -125,7 +125,7 @@ void kz_get_changes(struct kz_call *call)
 
 /* ---- Localized text ---- */
 
-void kz_application_say(const struct kz_call *call, const json_t *application,
+void kz_application_describe(const struct kz_call *call, const json_t *application,
                         char out_position[static 64], char out_next[static 512])
 {
     const struct kz_catalogue *catalogue = call->gateway->catalogues[call->language];
@@ -140,12 +140,12 @@ void kz_application_say(const struct kz_call *call, const json_t *application,
     if (last_day != NULL) (void)kz_date_parse(last_day, strlen(last_day), &day);
     kz_long_date_text(catalogue, day, date);
     (void)snprintf(ahead, sizeof ahead, "%" JSON_INTEGER_FORMAT, position - 1);
-    const struct kz_filling fillings[] = {{"n", ahead}, {"date", date}};
-    kz_catalogue_say(catalogue, "listed", state, NULL, 0, out_position, 64);
+    const struct kz_placeholder fillings[] = {{"n", ahead}, {"date", date}};
+    kz_catalogue_format(catalogue, "listed", state, NULL, 0, out_position, 64);
     if (position > 0) (void)snprintf(out_position, 64, "%" JSON_INTEGER_FORMAT, position);
     /* The message for a referral contains its last day, which only the family may see. A referred
      * application therefore shows only the name of its state. */
     bool is_referred = strcmp(state, "referred") == 0;
-    kz_catalogue_say(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
+    kz_catalogue_format(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
                      out_next, 512);
 }

@@ -26,7 +26,7 @@ uint32_t kz_application_first_position(const struct kz_call *call, uint64_t numb
 /* Writes two localized texts about APPLICATION, which is a result of kz_application_read().
  * OUT_POSITION receives its position, or the name of its state if it has no position. OUT_NEXT
  * receives the message that explains to the family what happens next. */
-void kz_application_say(const struct kz_call *call, const json_t *application,
+void kz_application_describe(const struct kz_call *call, const json_t *application,
                         char out_position[static 64], char out_next[static 512]);
 
 #endif

@@ -45,7 +45,7 @@ static const char *read_partner(struct kz_call *call, const char *text)
         kz_jws_check(text, call->request, (int64_t)time(NULL), call->principal.partner);
 
     if (failure != NULL) return failure;
-    call->principal.is_partner = kz_access_is_known(call, call->principal.partner, KZ_PORTAL);
+    call->principal.is_partner = kz_auth_key_has_role(call, call->principal.partner, KZ_PORTAL);
     return call->principal.is_partner
                ? NULL
                : "Kezek-Partner: no actor with the role portal has this key; an administrator can "
@@ -53,7 +53,7 @@ static const char *read_partner(struct kz_call *call, const char *text)
                  "kezek actor set NUMBER --role portal --territory 0 --key-hash HASH";
 }
 
-const char *kz_access_read(struct kz_call *call)
+const char *kz_auth_authenticate(struct kz_call *call)
 {
     const char *authorization = kz_http_request_header(call->request, "Authorization");
     const char *partner = kz_http_request_header(call->request, "Kezek-Partner");
@@ -62,7 +62,7 @@ const char *kz_access_read(struct kz_call *call)
     return failure != NULL || partner == NULL ? failure : read_partner(call, partner);
 }
 
-bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
+bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                         enum kz_role role)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
@@ -73,7 +73,7 @@ bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[stati
     return false;
 }
 
-bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
+bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                         uint32_t kindergarten)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
@@ -92,14 +92,14 @@ bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t 
     return false;
 }
 
-bool kz_access_sees_family(const struct kz_call *call, uint64_t application)
+bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
 
     if (call->principal.is_family) return true;
     if (!call->principal.is_staff || !kz_machine_application(machine, application, &view)) return false;
-    return kz_access_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
+    return kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
            (view.kindergarten != 0 &&
-            kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));
+            kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));
 }

@@ -9,20 +9,20 @@
 /* Verifies whichever of the two headers are present, and records the principal in CALL. A family
  * code must belong to the application whose number is the first parameter of the path. Returns NULL
  * on success, or an error message for developers. It never sends a response. */
-const char *kz_access_read(struct kz_call *call);
+const char *kz_auth_authenticate(struct kz_call *call);
 
 /* Returns true if the ledger has an actor with KEY_HASH and ROLE, in any territory. */
-bool kz_access_is_known(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
+bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                         enum kz_role role);
 
 /* Returns true if the staff key that signed the request has ROLE in TERRITORY. A TERRITORY of 0
  * requires the role in all territories. The role `kindergarten` is checked against KINDERGARTEN
  * instead. An administrator also has the role of a clerk. */
-bool kz_access_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
+bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                         uint32_t kindergarten);
 
 /* Returns true if the principal may see the private details of APPLICATION. They are visible to its
  * family, the clerks of its territory and the staff of its kindergarten. */
-bool kz_access_sees_family(const struct kz_call *call, uint64_t application);
+bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application);
 
 #endif

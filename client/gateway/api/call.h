@@ -17,7 +17,7 @@
 struct kz_cached;
 
 /* The principal of a request: the client, as far as it has authenticated itself. */
-struct kz_caller {
+struct kz_api_principal {
     /* True if the client presented the family code of the application in the path. */
     bool is_family;
     /* True if the request has a valid staff signature. The key need not be in the ledger. */
@@ -40,7 +40,7 @@ struct kz_call {
      * parameter at its index in `texts`. */
     uint64_t numbers[KZ_CALL_PARAMETERS_MAX];
     const char *texts[KZ_CALL_PARAMETERS_MAX];
-    struct kz_caller principal;
+    struct kz_api_principal principal;
     json_t *body; /* The parsed request body, or NULL if there is none. */
     void (*run)(struct kz_call *call);
 };
@@ -51,7 +51,7 @@ struct kz_view kz_call_view(const struct kz_call *call);
 
 /* Returns true if the gateway can respond from its mirror. This requires that the mirror has been
  * up to date at least once since the start, and has not diverged from the cluster's ledger. */
-bool kz_call_is_informed(const struct kz_call *call);
+bool kz_call_is_mirror_ready(const struct kz_call *call);
 
 /* ---- Responses ---- */
 
@@ -70,7 +70,7 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
 /* Responds with the body in CACHED, or with 304 if the client already has that version. */
 void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached);
 
-void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *answer);
+void kz_reply_bytes(struct kz_call *call, const struct kz_http_response *answer);
 
 /* Responds with TEXT as a file download named NAME, with the content type TYPE. Frees TEXT. */
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
@@ -97,6 +97,6 @@ struct kz_problem {
 
 /* Each of these functions sends an error response. DETAIL may be NULL. */
 void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem);
-void kz_reply_word(struct kz_call *call, const char *code, const char *detail);
+void kz_reply_error(struct kz_call *call, const char *code, const char *detail);
 
 #endif

@@ -13,21 +13,21 @@
 
 /* Invariant: every application up to number `last` is indexed under its current code. Replaced
  * codes stay in the index, so a lookup checks each match against the state machine. */
-struct kz_codes {
+struct kz_code_index {
     struct kz_table numbers; /* The application numbers. */
     struct kz_index index;   /* Maps the hash of a code to a slot of `numbers`. */
     uint64_t last;
 };
 
-struct kz_codes *kz_codes_create(void)
+struct kz_code_index *kz_code_index_create(void)
 {
-    struct kz_codes *codes = kz_allocator_system.allocate(NULL, sizeof *codes);
+    struct kz_code_index *codes = kz_allocator_system.allocate(NULL, sizeof *codes);
     kz_table_init(&codes->numbers, &kz_allocator_system, sizeof(uint64_t), SEGMENT_SHIFT);
     kz_index_init(&codes->index, &kz_allocator_system);
     return codes;
 }
 
-void kz_codes_destroy(struct kz_codes *codes)
+void kz_code_index_destroy(struct kz_code_index *codes)
 {
     kz_index_finish(&codes->index);
     kz_table_finish(&codes->numbers);
@@ -43,7 +43,7 @@ static uint64_t hash_of(const uint8_t secret[static KZ_ID_SIZE])
     return hash;
 }
 
-static void add(struct kz_codes *codes, uint64_t number, const uint8_t secret[static KZ_ID_SIZE])
+static void add(struct kz_code_index *codes, uint64_t number, const uint8_t secret[static KZ_ID_SIZE])
 {
     if (hash_of(secret) == 0) return;
     uint32_t slot = kz_table_add(&codes->numbers);
@@ -51,7 +51,7 @@ static void add(struct kz_codes *codes, uint64_t number, const uint8_t secret[st
     kz_index_add(&codes->index, hash_of(secret), slot);
 }
 
-void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry)
+void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_entry *entry)
 {
     if (entry->entry->type != KZ_SECRET || entry->result != KZ_RESULT_OK) return;
     const struct kz_secret_fields *fields = &entry->entry->secret;
@@ -59,7 +59,7 @@ void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry)
 }
 
 /* Indexes the applications that were created since the last lookup. */
-static void catch_up(struct kz_codes *codes, const struct kz_machine *machine)
+static void catch_up(struct kz_code_index *codes, const struct kz_machine *machine)
 {
     uint64_t number = kz_machine_next_application(machine, codes->last);
 
@@ -70,12 +70,12 @@ static void catch_up(struct kz_codes *codes, const struct kz_machine *machine)
     }
 }
 
-uint64_t kz_codes_find(struct kz_codes *codes, const struct kz_machine *machine,
+uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
                        const uint8_t hash[static KZ_HASH_SIZE])
 {
     catch_up(codes, machine);
     if (hash_of(hash) == 0) return 0;
-    struct kz_index_search search = kz_index_look(&codes->index, hash_of(hash));
+    struct kz_index_search search = kz_index_begin_search(&codes->index, hash_of(hash));
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
         uint8_t secret[KZ_ID_SIZE];
         uint64_t number;

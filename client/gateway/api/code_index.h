@@ -6,18 +6,18 @@
 
 #include "client/replay/mirror/mirror.h"
 
-struct kz_codes;
+struct kz_code_index;
 
-struct kz_codes *kz_codes_create(void);
-void kz_codes_destroy(struct kz_codes *codes);
+struct kz_code_index *kz_code_index_create(void);
+void kz_code_index_destroy(struct kz_code_index *codes);
 
 /* Updates the index if ENTRY gives an application a new code. */
-void kz_codes_take(struct kz_codes *codes, const struct kz_mirror_entry *entry);
+void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_entry *entry);
 
 /* Returns the number of the application whose code has the SHA-256 hash HASH, or 0 if there is
  * none. Costs O(1), except that the first lookup after the start indexes all applications, which
  * takes a few tenths of a second per million. */
-uint64_t kz_codes_find(struct kz_codes *codes, const struct kz_machine *machine,
+uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
                        const uint8_t hash[static KZ_HASH_SIZE]);
 
 #endif

@@ -25,7 +25,7 @@ struct waiter {
 };
 
 /* While `work` is running, the worker thread owns `read` and all members after it. */
-struct kz_devices {
+struct kz_device_activity {
     uv_work_t work;
     struct waiter *waiters;
     bool is_busy; /* True during a scan, and while the waiting requests get their responses. */
@@ -38,12 +38,12 @@ struct kz_devices {
     struct kz_error error; /* The reason why the scan stopped before `stored`, if it did. */
 };
 
-struct kz_devices *kz_devices_create(void)
+struct kz_device_activity *kz_device_activity_create(void)
 {
-    return kz_allocator_system.allocate(NULL, sizeof(struct kz_devices));
+    return kz_allocator_system.allocate(NULL, sizeof(struct kz_device_activity));
 }
 
-void kz_devices_destroy(struct kz_devices *devices)
+void kz_device_activity_destroy(struct kz_device_activity *devices)
 {
     free(devices->items);
     free(devices);
@@ -52,7 +52,7 @@ void kz_devices_destroy(struct kz_devices *devices)
 /* ---- On the worker thread ---- */
 
 /* Returns the slot of actor NUMBER in `items`, or the slot at which to insert it. */
-static uint32_t slot_of(const struct kz_devices *devices, uint32_t number)
+static uint32_t slot_of(const struct kz_device_activity *devices, uint32_t number)
 {
     uint32_t low = 0;
     uint32_t high = devices->count;
@@ -68,7 +68,7 @@ static uint32_t slot_of(const struct kz_devices *devices, uint32_t number)
     return low;
 }
 
-static struct device *find_or_add(struct kz_devices *devices, uint32_t number)
+static struct device *find_or_add(struct kz_device_activity *devices, uint32_t number)
 {
     uint32_t slot = slot_of(devices, number);
     struct device *found = devices->items + slot;
@@ -87,7 +87,7 @@ static struct device *find_or_add(struct kz_devices *devices, uint32_t number)
 }
 
 /* Processes RECORD, which is the entry that follows the last one scanned. */
-static enum kz_status scan_entry(struct kz_devices *devices, const uint8_t *record, uint32_t size)
+static enum kz_status scan_entry(struct kz_device_activity *devices, const uint8_t *record, uint32_t size)
 {
     int64_t time = kz_record_time(record);
     uint32_t author = kz_record_actor(record);
@@ -107,7 +107,7 @@ static enum kz_status scan_entry(struct kz_devices *devices, const uint8_t *reco
 
 static void read_entries(uv_work_t *work)
 {
-    struct kz_devices *devices = work->data;
+    struct kz_device_activity *devices = work->data;
     enum kz_status status = KZ_OK;
 
     while (status == KZ_OK && devices->read < devices->stored) {
@@ -129,7 +129,7 @@ static void read_entries(uv_work_t *work)
 
 static void on_read(uv_work_t *work, int status)
 {
-    struct kz_devices *devices = work->data;
+    struct kz_device_activity *devices = work->data;
 
     (void)status;
     while (devices->waiters != NULL) {
@@ -137,7 +137,7 @@ static void on_read(uv_work_t *work, int status)
         devices->waiters = waiter->next;
         if (devices->read < devices->stored) {
             kz_mirror_note_disk_error(waiter->call->gateway->mirror, &devices->error);
-            kz_reply_word(waiter->call, "busy", "cannot read the gateway's mirror of the ledger");
+            kz_reply_error(waiter->call, "busy", "cannot read the gateway's mirror of the ledger");
         } else {
             waiter->respond(waiter->call);
         }
@@ -146,10 +146,10 @@ static void on_read(uv_work_t *work, int status)
     devices->is_busy = false;
 }
 
-void kz_devices_read(struct kz_call *call, void (*respond)(struct kz_call *call))
+void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call))
 {
     struct kz_gateway *gateway = call->gateway;
-    struct kz_devices *devices = gateway->devices;
+    struct kz_device_activity *devices = gateway->devices;
     struct waiter *waiter = kz_allocator_system.allocate(NULL, sizeof *waiter);
 
     *waiter = (struct waiter){.call = call, .respond = respond, .next = devices->waiters};
@@ -163,7 +163,7 @@ void kz_devices_read(struct kz_call *call, void (*respond)(struct kz_call *call)
     KZ_ASSERT(queued == 0);
 }
 
-void kz_devices_tell(const struct kz_devices *devices, uint32_t number, int64_t *out_since,
+void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number, int64_t *out_since,
                      int64_t *out_last)
 {
     uint32_t slot = slot_of(devices, number);

@@ -11,19 +11,19 @@
 
 #include "client/gateway/api/call.h"
 
-struct kz_devices;
+struct kz_device_activity;
 
-struct kz_devices *kz_devices_create(void);
-void kz_devices_destroy(struct kz_devices *devices);
+struct kz_device_activity *kz_device_activity_create(void);
+void kz_device_activity_destroy(struct kz_device_activity *devices);
 
 /* Scans the new entries, and then calls RESPOND with CALL. If the ledger cannot be read, it
  * responds with the error `busy` instead. */
-void kz_devices_read(struct kz_call *call, void (*respond)(struct kz_call *call));
+void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call));
 
 /* Gets the times at which actor NUMBER was authorized (OUT_SINCE) and last wrote an entry
  * (OUT_LAST). A time is 0 if the ledger on disk has no such entry. Call this only from the RESPOND
  * callback. */
-void kz_devices_tell(const struct kz_devices *devices, uint32_t number, int64_t *out_since,
+void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number, int64_t *out_since,
                      int64_t *out_last);
 
 #endif

@@ -15,8 +15,8 @@
 struct kz_ipc_client;
 struct kz_cache;
 struct kz_claims;
-struct kz_devices;
-struct kz_codes;
+struct kz_device_activity;
+struct kz_code_index;
 struct kz_events;
 struct kz_rate_limit;
 struct kz_cluster_clock;
@@ -49,8 +49,8 @@ struct kz_gateway {
     struct kz_load load;
     struct kz_rate_limit *limits;
     struct kz_claims *claims;
-    struct kz_devices *devices;
-    struct kz_codes *codes;
+    struct kz_device_activity *devices;
+    struct kz_code_index *codes;
     struct kz_past_positions *past_positions;
     struct kz_events *events;
     struct kz_whatif_launcher *whatif;

@@ -129,7 +129,7 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
     if (!read_base64url(signature_text, strlen(signature_text), signature, sizeof signature,
                         &size) ||
         size != sizeof signature ||
-        !kz_signature_is_right(spki, spki_size, signed_text,
+        !kz_signature_verify(spki, spki_size, signed_text,
                                (size_t)(signature_text - 1 - signed_text), signature))
         return "the JWS signature does not match its contents and key";
     if (!matches_request(payload, request))

@@ -12,7 +12,7 @@ static uint64_t read_clock(clockid_t clock)
     return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
 }
 
-bool kz_load_is_over(struct kz_load *load, uint32_t budget_ms)
+bool kz_load_exceeds(struct kz_load *load, uint32_t budget_ms)
 {
     uint64_t now_ms = read_clock(CLOCK_MONOTONIC) / 1000000;
 

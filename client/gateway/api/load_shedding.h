@@ -17,6 +17,6 @@ struct kz_load {
 
 /* Returns true if the thread has used more than BUDGET_MS of CPU time in the current window. The
  * check is cheap. Call it for every request, because a new window can begin only during a check. */
-bool kz_load_is_over(struct kz_load *load, uint32_t budget_ms);
+bool kz_load_exceeds(struct kz_load *load, uint32_t budget_ms);
 
 #endif

@@ -27,7 +27,7 @@ static const struct quota defaults[KZ_LIMIT_END] = {
     [KZ_LIMIT_CLAIMS] = {20, MINUTE_MS},
     [KZ_LIMIT_MISSES] = {50, DAY_MS},
     [KZ_LIMIT_PSEUDONYMS] = {100000, DAY_MS},
-    [KZ_LIMIT_QUESTIONS] = {3, DAY_MS},
+    [KZ_LIMIT_CONFIRMATIONS] = {3, DAY_MS},
 };
 
 struct counter {
@@ -57,12 +57,12 @@ void kz_rate_limit_destroy(struct kz_rate_limit *limits)
     free(limits);
 }
 
-void kz_rate_limit_allow(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count)
+void kz_rate_limit_set_max(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count)
 {
     limits->quotas[limit].count = count;
 }
 
-uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit limit)
+uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit limit)
 {
     return limits->quotas[limit].count;
 }
@@ -102,7 +102,7 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
     return 0;
 }
 
-void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
+void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                            size_t size, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(subject, size, limits->seed);

@@ -14,7 +14,7 @@ enum kz_limit {
     KZ_LIMIT_CLAIMS,     /* Refused claims, per application. */
     KZ_LIMIT_MISSES,     /* Identity numbers that did not match, per family code or staff device. */
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
-    KZ_LIMIT_QUESTIONS,  /* Confirmation messages, per notification address and per application. */
+    KZ_LIMIT_CONFIRMATIONS,  /* Confirmation messages, per notification address and per application. */
     KZ_LIMIT_END,
 };
 
@@ -24,10 +24,10 @@ struct kz_rate_limit *kz_rate_limit_create(void);
 void kz_rate_limit_destroy(struct kz_rate_limit *limits);
 
 /* Replaces the default maximum of LIMIT with COUNT per window. */
-void kz_rate_limit_allow(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count);
+void kz_rate_limit_set_max(struct kz_rate_limit *limits, enum kz_limit limit, uint32_t count);
 
 /* Returns the maximum number of uses per window. */
-uint32_t kz_rate_limit_most(const struct kz_rate_limit *limits, enum kz_limit limit);
+uint32_t kz_rate_limit_max(const struct kz_rate_limit *limits, enum kz_limit limit);
 
 /* Counts one use for the subject, which is identified by the SIZE bytes at SUBJECT. Count only
  * requests that were actually processed, so that retries do not lock a client out. */
@@ -40,7 +40,7 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
                             size_t size, uint32_t times, uint64_t now_ms);
 
 /* Refunds one use that was counted for SUBJECT. */
-void kz_rate_limit_forgive(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
+void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
                            size_t size, uint64_t now_ms);
 
 /* Returns the milliseconds that SUBJECT must wait before its next use, or 0 if it need not wait. */

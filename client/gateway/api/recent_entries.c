@@ -10,7 +10,7 @@
 #define READ_SIZE 65536 /* The most bytes of records in one read. */
 
 struct kz_recent {
-    struct kz_told slots[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
+    struct kz_entry_summary slots[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
 };
 
 struct kz_recent *kz_recent_create(void)
@@ -45,11 +45,11 @@ static uint32_t territory_of(const struct kz_entry *entry)
     }
 }
 
-static struct kz_told summarize(const struct kz_machine *machine, uint64_t index,
+static struct kz_entry_summary summarize(const struct kz_machine *machine, uint64_t index,
                                 const struct kz_entry *entry, uint8_t result)
 {
     struct kz_application_view application;
-    struct kz_told summary = {
+    struct kz_entry_summary summary = {
         .index = index,
         .time = entry->time,
         .application = application_of(entry, index),
@@ -67,7 +67,7 @@ static struct kz_told summarize(const struct kz_machine *machine, uint64_t index
     return summary;
 }
 
-void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
+void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_mirror_entry *entry)
 {
     recent->slots[entry->index % SLOTS] =
@@ -76,7 +76,7 @@ void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
 
 /* Reads summaries from the ledger on disk. This is rare, because only a client that was
  * disconnected needs entries that are no longer in memory. */
-static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_told *out,
+static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_entry_summary *out,
                             uint32_t capacity)
 {
     struct kz_log *log = kz_mirror_log(mirror);
@@ -110,12 +110,12 @@ static uint32_t read_stored(struct kz_mirror *mirror, uint64_t first, struct kz_
 }
 
 uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *mirror, uint64_t first,
-                        struct kz_told *out, uint32_t capacity)
+                        struct kz_entry_summary *out, uint32_t capacity)
 {
     uint32_t count = 0;
 
     while (count < capacity) {
-        const struct kz_told *summary = &recent->slots[(first + count) % SLOTS];
+        const struct kz_entry_summary *summary = &recent->slots[(first + count) % SLOTS];
         if (summary->index != first + count) break;
         out[count++] = *summary;
     }

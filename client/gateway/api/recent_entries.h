@@ -7,7 +7,7 @@
 #include "client/replay/mirror/mirror.h"
 
 /* The public summary of an entry. It deliberately omits the kindergarten of a claim. */
-struct kz_told {
+struct kz_entry_summary {
     uint64_t index;
     int64_t time;
     uint64_t application; /* The application that the entry concerns, or 0 if there is none. */
@@ -23,13 +23,13 @@ struct kz_recent;
 struct kz_recent *kz_recent_create(void);
 void kz_recent_destroy(struct kz_recent *recent);
 
-void kz_recent_take(struct kz_recent *recent, const struct kz_machine *machine,
+void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
                     const struct kz_mirror_entry *entry);
 
 /* Writes the summaries of up to CAPACITY entries to OUT, starting at index FIRST, and returns their
  * number. Returns 0 if entry FIRST is not available yet or cannot be read. A read error is
  * logged. */
 uint32_t kz_recent_read(const struct kz_recent *recent, struct kz_mirror *mirror, uint64_t first,
-                        struct kz_told *out, uint32_t capacity);
+                        struct kz_entry_summary *out, uint32_t capacity);
 
 #endif

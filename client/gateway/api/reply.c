@@ -31,28 +31,28 @@ struct kz_view kz_call_view(const struct kz_call *call)
     };
 }
 
-bool kz_call_is_informed(const struct kz_call *call)
+bool kz_call_is_mirror_ready(const struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
 
     gateway->was_current = gateway->was_current || kz_mirror_is_current(gateway->mirror);
-    return gateway->was_current && kz_mirror_apart(gateway->mirror, NULL) == KZ_OK;
+    return gateway->was_current && kz_mirror_cluster_mismatch(gateway->mirror, NULL) == KZ_OK;
 }
 
-void kz_reply_bytes(struct kz_call *call, const struct kz_http_answer *response)
+void kz_reply_bytes(struct kz_call *call, const struct kz_http_response *response)
 {
     struct kz_exchange *exchange = call->exchange;
 
     json_decref(call->body);
     free(call);
-    kz_exchange_answer(exchange, response);
+    kz_exchange_respond(exchange, response);
 }
 
 static void reply_json(struct kz_call *call, unsigned status, const char *type, const char *headers,
                        json_t *json)
 {
     char *text = json_dumps(json, JSON_COMPACT);
-    const struct kz_http_answer response = {
+    const struct kz_http_response response = {
         .status = status,
         .type = type,
         .headers = headers,
@@ -76,7 +76,7 @@ void kz_reply(struct kz_call *call, unsigned status, json_t *json)
     char headers[HEADERS_SIZE];
 
     if (json == NULL) {
-        kz_reply_word(call, "not_found", "no resource has this number");
+        kz_reply_error(call, "not_found", "no resource has this number");
         return;
     }
     write_private_headers(call, headers);
@@ -96,7 +96,7 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
         return;
     }
     write_private_headers(call, headers);
-    kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
                                                   .type = "application/json",
                                                   .headers = headers,
                                                   .body = text,
@@ -113,7 +113,7 @@ void kz_reply_file(struct kz_call *call, const char *type, const char *name, cha
     (void)snprintf(headers + used, sizeof headers - used,
                    "Content-Disposition: attachment; filename=\"%s\"\r\n", name);
     kz_reply_bytes(
-        call, &(struct kz_http_answer){
+        call, &(struct kz_http_response){
                   .status = 200, .type = type, .headers = headers, .body = text, .size = size});
     free(text);
 }
@@ -132,7 +132,7 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
         tag, cached->index);
     /* A proxy may prefix the tag with W/. */
     bool is_unmodified = client_tags != NULL && strstr(client_tags, tag) != NULL;
-    const struct kz_http_answer response = {
+    const struct kz_http_response response = {
         .status = is_unmodified ? 304 : 200,
         .type = "application/json",
         .headers = headers,
@@ -147,7 +147,7 @@ void kz_reply_public(struct kz_call *call, json_t *json)
     struct kz_gateway *gateway = call->gateway;
 
     if (json == NULL) {
-        kz_reply_word(call, "not_found", "no resource has this number");
+        kz_reply_error(call, "not_found", "no resource has this number");
         return;
     }
     char *text = json_dumps(json, JSON_COMPACT);
@@ -203,13 +203,13 @@ static void write_title(const struct kz_call *call, const char *code, const char
                         const char *hour, char *out, size_t capacity)
 {
     static const char *const answers[] = {"not_yet", "no_access", "no_place", "duplicate"};
-    const struct kz_filling fillings[] = {{"date", date}, {"hour", hour}};
+    const struct kz_placeholder fillings[] = {{"date", date}, {"hour", hour}};
     const char *group = "problem";
 
     for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++)
         if (strcmp(answers[i], code) == 0) group = "answer";
     if (strncmp(code, "unknown_", 8) == 0) code = "not_found";
-    kz_catalogue_say(call->gateway->catalogues[call->language], group, code, fillings, 2, out,
+    kz_catalogue_format(call->gateway->catalogues[call->language], group, code, fillings, 2, out,
                      capacity);
 }
 
@@ -264,7 +264,7 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
     reply_json(call, status, "application/problem+json", headers, json);
 }
 
-void kz_reply_word(struct kz_call *call, const char *code, const char *detail)
+void kz_reply_error(struct kz_call *call, const char *code, const char *detail)
 {
     const struct kz_problem problem = {.code = code, .detail = detail};
     kz_reply_problem(call, &problem);

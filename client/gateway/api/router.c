@@ -174,7 +174,7 @@ static bool read_body(struct kz_call *call)
     if (json_is_object(call->body)) return true;
     (void)snprintf(detail, sizeof detail, "the body is not a JSON object: %s",
                    call->body == NULL ? error.text : "it is another type of JSON value");
-    kz_reply_word(call, "invalid", detail);
+    kz_reply_error(call, "invalid", detail);
     return false;
 }
 
@@ -183,13 +183,13 @@ static void run_now(void *data, bool is_applied)
     struct kz_call *call = data;
 
     if (!is_applied) {
-        kz_reply_word(call, "busy",
+        kz_reply_error(call, "busy",
                       "the gateway has not yet received the entry named in Kezek-Index");
         return;
     }
-    const char *failure = kz_access_read(call);
+    const char *failure = kz_auth_authenticate(call);
     if (failure != NULL) {
-        kz_reply_word(call, "unauthorized", failure);
+        kz_reply_error(call, "unauthorized", failure);
     } else if (read_body(call)) {
         call->run(call);
     }
@@ -211,10 +211,10 @@ static bool reply_from_cache(struct kz_call *call, uint32_t age_ms)
 static const char *unavailable_reason(const struct route *route, const struct kz_call *call)
 {
     const char *reason = NULL;
-    bool is_ready = kz_call_is_informed(call);
+    bool is_ready = kz_call_is_mirror_ready(call);
 
     if (strncmp(route->path, "/api/", 5) != 0) return NULL;
-    if (kz_mirror_apart(call->gateway->mirror, NULL) != KZ_OK)
+    if (kz_mirror_cluster_mismatch(call->gateway->mirror, NULL) != KZ_OK)
         return "this gateway's mirror differs from the cluster's ledger; see /readyz";
     if (kz_mirror_stopped(call->gateway->mirror, &reason) != KZ_OK)
         return is_ready && route->method == KZ_HTTP_GET ? NULL : reason;
@@ -234,17 +234,17 @@ static void run(const struct route *route, struct kz_call *call)
 {
     struct kz_gateway *gateway = call->gateway;
     bool is_anonymous = kz_http_request_header(call->request, "Authorization") == NULL;
-    bool is_busy = kz_load_is_over(&gateway->load, READS_MS);
+    bool is_busy = kz_load_exceeds(&gateway->load, READS_MS);
 
     const char *reason = unavailable_reason(route, call);
     call->run = route->run;
     if (reason != NULL) {
-        bool has_diverged = kz_mirror_apart(gateway->mirror, NULL) != KZ_OK;
-        kz_reply_word(call, has_diverged ? "checking" : "busy", reason);
+        bool has_diverged = kz_mirror_cluster_mismatch(gateway->mirror, NULL) != KZ_OK;
+        kz_reply_error(call, has_diverged ? "checking" : "busy", reason);
     } else if (route->is_shared && is_anonymous) {
         if (reply_from_cache(call, is_busy ? STALE_MS : FRESH_MS)) return;
         if (is_busy) {
-            kz_reply_word(call, "busy",
+            kz_reply_error(call, "busy",
                           "the gateway is overloaded and gives priority to claims; retry later");
         } else {
             run_now(call, true);
@@ -262,9 +262,9 @@ static void serve_page(struct kz_call *call)
     bool is_api = strncmp(request->path, "/api/", 5) == 0;
 
     if (is_api || call->gateway->pages == NULL) {
-        kz_reply_word(call, "not_found", "unknown endpoint; see /api/v1/openapi.json");
+        kz_reply_error(call, "not_found", "unknown endpoint; see /api/v1/openapi.json");
     } else {
-        kz_pages_answer(call);
+        kz_pages_serve(call);
     }
 }
 
@@ -282,13 +282,13 @@ static void reply_methods(struct kz_call *call, const char *methods)
 
     if (call->request->method == KZ_HTTP_OPTIONS) {
         (void)snprintf(headers, sizeof headers, "Allow: %s\r\n", methods);
-        kz_reply_bytes(call, &(struct kz_http_answer){.status = 204, .headers = headers});
+        kz_reply_bytes(call, &(struct kz_http_response){.status = 204, .headers = headers});
     } else {
         kz_reply_problem(call, &problem);
     }
 }
 
-void kz_router_take(void *gateway, struct kz_exchange *exchange)
+void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
 {
     struct kz_call *call = create_call(gateway, exchange);
     enum kz_http_method method = call->request->method;

@@ -7,7 +7,7 @@
 
 /* The callbacks `on_request` and `on_refused` of struct kz_http_options. GATEWAY is a struct
  * kz_gateway. */
-void kz_router_take(void *gateway, struct kz_exchange *exchange);
+void kz_router_dispatch(void *gateway, struct kz_exchange *exchange);
 void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned status);
 
 #endif

@@ -20,7 +20,7 @@ static bool read_base64(const struct kz_call *call, const char *name, uint8_t *o
 }
 
 const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
-                           struct kz_signed *out_command)
+                           struct kz_signed_command *out_command)
 {
     uint8_t key[UINT8_MAX];
     uint8_t signature[KZ_SIGNATURE_SIZE];
@@ -58,7 +58,7 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
     return NULL;
 }
 
-bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command)
+bool kz_signed_verify(struct kz_call *call, const struct kz_signed_command *command)
 {
     const struct kz_signature *signature = &command->entry.signature;
     uint8_t cluster[KZ_ID_SIZE];
@@ -67,7 +67,7 @@ bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command)
 
     if (!kz_cluster_id(call->gateway, cluster)) return false;
     size = kz_record_signed_text(command->record, size, cluster, signature->signed_at, text);
-    if (!kz_signature_is_right(signature->key, signature->key_size, text, size, signature->bytes))
+    if (!kz_signature_verify(signature->key, signature->key_size, text, size, signature->bytes))
         return false;
     kz_sha256(signature->key, signature->key_size, call->principal.key_hash);
     call->principal.is_staff = true;
@@ -109,7 +109,7 @@ static bool is_as_seen(const struct kz_call *call)
     bool is_same = true;
 
     if (seen == NULL) return true;
-    json_t *now = kz_application_read(call, number, kz_access_sees_family(call, number));
+    json_t *now = kz_application_read(call, number, kz_auth_may_see_private(call, number));
     json_t *family = json_object_get(now, "family");
     if (family != NULL) (void)json_object_update_missing(now, family);
     for (size_t i = 0; now != NULL && i < sizeof fields / sizeof fields[0]; i++) {
@@ -128,12 +128,12 @@ bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fie
     struct kz_problem problem = {.code = "changed"};
 
     if (policy != NULL ? are_settings_as_seen(call, policy) : is_as_seen(call)) return false;
-    if (kz_write_is_known(call, write->request, NULL, NULL)) return false;
+    if (kz_write_is_in_ledger(call, write->request, NULL, NULL)) return false;
     if (policy != NULL)
         problem.title_key = "changed_settings";
     else
         problem.now =
-            kz_application_read(call, application, kz_access_sees_family(call, application));
+            kz_application_read(call, application, kz_auth_may_see_private(call, application));
     kz_write_reply_problem(write, &problem);
     return true;
 }
@@ -142,24 +142,24 @@ void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
                       void (*done)(struct kz_write *write))
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
-    struct kz_signed command;
+    struct kz_signed_command command;
     const char *failure = kz_signed_read(call, type, &command);
 
     if (failure != NULL) {
-        kz_reply_word(call, "invalid", failure);
+        kz_reply_error(call, "invalid", failure);
         return;
     }
-    if (!kz_signed_is_right(call, &command)) {
-        kz_reply_word(call, "unauthorized", "signature: does not match this record and key");
+    if (!kz_signed_verify(call, &command)) {
+        kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
-        kz_write_reply_word(write, "invalid",
+        kz_write_reply_error(write, "invalid",
                             "Idempotency-Key: must equal the record's request id");
     } else if (kz_record_rules(&command.entry) > kz_machine_rules(machine)) {
-        kz_write_reply_word(write, "older_rules",
+        kz_write_reply_error(write, "older_rules",
                             "this command needs newer rules; all nodes must be upgraded first");
     } else if (!kz_signed_refuse_changed(write, type == KZ_POLICY ? &command.entry.policy : NULL)) {
         if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;

@@ -8,7 +8,7 @@
 
 #include "client/gateway/api/submit.h"
 
-struct kz_signed {
+struct kz_signed_command {
     size_t size;
     /* The record with its signature trailer, as it is sent to the cluster. */
     uint8_t record[KZ_RECORD_SIZE_MAX];
@@ -18,11 +18,11 @@ struct kz_signed {
 /* Parses the signed command in CALL's body. It must be of TYPE, and if it names an application,
  * that must be the one in the path. Returns NULL on success, or an error message for developers. */
 const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
-                           struct kz_signed *out_command);
+                           struct kz_signed_command *out_command);
 
 /* Returns true if COMMAND's signature is valid, and then makes the signing key the principal of
  * CALL. Call this before responding with anything that only the signer may see. */
-bool kz_signed_is_right(struct kz_call *call, const struct kz_signed *command);
+bool kz_signed_verify(struct kz_call *call, const struct kz_signed_command *command);
 
 /* Refuses a write that is based on outdated data. It compares the body's member `seen` with the
  * territory's current settings if POLICY is not NULL, and otherwise with the current application.

@@ -30,7 +30,7 @@ struct kz_write *kz_write_begin(struct kz_call *call)
     uint8_t request[KZ_ID_SIZE];
 
     if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request)) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
         return NULL;
     }
@@ -41,7 +41,7 @@ struct kz_write *kz_write_begin(struct kz_call *call)
     return write;
 }
 
-struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client)
+struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client)
 {
     struct kz_write *write = kz_allocator_system.allocate(NULL, sizeof *write);
 
@@ -52,7 +52,7 @@ struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client
     return write;
 }
 
-bool kz_write_is_known(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
+bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
                        uint64_t *out_index, enum kz_result *out_result)
 {
     const struct kz_view view = kz_call_view(call);
@@ -84,7 +84,7 @@ void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *pro
     free(write);
 }
 
-void kz_write_reply_word(struct kz_write *write, const char *code, const char *detail)
+void kz_write_reply_error(struct kz_write *write, const char *code, const char *detail)
 {
     const struct kz_problem problem = {.code = code, .detail = detail};
     kz_write_reply_problem(write, &problem);
@@ -121,7 +121,7 @@ static void on_applied(void *data, bool is_applied)
     if (is_applied) {
         write->done(write);
     } else {
-        kz_write_reply_word(
+        kz_write_reply_error(
             write, "unknown",
             "the cluster stored the entry, but the gateway has not received it yet");
     }

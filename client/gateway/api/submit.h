@@ -32,7 +32,7 @@ struct kz_write *kz_write_begin(struct kz_call *call);
 
 /* Begins a write that the HTTP client cannot retry. It gets a random request id, and is submitted
  * through CLIENT. */
-struct kz_write *kz_write_draw(struct kz_call *call, struct kezek_client *client);
+struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client);
 
 /* Submits COMMAND with the write's request id. When the mirror has applied the entry, DONE is
  * called, and must respond with kz_write_reply(). On any failure, an error response is sent
@@ -47,13 +47,13 @@ void kz_write_submit_record(struct kz_write *write, const uint8_t *record, size_
 
 /* Each of these functions sends a response and frees WRITE. */
 void kz_write_reply(struct kz_write *write, unsigned status, json_t *json);
-void kz_write_reply_word(struct kz_write *write, const char *code, const char *detail);
+void kz_write_reply_error(struct kz_write *write, const char *code, const char *detail);
 
 void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *problem);
 
 /* Returns true if the mirror has an entry with the request id REQUEST. It then writes the entry's
  * index and result to OUT_INDEX and OUT_RESULT, each of which may be NULL. */
-bool kz_write_is_known(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
+bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
                        uint64_t *out_index, enum kz_result *out_result);
 
 /* Sends the error response for an unsuccessful OUTCOME, and frees WRITE. */

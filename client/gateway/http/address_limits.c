@@ -25,22 +25,22 @@ static void unmap(struct sockaddr_storage *address)
     memcpy(address, &plain, sizeof plain);
 }
 
-const char *kz_address_limits_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE])
+const char *kz_address_limits_name(const char *text, char out[static KZ_HTTP_ADDRESS_SIZE])
 {
     struct in6_addr address;
 
     if (uv_inet_pton(AF_INET6, text, &address) != 0) return text;
     if (IN6_IS_ADDR_V4MAPPED(&address)) {
-        (void)uv_inet_ntop(AF_INET, address.s6_addr + 12, out, KZ_VISITOR_ADDRESS_SIZE);
+        (void)uv_inet_ntop(AF_INET, address.s6_addr + 12, out, KZ_HTTP_ADDRESS_SIZE);
     } else {
         memset(address.s6_addr + 8, 0, 8);
-        (void)uv_inet_ntop(AF_INET6, &address, out, KZ_VISITOR_ADDRESS_SIZE);
+        (void)uv_inet_ntop(AF_INET6, &address, out, KZ_HTTP_ADDRESS_SIZE);
     }
     return out;
 }
 
 bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *tcp,
-                             struct kz_visitor *out_client)
+                             struct kz_http_client *out_client)
 {
     static const uint8_t local_v6[16] = {[15] = 1};
     struct sockaddr_storage address = {0};
@@ -63,7 +63,7 @@ bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *t
     return ++limits->counts[out_client->bucket] <= KZ_HTTP_PER_ADDRESS_MAX;
 }
 
-void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_visitor *client)
+void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_http_client *client)
 {
     if (!client->is_local && limits->counts[client->bucket] > 0) limits->counts[client->bucket]--;
 }

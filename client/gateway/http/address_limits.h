@@ -8,11 +8,11 @@
 #include <uv.h>
 
 #define KZ_ADDRESS_LIMITS_BUCKETS 65536
-#define KZ_VISITOR_ADDRESS_SIZE   46 /* The buffer size for an IP address as text. */
+#define KZ_HTTP_ADDRESS_SIZE   46 /* The buffer size for an IP address as text. */
 
 /* The client at the other end of a connection. */
-struct kz_visitor {
-    char address[KZ_VISITOR_ADDRESS_SIZE];
+struct kz_http_client {
+    char address[KZ_HTTP_ADDRESS_SIZE];
     bool is_local; /* True for a loopback address, whose connections are not counted. */
     uint16_t bucket;
 };
@@ -29,12 +29,12 @@ struct kz_address_limits {
  * limit. The connection is counted in either case, so the caller must call
  * kz_address_limits_leave() later. */
 bool kz_address_limits_enter(struct kz_address_limits *limits, const uv_tcp_t *tcp,
-                             struct kz_visitor *out_client);
-void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_visitor *client);
+                             struct kz_http_client *out_client);
+void kz_address_limits_leave(struct kz_address_limits *limits, const struct kz_http_client *client);
 
 /* Returns the name under which the address TEXT is rate-limited. That is the /64 network for an
  * IPv6 address, a.b.c.d for ::ffff:a.b.c.d, and TEXT itself otherwise. The result may point to
  * OUT. */
-const char *kz_address_limits_name(const char *text, char out[static KZ_VISITOR_ADDRESS_SIZE]);
+const char *kz_address_limits_name(const char *text, char out[static KZ_HTTP_ADDRESS_SIZE]);
 
 #endif

@@ -15,7 +15,7 @@ static size_t read_site(const char **next, const char **out_site)
     return (size_t)(*next - *out_site);
 }
 
-const char *kz_cors_wrong(const char *list)
+const char *kz_cors_validate(const char *list)
 {
     const char *site = NULL;
 

@@ -15,7 +15,7 @@
 
 /* Validates the list of origins LIST. Returns NULL if it is valid, or else a description of the
  * expected format. */
-const char *kz_cors_wrong(const char *list);
+const char *kz_cors_validate(const char *list);
 
 /* Writes the CORS headers for the response to REQUEST. If LIST does not contain the request's
  * origin, the only header is Vary. If LIST is empty, there are no headers. */

@@ -55,7 +55,7 @@ static const char *status_text(unsigned status)
 
 /* Writes the status line and the headers, except Content-Length and Connection. Returns the number
  * of bytes written. */
-static size_t write_head(char *out, const struct kz_http_answer *response,
+static size_t write_head(char *out, const struct kz_http_response *response,
                          const char *extra_headers)
 {
     char date[40];
@@ -76,7 +76,7 @@ static size_t write_head(char *out, const struct kz_http_answer *response,
     return (size_t)size;
 }
 
-char *kz_http_response_write(const struct kz_http_answer *response, const char *extra_headers,
+char *kz_http_response_write(const struct kz_http_response *response, const char *extra_headers,
                              bool closes, bool is_head, size_t *out_size)
 {
     char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX + response->size);
@@ -97,7 +97,7 @@ char *kz_http_response_write(const struct kz_http_answer *response, const char *
     return bytes;
 }
 
-char *kz_http_response_write_stream(const struct kz_http_answer *response,
+char *kz_http_response_write_stream(const struct kz_http_response *response,
                                     const char *extra_headers, size_t *out_size)
 {
     char *bytes = kz_allocator_system.allocate(NULL, HEAD_SIZE_MAX);

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-struct kz_http_answer {
+struct kz_http_response {
     unsigned status;
     const char *type;    /* The Content-Type, or NULL if there is no body. */
     const char *headers; /* Additional header lines, each ending with CR LF, or NULL. */
@@ -18,9 +18,9 @@ struct kz_http_answer {
  * buffer. EXTRA_HEADERS are further header lines, each ending with CR LF. CLOSES adds "Connection:
  * close". IS_HEAD omits the body but keeps its Content-Length. The stream variant writes only the
  * status line and headers, without a Content-Length. */
-char *kz_http_response_write(const struct kz_http_answer *response, const char *extra_headers,
+char *kz_http_response_write(const struct kz_http_response *response, const char *extra_headers,
                              bool closes, bool is_head, size_t *out_size);
-char *kz_http_response_write_stream(const struct kz_http_answer *response,
+char *kz_http_response_write_stream(const struct kz_http_response *response,
                                     const char *extra_headers, size_t *out_size);
 
 #endif

@@ -32,8 +32,8 @@ struct kz_exchange {
     struct kz_http_server *server;
     /* The current request, from its first byte until its response, and NULL otherwise. */
     struct kz_http_request *request;
-    struct kz_visitor client;
-    char network[KZ_VISITOR_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
+    struct kz_http_client client;
+    char network[KZ_HTTP_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
     enum phase phase;
     bool is_owned; /* True while the handler has not responded yet. */
     unsigned handles;
@@ -54,7 +54,7 @@ struct kz_http_server {
     bool is_stopping;
     struct kz_exchange *exchanges;
     struct kz_address_limits address_limits;
-    struct kz_http_figures metrics;
+    struct kz_http_metrics metrics;
     char input[READ_SIZE];
 };
 
@@ -233,7 +233,7 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 static void linger(struct kz_exchange *exchange)
 {
     exchange->phase = PHASE_LINGERING;
-    set_timer(exchange, KZ_HTTP_PART_MS);
+    set_timer(exchange, KZ_HTTP_LINGER_MS);
     if (uv_shutdown(&exchange->shutdown, (uv_stream_t *)&exchange->tcp, on_shutdown) != 0 ||
         !start_reading(exchange)) {
         close_connection(exchange);
@@ -268,7 +268,7 @@ static void write_response(struct kz_exchange *exchange, size_t size)
         close_connection(exchange);
 }
 
-void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *response)
+void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response)
 {
     struct kz_http_server *server = exchange->server;
     bool is_head = exchange->request->method == KZ_HTTP_HEAD;
@@ -311,7 +311,7 @@ static void on_stream_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf
     if (got < 0) close_connection(stream->data);
 }
 
-void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answer *head,
+void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_response *head,
                         void (*on_disconnect)(void *data), void *data)
 {
     char cors_headers[KZ_CORS_HEADERS_SIZE];
@@ -471,7 +471,7 @@ void kz_http_server_destroy(struct kz_http_server *server)
     free(server);
 }
 
-const struct kz_http_figures *kz_http_server_figures(const struct kz_http_server *server)
+const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server *server)
 {
     return &server->metrics;
 }

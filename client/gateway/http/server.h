@@ -32,7 +32,7 @@ struct kz_http_options {
     void (*on_refused)(void *context, struct kz_exchange *exchange, unsigned status);
 };
 
-struct kz_http_figures {
+struct kz_http_metrics {
     uint32_t open;      /* The number of open connections. */
     uint32_t listeners; /* The number of open connections that are event streams. */
     uint64_t refused;   /* The number of connections refused because of a limit. */
@@ -56,7 +56,7 @@ void kz_http_server_stop(struct kz_http_server *server);
 bool kz_http_server_is_empty(const struct kz_http_server *server);
 void kz_http_server_destroy(struct kz_http_server *server); /* Frees SERVER, which must be empty. */
 
-const struct kz_http_figures *kz_http_server_figures(const struct kz_http_server *server);
+const struct kz_http_metrics *kz_http_server_metrics(const struct kz_http_server *server);
 
 /* ---- Exchanges ---- */
 
@@ -67,14 +67,14 @@ const struct kz_http_request *kz_exchange_request(const struct kz_exchange *exch
  * /64 network. The result is valid until the response is sent. */
 const char *kz_exchange_address(struct kz_exchange *exchange);
 
-void kz_exchange_answer(struct kz_exchange *exchange, const struct kz_http_answer *response);
+void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_response *response);
 
 /* ---- Streams ---- */
 
 /* Responds with a stream that stays open. A HEAD request gets only the headers. ON_DISCONNECT is
  * called once with DATA when the stream ends, for example because the client disconnected or read
  * too slowly. The exchange must not be used after that. */
-void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_answer *head,
+void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_response *head,
                         void (*on_disconnect)(void *data), void *data);
 
 /* Sends SIZE bytes on a stream. If the stream has to be closed, calls its ON_DISCONNECT callback

@@ -15,7 +15,7 @@
 
 /* A request that waits for its response. Responses arrive in the order of the requests. */
 struct request {
-    kz_asker_callback callback;
+    kz_ipc_client_callback callback;
     void *data;
     struct request *next;
 };
@@ -35,7 +35,7 @@ struct link {
     uv_connect_t connect;
     struct kz_ipc_client *owner; /* The client, or NULL once it has dropped this connection. */
     size_t size;
-    char line[KZ_IPC_REPLY_SIZE];
+    char line[KZ_IPC_RESPONSE_SIZE];
     char input[4096];
 };
 
@@ -185,7 +185,7 @@ static void send_line(struct kz_ipc_client *client, const char *line)
     drop(client);
 }
 
-void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker_callback callback,
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_ipc_client_callback callback,
                         void *data)
 {
     if (client->pending_count == PENDING_MAX) {

@@ -10,7 +10,7 @@
 
 /* Receives the RESPONSE to a request: a line without its newline, valid only during the call.
  * RESPONSE is NULL if the request timed out or the other process is unavailable. */
-typedef void (*kz_asker_callback)(void *data, const char *response);
+typedef void (*kz_ipc_client_callback)(void *data, const char *response);
 
 struct kz_ipc_client;
 
@@ -24,7 +24,7 @@ void kz_ipc_client_close(struct kz_ipc_client *client);
 /* Sends LINE as a request and calls CALLBACK exactly once, either immediately or later. LINE must
  * have no line break and at most KZ_IPC_LINE_MAX bytes. The client keeps no copy of LINE after the
  * response. */
-void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_asker_callback callback,
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_ipc_client_callback callback,
                         void *data);
 
 #endif

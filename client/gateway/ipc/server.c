@@ -17,7 +17,7 @@ struct connection;
 struct kz_ipc_server {
     uv_pipe_t listener;
     size_t line_max;
-    kz_answerer_callback handler;
+    kz_ipc_server_handler handler;
     void *context;
     struct connection *connections;
     char path[1024];
@@ -73,7 +73,7 @@ static void handle_line(struct connection *connection)
 {
     const struct kz_ipc_server *server = connection->server;
     /* A static buffer is safe because a single thread handles one request at a time. */
-    static char text[KZ_IPC_REPLY_SIZE];
+    static char text[KZ_IPC_RESPONSE_SIZE];
 
     connection->line[connection->size] = '\0';
     text[0] = '\0';
@@ -136,7 +136,7 @@ static void on_closed(uv_handle_t *handle)
 }
 
 enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_answerer_callback handler, void *context,
+                                  kz_ipc_server_handler handler, void *context,
                                   struct kz_ipc_server **out_server, struct kz_error *error)
 {
     struct kz_ipc_server *server = kz_allocator_system.allocate(NULL, sizeof *server);

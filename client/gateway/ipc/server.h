@@ -10,11 +10,11 @@
 #include <uv.h>
 
 /* The size of a buffer for one response, including the newline and the terminating zero. */
-#define KZ_IPC_REPLY_SIZE 16384
+#define KZ_IPC_RESPONSE_SIZE 16384
 
 /* Handles the request LINE and writes a zero-terminated response to OUT. Neither the request nor
  * the response contains a line break. */
-typedef void (*kz_answerer_callback)(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE]);
+typedef void (*kz_ipc_server_handler)(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE]);
 
 struct kz_ipc_server;
 
@@ -23,7 +23,7 @@ struct kz_ipc_server;
  * disconnected.
  * Errors: KZ_IO (cannot bind or listen). */
 enum kz_status kz_ipc_server_open(uv_loop_t *loop, const char *path, size_t line_max,
-                                  kz_answerer_callback handler, void *context,
+                                  kz_ipc_server_handler handler, void *context,
                                   struct kz_ipc_server **out_server, struct kz_error *error);
 
 /* Removes the socket and disconnects all clients. The event loop frees the server later. */

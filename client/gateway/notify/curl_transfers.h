@@ -16,11 +16,11 @@ void kz_transfers_close(struct kz_transfers *transfers);
 
 /* Reports the end of the transfer EASY, whose ownership returns to the caller. CODE is libcurl's
  * result. STATUS is the server's last response code, or 0 if it sent none. */
-typedef void (*kz_transferred)(void *data, CURL *easy, CURLcode code, long status);
+typedef void (*kz_transfer_callback)(void *data, CURL *easy, CURLcode code, long status);
 
 /* Starts the transfer EASY and calls DONE exactly once, after this function has returned. The
  * transfer times out after a minute. */
-void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transferred done,
+void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done,
                         void *data);
 
 #endif

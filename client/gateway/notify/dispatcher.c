@@ -47,9 +47,9 @@ struct kz_dispatcher {
     struct kz_catalogue *catalogues[3];
     uv_timer_t wake; /* Fires when there may be something to send. */
     uv_timer_t tick;
-    struct job_queue ready[KZ_WAY_END];
+    struct job_queue ready[KZ_CHANNEL_END];
     struct job *retries; /* The jobs that wait for a retry, in no particular order. */
-    unsigned in_flight[KZ_WAY_END];
+    unsigned in_flight[KZ_CHANNEL_END];
     uint64_t compacted_ms;
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
     bool has_store_error;
@@ -92,7 +92,7 @@ static struct job *pop(struct job_queue *job_queue)
     return job;
 }
 
-void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
     if (subscription->is_queued) return;
     struct job *job = kz_allocator_system.allocate(NULL, sizeof *job);
@@ -102,25 +102,25 @@ void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription
     push(dispatcher, job);
 }
 
-void kz_dispatcher_notice(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time)
+void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time)
 {
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count =
         kz_subscription_store_list(dispatcher->options.store, application, subscriptions);
 
     for (unsigned i = 0; i < count; i++) {
         if (time > subscriptions[i]->changed_at) subscriptions[i]->changed_at = time;
-        kz_dispatcher_look(dispatcher, subscriptions[i]);
+        kz_dispatcher_check(dispatcher, subscriptions[i]);
     }
 }
 
-void kz_dispatcher_look_at_all(struct kz_dispatcher *dispatcher)
+void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher)
 {
     uint32_t cursor = 0;
 
     for (struct kz_subscription *subscription;
          (subscription = kz_subscription_store_next(dispatcher->options.store, &cursor)) != NULL;)
-        kz_dispatcher_look(dispatcher, subscription);
+        kz_dispatcher_check(dispatcher, subscription);
 }
 
 /* ---- Finding the notifications that are due ---- */
@@ -156,7 +156,7 @@ static void record_state(struct kz_dispatcher *dispatcher,
 {
     struct kz_error error;
 
-    if (kz_subscription_store_note(dispatcher->options.store, subscription, &error) == KZ_OK) return;
+    if (kz_subscription_store_put_unsynced(dispatcher->options.store, subscription, &error) == KZ_OK) return;
     if (!dispatcher->has_store_error)
         kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
     dispatcher->has_store_error = true;
@@ -180,13 +180,13 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
 
     if (!subscription->is_confirmed) {
         bool was_requested =
-            subscription->outcome == KZ_OUTCOME_TOLD || subscription->outcome == KZ_OUTCOME_FAILED;
+            subscription->outcome == KZ_OUTCOME_SENT || subscription->outcome == KZ_OUTCOME_FAILED;
         return was_requested ? KZ_NOTIFICATION_NONE : KZ_NOTIFICATION_CONFIRM;
     }
     for (;;) {
         notification =
             kz_notification_find(&context->application, &context->local, &notified, out_notified);
-        if (!kz_notification_age(notification) || context->now - subscription->changed_at < DAY_MS)
+        if (!kz_notification_can_expire(notification) || context->now - subscription->changed_at < DAY_MS)
             break;
         notified = *out_notified;
         if (subscription->outcome == KZ_OUTCOME_TRYING) subscription->outcome = KZ_OUTCOME_FAILED;
@@ -198,7 +198,7 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
     return notification;
 }
 
-void kz_dispatcher_settle(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
     struct context context;
     struct kz_notified_state notified;
@@ -217,7 +217,7 @@ static void finish(struct job *job, struct kz_subscription *subscription)
 {
     subscription->is_queued = false;
     /* The application may have changed while the message was in flight. */
-    kz_dispatcher_look(job->dispatcher, subscription);
+    kz_dispatcher_check(job->dispatcher, subscription);
     free(job);
 }
 
@@ -245,7 +245,7 @@ static void schedule_retry(struct job *job)
     dispatcher->retried++;
 }
 
-static void on_sent(void *data, enum kz_answered result)
+static void on_sent(void *data, enum kz_delivery_result result)
 {
     struct job *job = data;
     struct kz_dispatcher *dispatcher = job->dispatcher;
@@ -260,22 +260,22 @@ static void on_sent(void *data, enum kz_answered result)
     }
     wake(dispatcher);
     subscription->notification = (uint8_t)job->notification;
-    if (result == KZ_ANSWERED_LATER && ++job->attempts < ATTEMPTS_MAX) {
+    if (result == KZ_DELIVERY_RETRY && ++job->attempts < ATTEMPTS_MAX) {
         subscription->outcome = KZ_OUTCOME_TRYING;
         schedule_retry(job);
         return;
     }
-    if (result == KZ_ANSWERED_NEVER && job->channel == KZ_WAY_PUSH) {
+    if (result == KZ_DELIVERY_REJECTED && job->channel == KZ_CHANNEL_PUSH) {
         free(job);
         erase(dispatcher, subscription); /* The browser has revoked its permission. */
         return;
     }
     (void)dispatcher->options.current_state(dispatcher->options.context, &now);
-    subscription->outcome = result == KZ_ANSWERED_YES ? KZ_OUTCOME_TOLD : KZ_OUTCOME_FAILED;
+    subscription->outcome = result == KZ_DELIVERY_ACCEPTED ? KZ_OUTCOME_SENT : KZ_OUTCOME_FAILED;
     subscription->sent_at = now;
     if (job->notification != KZ_NOTIFICATION_CONFIRM) subscription->notified = job->notified;
     record_state(dispatcher, subscription);
-    if (result == KZ_ANSWERED_YES) {
+    if (result == KZ_DELIVERY_ACCEPTED) {
         dispatcher->sent++;
     } else {
         dispatcher->failed++;
@@ -311,7 +311,7 @@ static void run_job(struct job *job, const struct kz_machine *machine, int64_t n
     dispatcher->in_flight[job->channel]++;
     if (sender->send == NULL) {
         /* The channel is disabled. Retry, because the operator may enable it again. */
-        on_sent(job, KZ_ANSWERED_LATER);
+        on_sent(job, KZ_DELIVERY_RETRY);
         return;
     }
     kz_notification_text_write(subscription, job->notification, &context.application,
@@ -329,7 +329,7 @@ static void on_wake(uv_timer_t *timer)
 
     /* If nothing can be sent now, the next tick tries again. */
     if (machine == NULL || dispatcher->has_store_error || dispatcher->is_stopping) return;
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++) {
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++) {
         unsigned limit = dispatcher->options.senders[channel].send == NULL
                              ? CHECKS_MAX
                              : dispatcher->options.senders[channel].in_flight_max;
@@ -364,7 +364,7 @@ static unsigned count_in_flight(const struct kz_dispatcher *dispatcher)
 {
     unsigned count = 0;
 
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         count += dispatcher->in_flight[channel];
     return count;
 }
@@ -387,7 +387,7 @@ static void on_tick(uv_timer_t *timer)
 
     if (dispatcher->has_store_error || now_ms - dispatcher->compacted_ms > COMPACT_MS) {
         dispatcher->compacted_ms = now_ms;
-        bool is_compacted = kz_subscription_store_tidy(dispatcher->options.store, &error) == KZ_OK;
+        bool is_compacted = kz_subscription_store_compact(dispatcher->options.store, &error) == KZ_OK;
         if (!is_compacted && !dispatcher->has_store_error)
             kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
         dispatcher->has_store_error = !is_compacted;
@@ -408,7 +408,7 @@ struct kz_dispatcher *kz_dispatcher_create(const struct kz_dispatcher_options *o
     dispatcher->compacted_ms = uv_now(options->loop);
     for (unsigned i = 0; i < 3; i++)
         dispatcher->catalogues[i] = kz_catalogue_open(languages[i]);
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         dispatcher->ready[channel].last = &dispatcher->ready[channel].first;
     (void)uv_timer_init(options->loop, &dispatcher->wake);
     (void)uv_timer_init(options->loop, &dispatcher->tick);
@@ -422,7 +422,7 @@ static void on_closed(uv_handle_t *handle)
     struct kz_dispatcher *dispatcher = handle->data;
 
     if (--dispatcher->open_timers > 0) return;
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         for (struct job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
             free(job);
     for (struct job *job; (job = dispatcher->retries) != NULL;) {

@@ -21,20 +21,20 @@
 
 #include <uv.h>
 
-enum kz_answered {
-    KZ_ANSWERED_YES,
+enum kz_delivery_result {
+    KZ_DELIVERY_ACCEPTED,
     /* A temporary failure: the receiving server is unavailable or asks for a retry. */
-    KZ_ANSWERED_LATER,
-    KZ_ANSWERED_NEVER, /* A permanent failure: the address does not exist. */
+    KZ_DELIVERY_RETRY,
+    KZ_DELIVERY_REJECTED, /* A permanent failure: the address does not exist. */
 };
 
-typedef void (*kz_sent)(void *data, enum kz_answered result);
+typedef void (*kz_delivery_callback)(void *data, enum kz_delivery_result result);
 
 /* The interface of one channel, such as e-mail, through which messages are sent. */
 struct kz_sender {
     /* Sends MESSAGE, which is valid only during the call, and calls SENT with DATA exactly once,
      * usually after it has returned. The pointer is NULL if this channel is not enabled. */
-    void (*send)(void *context, const struct kz_notification_text *message, kz_sent sent,
+    void (*send)(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
                  void *data);
     void *context;
     unsigned in_flight_max; /* The maximum number of messages in flight on this channel. */
@@ -43,7 +43,7 @@ struct kz_sender {
 struct kz_dispatcher_options {
     uv_loop_t *loop;
     struct kz_subscription_store *store;
-    struct kz_sender senders[KZ_WAY_END];
+    struct kz_sender senders[KZ_CHANNEL_END];
     const char *portal; /* The portal's public URL, without a trailing slash. */
     /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
      * while the mirror is behind the cluster. */
@@ -63,17 +63,17 @@ void kz_dispatcher_close(struct kz_dispatcher *dispatcher);
 
 /* Records that an entry with the timestamp TIME changed APPLICATION, and schedules a check of the
  * application's subscriptions. */
-void kz_dispatcher_notice(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time);
+void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time);
 
 /* Schedules a check of all subscriptions. This finds the reminders that depend only on the date (a
  * deadline, or a year of waiting) and the applications that have ended. */
-void kz_dispatcher_look_at_all(struct kz_dispatcher *dispatcher);
+void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher);
 
 /* Schedules a check of SUBSCRIPTION, for example because it was just added or confirmed. */
-void kz_dispatcher_look(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
+void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
 /* Brings the last notified state of SUBSCRIPTION up to date without sending a message. This is used
  * when the family is viewing its page and therefore already knows the current state. */
-void kz_dispatcher_settle(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
+void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
 #endif

@@ -32,8 +32,8 @@ struct run {
     uv_write_t write;
     char *text;
     unsigned open; /* The number of libuv handles that are still open. */
-    enum kz_answered result;
-    kz_sent sent;
+    enum kz_delivery_result result;
+    kz_delivery_callback sent;
     void *data;
 };
 
@@ -65,9 +65,9 @@ static void on_exit_status(uv_process_t *process, int64_t code, int signal)
     struct run *run = process->data;
 
     if (code == 0 && signal == 0) {
-        run->result = KZ_ANSWERED_YES;
+        run->result = KZ_DELIVERY_ACCEPTED;
     } else if (code == EX_DATAERR) {
-        run->result = KZ_ANSWERED_NEVER;
+        run->result = KZ_DELIVERY_REJECTED;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "program_failed program=%s code=%" PRId64 " signal=%d",
                         run->program->path, code, signal);
@@ -125,7 +125,7 @@ static int start(struct run *run)
     return uv_spawn(run->program->loop, &run->process, &options);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
                          void *data)
 {
     struct kz_program *program = context;
@@ -134,7 +134,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
     *run = (struct run){.program = program,
                         .text = encode_input(message),
                         .open = 3,
-                        .result = KZ_ANSWERED_LATER,
+                        .result = KZ_DELIVERY_RETRY,
                         .sent = sent,
                         .data = data};
     run->process.data = run->timeout.data = run->write.data = run;

@@ -41,7 +41,7 @@ struct delivery {
     size_t sent_size;
     struct curl_slist *to;
     char reply[16]; /* The start of the server's last reply line, for example "550 5.1.1". */
-    kz_sent sent;
+    kz_delivery_callback sent;
     void *data;
 };
 
@@ -141,12 +141,12 @@ static bool is_unknown_recipient(const struct delivery *delivery, long status)
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
     struct delivery *delivery = data;
-    enum kz_answered result = KZ_ANSWERED_LATER;
+    enum kz_delivery_result result = KZ_DELIVERY_RETRY;
 
     if (code == CURLE_OK) {
-        result = KZ_ANSWERED_YES;
+        result = KZ_DELIVERY_ACCEPTED;
     } else if (is_unknown_recipient(delivery, status)) {
-        result = KZ_ANSWERED_NEVER;
+        result = KZ_DELIVERY_REJECTED;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "mail_failed server=%s reply=%ld reason=%s",
                         delivery->mail->server, status, curl_easy_strerror(code));
@@ -171,7 +171,7 @@ static void set_server(const struct kz_mail *mail, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
                          void *data)
 {
     struct kz_mail *mail = context;
@@ -263,7 +263,7 @@ enum kz_status kz_mail_create(const struct kz_mail_options *options, struct kz_t
     mail->from = strdup(options->from);
     KZ_ASSERT(mail->server != NULL && mail->from != NULL);
     enum kz_status status = KZ_OK;
-    if (!kz_subscription_is_right(KZ_WAY_MAIL, mail->from))
+    if (!kz_subscription_address_is_valid(KZ_CHANNEL_MAIL, mail->from))
         status = kz_error_set(error, KZ_USAGE,
                               "mail-from: \"%.60s\" is not allowed; allowed: kezek@example.kz",
                               mail->from);

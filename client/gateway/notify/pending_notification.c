@@ -12,7 +12,7 @@ static bool is_near(const struct kz_local *local, int32_t last_day)
            (local->date + 1 == last_day && local->minutes >= local->policy.evening);
 }
 
-bool kz_notification_age(enum kz_notification notification)
+bool kz_notification_can_expire(enum kz_notification notification)
 {
     return notification == KZ_NOTIFICATION_TURN || notification == KZ_NOTIFICATION_PLACE ||
            notification == KZ_NOTIFICATION_OWED;

@@ -45,6 +45,6 @@ enum kz_notification kz_notification_find(const struct kz_application_view *appl
 
 /* Returns true if NOTIFICATION reports an event, and can therefore become too old to send. The
  * other notifications are accurate whenever they are sent. */
-bool kz_notification_age(enum kz_notification notification);
+bool kz_notification_can_expire(enum kz_notification notification);
 
 #endif

@@ -66,10 +66,10 @@ static void check_recent_changes(struct process *process)
     for (uint32_t ordinal = 1; kz_machine_queue_at(machine, ordinal, &queue); ordinal++) {
         if (!kz_mirror_steps(process->mirror, queue.id, &steps, &count)) continue;
         for (; count > 0 && steps[count - 1].time >= since; count--)
-            kz_dispatcher_notice(process->dispatcher, steps[count - 1].application,
+            kz_dispatcher_application_changed(process->dispatcher, steps[count - 1].application,
                                  steps[count - 1].time);
     }
-    kz_dispatcher_look_at_all(process->dispatcher);
+    kz_dispatcher_check_all(process->dispatcher);
 }
 
 static void on_entry(void *context, const struct kz_mirror_entry *entry)
@@ -81,8 +81,8 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
 
     if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
     while (kz_machine_next_change(machine, &cursor, &change))
-        kz_dispatcher_notice(process->dispatcher, change.application, entry->entry->time);
-    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_look_at_all(process->dispatcher);
+        kz_dispatcher_application_changed(process->dispatcher, change.application, entry->entry->time);
+    if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_check_all(process->dispatcher);
 }
 
 static void on_event(void *context, enum kz_logger_level level, const char *text)
@@ -186,15 +186,15 @@ static enum kz_status open_channels(struct process *process, struct kz_sender *s
     process->transfers = kz_transfers_create(&process->loop);
     if (options->program[0] != '\0') {
         process->program = kz_program_create(&process->loop, options->program);
-        senders[KZ_WAY_PROGRAM] = kz_program_sender(process->program);
+        senders[KZ_CHANNEL_PROGRAM] = kz_program_sender(process->program);
     }
     if (status == KZ_OK && mail.server[0] != '\0') {
         status = kz_mail_create(&mail, process->transfers, &process->mail, error);
-        if (status == KZ_OK) senders[KZ_WAY_MAIL] = kz_mail_sender(process->mail);
+        if (status == KZ_OK) senders[KZ_CHANNEL_MAIL] = kz_mail_sender(process->mail);
     }
     if (status == KZ_OK && (push.services[0] != '\0' || push.test != NULL)) {
         status = kz_push_create(&push, process->transfers, &process->push, error);
-        if (status == KZ_OK) senders[KZ_WAY_PUSH] = kz_push_sender(process->push);
+        if (status == KZ_OK) senders[KZ_CHANNEL_PUSH] = kz_push_sender(process->push);
     }
     return status;
 }
@@ -221,7 +221,7 @@ static enum kz_status open_dispatcher(struct process *process, struct kz_error *
         .current_state = current_state,
         .context = process,
     };
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         process->requests.has_channel[channel] = dispatcher_options.senders[channel].send != NULL;
     return KZ_OK;
 }
@@ -241,7 +241,7 @@ static void watch_signals(struct process *process)
     (void)signal(SIGPIPE, SIG_IGN);
 }
 
-int kz_messages_run(const struct kz_gateway_options *options)
+int kz_notifier_run(const struct kz_gateway_options *options)
 {
     static struct process process;
     struct kz_error error = {.text = ""};
@@ -251,7 +251,7 @@ int kz_messages_run(const struct kz_gateway_options *options)
                    kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
                    open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
                    kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
-                                      kz_subscription_requests_take, &process.requests,
+                                      kz_subscription_requests_handle, &process.requests,
                                       &process.server, &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);

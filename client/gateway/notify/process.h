@@ -8,6 +8,6 @@
 #include "client/gateway/options.h"
 
 /* Runs the notifier until it receives SIGTERM or SIGINT. Returns the exit code of the process. */
-int kz_messages_run(const struct kz_gateway_options *options);
+int kz_notifier_run(const struct kz_gateway_options *options);
 
 #endif

@@ -43,12 +43,12 @@ static bool is_mail(const char *text)
            has_valid_dots(at + 1, host) && strchr(at, '.') != NULL;
 }
 
-bool kz_subscription_is_right(enum kz_way channel, const char *text)
+bool kz_subscription_address_is_valid(enum kz_channel channel, const char *text)
 {
     size_t size = strlen(text);
 
-    if (channel == KZ_WAY_MAIL) return is_mail(text);
-    return channel == KZ_WAY_PROGRAM && size >= 3 && size <= 64 && has_only(text, size, "+@_.-");
+    if (channel == KZ_CHANNEL_MAIL) return is_mail(text);
+    return channel == KZ_CHANNEL_PROGRAM && size >= 3 && size <= 64 && has_only(text, size, "+@_.-");
 }
 
 size_t kz_subscription_encode(const struct kz_subscription *subscription,
@@ -60,7 +60,7 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
 
     kz_write_u64(&writer, subscription->number);
     kz_write_u8(&writer, subscription->channel);
-    if (subscription->channel == KZ_WAY_NONE) return kz_writer_size(&writer);
+    if (subscription->channel == KZ_CHANNEL_NONE) return kz_writer_size(&writer);
     kz_write_u8(&writer, subscription->language);
     kz_write_u8(&writer, (uint8_t)flags);
     kz_write_u8(&writer, subscription->notification);
@@ -74,7 +74,7 @@ size_t kz_subscription_encode(const struct kz_subscription *subscription,
     kz_write_u64(&writer, (uint64_t)subscription->sent_at);
     kz_write_u16(&writer, (uint16_t)strlen(subscription->address));
     kz_write_bytes(&writer, subscription->address, strlen(subscription->address));
-    if (subscription->channel == KZ_WAY_PUSH) {
+    if (subscription->channel == KZ_CHANNEL_PUSH) {
         kz_write_bytes(&writer, subscription->push_key, KZ_POINT_SIZE);
         kz_write_bytes(&writer, subscription->push_secret, KZ_PUSH_SECRET_SIZE);
     }
@@ -94,7 +94,7 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     struct kz_subscription subscription = {.number = kz_read_u64(&reader),
                                            .channel = kz_read_u8(&reader)};
 
-    if (subscription.channel == KZ_WAY_NONE) {
+    if (subscription.channel == KZ_CHANNEL_NONE) {
         if (kz_reader_done(&reader)) *out_subscription = subscription;
         return kz_reader_done(&reader);
     }
@@ -113,12 +113,12 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     subscription.sent_at = (int64_t)kz_read_u64(&reader);
     size_t text_size = kz_read_u16(&reader);
     const uint8_t *text = kz_read_bytes(&reader, text_size);
-    if (subscription.channel == KZ_WAY_PUSH) {
+    if (subscription.channel == KZ_CHANNEL_PUSH) {
         copy(&reader, subscription.push_key, KZ_POINT_SIZE);
         copy(&reader, subscription.push_secret, KZ_PUSH_SECRET_SIZE);
     }
     if (!kz_reader_done(&reader) || subscription.application == 0 ||
-        subscription.channel >= KZ_WAY_END || subscription.language >= LANGUAGES ||
+        subscription.channel >= KZ_CHANNEL_END || subscription.language >= LANGUAGES ||
         flags > (IS_CONFIRMED | YEAR_NOTIFIED) || subscription.notification >= KZ_NOTIFICATION_END ||
         subscription.outcome >= KZ_OUTCOME_END || zero != 0 ||
         text_size > KZ_SUBSCRIPTION_TEXT_MAX || memchr(text, '\0', text_size) != NULL)

@@ -6,7 +6,7 @@
  *
  *   OFFSET SIZE FIELD
  *        0    8 subscription number
- *        8    1 channel (enum kz_way); 0 marks an erased subscription, and no fields follow
+ *        8    1 channel (enum kz_channel); 0 marks an erased subscription, and no fields follow
  *        9    1 language: 0 is Kazakh, 1 is Russian, 2 is English
  *       10    1 flags: 1 if confirmed, plus 2 if the reminder after a year was sent
  *       11    1 last notification (enum kz_notification)
@@ -36,11 +36,11 @@
 #define KZ_POINT_SIZE       65
 #define KZ_PUSH_SECRET_SIZE 16
 
-enum kz_way { KZ_WAY_NONE, KZ_WAY_PROGRAM, KZ_WAY_MAIL, KZ_WAY_PUSH, KZ_WAY_END };
+enum kz_channel { KZ_CHANNEL_NONE, KZ_CHANNEL_PROGRAM, KZ_CHANNEL_MAIL, KZ_CHANNEL_PUSH, KZ_CHANNEL_END };
 
 enum kz_message_outcome {
     KZ_OUTCOME_NONE,
-    KZ_OUTCOME_TOLD,
+    KZ_OUTCOME_SENT,
     KZ_OUTCOME_TRYING, /* Delivery failed temporarily and will be retried. */
     KZ_OUTCOME_FAILED, /* Delivery failed for a whole day, or the address does not exist. */
     KZ_OUTCOME_END,
@@ -75,7 +75,7 @@ struct kz_subscription {
  * commas, colons or semicolons. An address for the external program has 3 to 64 characters, which
  * are letters, digits or any of "+@_.-". Push endpoints are validated by kz_push_allows()
  * instead. */
-bool kz_subscription_is_right(enum kz_way channel, const char *text);
+bool kz_subscription_address_is_valid(enum kz_channel channel, const char *text);
 
 /* Encodes SUBSCRIPTION into OUT. Returns the size of the encoding. */
 size_t kz_subscription_encode(const struct kz_subscription *subscription,

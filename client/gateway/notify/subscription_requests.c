@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <sys/random.h>
 
-static const char *const channels[KZ_WAY_END] = {NULL, "program", "mail", "push"};
+static const char *const channels[KZ_CHANNEL_END] = {NULL, "program", "mail", "push"};
 static const char *const languages[] = {"kk", "ru", "en"};
 static const char *const outcomes[KZ_OUTCOME_END] = {NULL, "told", "trying", "failed"};
 static const char *const notifications[KZ_NOTIFICATION_END] = {NULL,   "turn", "place",  "last_day",
@@ -87,14 +87,14 @@ static json_t *list(const struct request *request)
 {
     char key[KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1];
     const struct kz_subscription_requests *handler = request->handler;
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
     json_t *listed = json_array();
     json_t *enabled = json_array();
 
     for (unsigned i = 0; i < count; i++)
         (void)json_array_append_new(listed, describe(request, subscriptions[i]));
-    for (unsigned channel = 0; channel < KZ_WAY_END; channel++)
+    for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
         if (handler->has_channel[channel])
             (void)json_array_append_new(enabled, json_string(channels[channel]));
     return json_pack("{so ss? so}", "ways", enabled, "push_key", push_key(handler->push, key),
@@ -111,21 +111,21 @@ static bool may_send_confirmation(const struct request *request, const char *tex
     uint64_t now_ms = uv_now(request->handler->loop);
     const uint64_t *application = &request->application;
 
-    if (kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms) > 0 ||
-        kz_rate_limit_wait_ms(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application,
+    if (kz_rate_limit_wait_ms(limits, KZ_LIMIT_CONFIRMATIONS, text, strlen(text), now_ms) > 0 ||
+        kz_rate_limit_wait_ms(limits, KZ_LIMIT_CONFIRMATIONS, application, sizeof *application,
                               now_ms) > 0)
         return false;
-    kz_rate_limit_count(limits, KZ_LIMIT_QUESTIONS, text, strlen(text), now_ms);
-    kz_rate_limit_count(limits, KZ_LIMIT_QUESTIONS, application, sizeof *application, now_ms);
+    kz_rate_limit_count(limits, KZ_LIMIT_CONFIRMATIONS, text, strlen(text), now_ms);
+    kz_rate_limit_count(limits, KZ_LIMIT_CONFIRMATIONS, application, sizeof *application, now_ms);
     return true;
 }
 
 /* Returns the application's subscription with this CHANNEL and the address TEXT, or NULL if there
  * is none. */
-static struct kz_subscription *find(const struct request *request, enum kz_way channel,
+static struct kz_subscription *find(const struct request *request, enum kz_channel channel,
                                     const char *text)
 {
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count =
         kz_subscription_store_list(request->handler->store, request->application, subscriptions);
 
@@ -136,13 +136,13 @@ static struct kz_subscription *find(const struct request *request, enum kz_way c
 }
 
 /* Returns a new subscription, or NULL if the application already has the maximum number. */
-static struct kz_subscription *make(const struct request *request, enum kz_way channel,
+static struct kz_subscription *make(const struct request *request, enum kz_channel channel,
                                     const char *text)
 {
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_store *store = request->handler->store;
 
-    if (kz_subscription_store_list(store, request->application, subscriptions) == KZ_ADDRESSES_MAX)
+    if (kz_subscription_store_list(store, request->application, subscriptions) == KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX)
         return NULL;
     struct kz_subscription *subscription = kz_subscription_store_add(store, request->application);
     subscription->channel = (uint8_t)channel;
@@ -164,17 +164,17 @@ static bool read_key(const struct request *request, const char *name, uint8_t *o
 
 /* Validates a request to add a subscription. Returns an error response, or NULL if the request is
  * valid and within the rate limits. */
-static json_t *validate(const struct request *request, enum kz_way channel)
+static json_t *validate(const struct request *request, enum kz_channel channel)
 {
     const struct kz_subscription_requests *handler = request->handler;
     const char *text = text_of(request, "address");
     uint8_t key[KZ_POINT_SIZE];
 
-    if (channel == KZ_WAY_END || !handler->has_channel[channel])
+    if (channel == KZ_CHANNEL_END || !handler->has_channel[channel])
         return problem("invalid", "way: must be one of the `ways` in the list of addresses");
     if (find_name(languages, 3, text_of(request, "language")) == 3)
         return problem("invalid", "language: must be kk, ru or en");
-    if (channel == KZ_WAY_PUSH) {
+    if (channel == KZ_CHANNEL_PUSH) {
         if (!kz_push_allows(handler->push, text))
             return problem("invalid", "address: this push service is not on the operator's list");
         return read_key(request, "p256dh", key, KZ_POINT_SIZE) &&
@@ -182,10 +182,10 @@ static json_t *validate(const struct request *request, enum kz_way channel)
                    ? NULL
                    : problem("invalid", "keys: must contain p256dh and auth, in base64");
     }
-    if (!kz_subscription_is_right(channel, text))
+    if (!kz_subscription_address_is_valid(channel, text))
         return problem(
             "invalid",
-            channel == KZ_WAY_MAIL
+            channel == KZ_CHANNEL_MAIL
                 ? "address: must have the form name@example.kz, without spaces"
                 : "address: must have 3 to 64 characters from letters, digits and +@_.-");
     return may_send_confirmation(request, text)
@@ -198,7 +198,7 @@ static json_t *validate(const struct request *request, enum kz_way channel)
  * confirmed immediately, because the browser has already asked its user for permission. */
 static void begin_confirmation(const struct request *request, struct kz_subscription *subscription)
 {
-    if (subscription->channel == KZ_WAY_PUSH) {
+    if (subscription->channel == KZ_CHANNEL_PUSH) {
         (void)read_key(request, "p256dh", subscription->push_key, KZ_POINT_SIZE);
         (void)read_key(request, "auth", subscription->push_secret, KZ_PUSH_SECRET_SIZE);
         subscription->is_confirmed = true;
@@ -214,7 +214,7 @@ static void begin_confirmation(const struct request *request, struct kz_subscrip
 static json_t *add(const struct request *request)
 {
     struct kz_subscription_requests *handler = request->handler;
-    enum kz_way channel = find_name(channels, KZ_WAY_END, text_of(request, "way"));
+    enum kz_channel channel = find_name(channels, KZ_CHANNEL_END, text_of(request, "way"));
     json_t *failure = validate(request, channel);
     struct kz_error error;
 
@@ -225,9 +225,9 @@ static json_t *add(const struct request *request)
     if (subscription == NULL) return problem("invalid", "an application has at most 5 addresses");
     subscription->language = (uint8_t)find_name(languages, 3, text_of(request, "language"));
     begin_confirmation(request, subscription);
-    kz_dispatcher_settle(handler->dispatcher, subscription);
+    kz_dispatcher_mark_notified(handler->dispatcher, subscription);
     if (kz_subscription_store_put(handler->store, subscription, &error) == KZ_OK) {
-        kz_dispatcher_look(handler->dispatcher, subscription);
+        kz_dispatcher_check(handler->dispatcher, subscription);
         return list(request);
     }
     failure = problem("busy", error.text);
@@ -239,7 +239,7 @@ static json_t *add(const struct request *request)
 
 static json_t *erase(const struct request *request)
 {
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_store *store = request->handler->store;
     const json_t *number = json_object_get(request->json, "number");
     unsigned count = kz_subscription_store_list(store, request->application, subscriptions);
@@ -253,7 +253,7 @@ static json_t *erase(const struct request *request)
 
 static json_t *confirm(const struct request *request)
 {
-    struct kz_subscription *subscriptions[KZ_ADDRESSES_MAX];
+    struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_requests *handler = request->handler;
     unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
     uint8_t token[KZ_ID_SIZE];
@@ -272,7 +272,7 @@ static json_t *confirm(const struct request *request)
                 subscription->is_confirmed = false;
                 return problem("busy", error.text);
             }
-            kz_dispatcher_look(handler->dispatcher, subscription);
+            kz_dispatcher_check(handler->dispatcher, subscription);
         }
         return json_pack("{sb}", "confirmed", 1);
     }
@@ -307,7 +307,7 @@ static json_t *handle(struct request *request)
     return problem("invalid", "do: must be list, add, erase or confirm");
 }
 
-void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
+void kz_subscription_requests_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
 {
     struct kz_subscription_requests *handler = context;
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
@@ -319,8 +319,8 @@ void kz_subscription_requests_take(void *context, const char *line, char out[KZ_
 
     request.machine = handler->current_state(handler->context, &request.now);
     json_t *response = handle(&request);
-    size_t size = json_dumpb(response, out, KZ_IPC_REPLY_SIZE - 2, JSON_COMPACT);
-    out[size < KZ_IPC_REPLY_SIZE - 1 ? size : 0] = '\0';
+    size_t size = json_dumpb(response, out, KZ_IPC_RESPONSE_SIZE - 2, JSON_COMPACT);
+    out[size < KZ_IPC_RESPONSE_SIZE - 1 ? size : 0] = '\0';
     json_decref(response);
     json_decref(json);
 }

@@ -29,7 +29,7 @@ struct kz_subscription_requests {
     /* The rate limit for confirmation messages, whose recipients may not have asked for them. */
     struct kz_rate_limit *limits;
     uv_loop_t *loop;
-    bool has_channel[KZ_WAY_END];
+    bool has_channel[KZ_CHANNEL_END];
     /* The same callback as in struct kz_dispatcher_options. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
@@ -37,6 +37,6 @@ struct kz_subscription_requests {
 
 /* Handles the request LINE and writes the response to OUT. CONTEXT points to a struct
  * kz_subscription_requests. */
-void kz_subscription_requests_take(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE]);
+void kz_subscription_requests_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE]);
 
 #endif

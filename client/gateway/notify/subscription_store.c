@@ -55,7 +55,7 @@ static struct kz_subscription *at(const struct kz_subscription_store *store, uin
 
 static uint32_t find_slot(const struct kz_subscription_store *store, uint64_t number)
 {
-    struct kz_index_search search = kz_index_look(&store->by_number, hash_of(number));
+    struct kz_index_search search = kz_index_begin_search(&store->by_number, hash_of(number));
     uint32_t slot = kz_index_next(&search);
 
     while (slot != KZ_NO_SLOT && at(store, slot)->number != number)
@@ -72,14 +72,14 @@ struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_
 
 unsigned
 kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
-                           struct kz_subscription *out_subscriptions[static KZ_ADDRESSES_MAX])
+                           struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX])
 {
-    struct kz_index_search search = kz_index_look(&store->by_application, hash_of(application));
+    struct kz_index_search search = kz_index_begin_search(&store->by_application, hash_of(application));
     unsigned count = 0;
 
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
         struct kz_subscription *subscription = at(store, slot);
-        if (subscription->application != application || count == KZ_ADDRESSES_MAX) continue;
+        if (subscription->application != application || count == KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX) continue;
         unsigned index = count++;
         for (; index > 0 && out_subscriptions[index - 1]->number > subscription->number; index--)
             out_subscriptions[index] = out_subscriptions[index - 1];
@@ -225,7 +225,7 @@ static enum kz_status append(struct kz_subscription_store *store,
     return status;
 }
 
-enum kz_status kz_subscription_store_note(struct kz_subscription_store *store,
+enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
                                           const struct kz_subscription *subscription,
                                           struct kz_error *error)
 {
@@ -255,7 +255,7 @@ enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
     return kz_subscription_store_put(store, &erased, error);
 }
 
-enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *store,
+enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                           struct kz_error *error)
 {
     bool is_long = store->records > 2 * store->subscriptions.count + REPLACED_MIN;
@@ -274,7 +274,7 @@ static bool load_record(struct kz_subscription_store *store, const uint8_t *byte
     struct kz_subscription *old = kz_subscription_store_find(store, subscription.number);
     if (subscription.number > store->last_number) store->last_number = subscription.number;
     if (old != NULL) remove_from_memory(store, old);
-    if (subscription.channel == KZ_WAY_NONE) {
+    if (subscription.channel == KZ_CHANNEL_NONE) {
         store->is_stale = true;
     } else {
         *insert(store, subscription.number, subscription.application) = subscription;

@@ -10,11 +10,11 @@
  *
  * Invariants:
  * 1. A record written by kz_subscription_store_put() is durable when the call returns. A record
- *    written by kz_subscription_store_note() survives a crash of the process, but may be lost if
+ *    written by kz_subscription_store_put_unsynced() survives a crash of the process, but may be lost if
  *    the machine crashes.
  * 2. A torn record at the end of the file is dropped. The file is therefore read up to the first
  *    invalid record.
- * 3. After an erasure, the next kz_subscription_store_tidy() rewrites the file, so that no trace of
+ * 3. After an erasure, the next kz_subscription_store_compact() rewrites the file, so that no trace of
  *    the erased address remains in it.
  */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_STORE_H
@@ -23,7 +23,7 @@
 #include "client/gateway/notify/subscription.h"
 #include "statemachine/base/status.h"
 
-#define KZ_ADDRESSES_MAX 5 /* The maximum number of subscriptions per application. */
+#define KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX 5 /* The maximum number of subscriptions per application. */
 
 struct kz_subscription_store;
 
@@ -49,13 +49,13 @@ struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *
 enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
                                          const struct kz_subscription *subscription,
                                          struct kz_error *error);
-enum kz_status kz_subscription_store_note(struct kz_subscription_store *store,
+enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
                                           const struct kz_subscription *subscription,
                                           struct kz_error *error);
 
 /* Frees SUBSCRIPTION and records its erasure in the file.
  * Errors: KZ_IO, KZ_NO_SPACE. After an error the subscription reappears at the next start, unless
- * kz_subscription_store_tidy() succeeds before then. */
+ * kz_subscription_store_compact() succeeds before then. */
 enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
                                            struct kz_subscription *subscription,
                                            struct kz_error *error);
@@ -68,7 +68,7 @@ struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_
  * count. */
 unsigned
 kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
-                           struct kz_subscription *out_subscriptions[static KZ_ADDRESSES_MAX]);
+                           struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX]);
 
 /* Returns the next subscription in an iteration over the store, or NULL at the end. *CURSOR must
  * start at 0. The caller may erase the most recently returned subscription during the iteration. */
@@ -79,7 +79,7 @@ struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_
  * a write failed, or consists mostly of superseded records.
  * Errors: KZ_IO, KZ_NO_SPACE. The old file stays in use unless it was already replaced. In that
  * case, and after a failed sync, the next write rewrites the file first. */
-enum kz_status kz_subscription_store_tidy(struct kz_subscription_store *store,
+enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                           struct kz_error *error);
 
 #endif

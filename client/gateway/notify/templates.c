@@ -19,24 +19,24 @@ static void describe_event(enum kz_notification notification,
 {
     char date[KZ_LONG_DATE_SIZE];
     char number[16];
-    const struct kz_filling fillings[] = {{"date", date}, {"n", number}};
+    const struct kz_placeholder fillings[] = {{"date", date}, {"n", number}};
     size_t size = 0;
 
     kz_long_date_text(catalogue, application->last_day, date);
     (void)snprintf(number, sizeof number, "%" PRIu32, application->position);
     if (notification == KZ_NOTIFICATION_YEAR) {
-        kz_catalogue_say(catalogue, "message", "year", fillings, 2, out, TEXT_SIZE);
+        kz_catalogue_format(catalogue, "message", "year", fillings, 2, out, TEXT_SIZE);
         return;
     }
     if (notification == KZ_NOTIFICATION_LAST_DAY) {
-        kz_catalogue_say(catalogue, "message", "last_day", NULL, 0, out, TEXT_SIZE - 1);
+        kz_catalogue_format(catalogue, "message", "last_day", NULL, 0, out, TEXT_SIZE - 1);
         size = strlen(out);
         out[size++] = ' ';
     }
     const char *state = notification == KZ_NOTIFICATION_OWED
                             ? "owed"
-                            : kz_enum_name(&kz_application_state_words, application->state);
-    kz_catalogue_say(catalogue, "state", state, fillings, 2, out + size, TEXT_SIZE - size);
+                            : kz_enum_name(&kz_application_state_names, application->state);
+    kz_catalogue_format(catalogue, "state", state, fillings, 2, out + size, TEXT_SIZE - size);
 }
 
 void kz_notification_text_write(const struct kz_subscription *to, enum kz_notification notification,
@@ -52,9 +52,9 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
     char what[TEXT_SIZE];
 
     message->to = to;
-    kz_catalogue_say(catalogue, "message", is_confirmation ? "confirm" : "news", NULL, 0,
+    kz_catalogue_format(catalogue, "message", is_confirmation ? "confirm" : "news", NULL, 0,
                      message->notice, sizeof message->notice);
-    kz_catalogue_say(catalogue, "message", is_confirmation ? "stranger" : "why", NULL, 0, why,
+    kz_catalogue_format(catalogue, "message", is_confirmation ? "stranger" : "why", NULL, 0, why,
                      sizeof why);
     int size =
         snprintf(message->link, sizeof message->link, "/%s/n/%" PRIu64, language, to->application);

@@ -46,7 +46,7 @@ struct delivery {
     struct target target;
     struct curl_slist *headers;
     uint8_t body[KZ_PUSH_TEXT_MAX + KZ_PUSH_EXTRA];
-    kz_sent sent;
+    kz_delivery_callback sent;
     void *data;
 };
 
@@ -213,7 +213,7 @@ static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
     return item_size * size;
 }
 
-static void finish(struct delivery *delivery, enum kz_answered result)
+static void finish(struct delivery *delivery, enum kz_delivery_result result)
 {
     delivery->sent(delivery->data, result);
     curl_slist_free_all(delivery->headers);
@@ -224,13 +224,13 @@ static void finish(struct delivery *delivery, enum kz_answered result)
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
     struct delivery *delivery = data;
-    enum kz_answered result = KZ_ANSWERED_LATER;
+    enum kz_delivery_result result = KZ_DELIVERY_RETRY;
 
     curl_easy_cleanup(easy);
     if (code == CURLE_OK && status >= 200 && status < 300) {
-        result = KZ_ANSWERED_YES;
+        result = KZ_DELIVERY_ACCEPTED;
     } else if (code == CURLE_OK && (status == 404 || status == 410)) {
-        result = KZ_ANSWERED_NEVER;
+        result = KZ_DELIVERY_REJECTED;
     } else {
         kz_logger_write(KZ_LEVEL_WARNING, "push_failed service=%s status=%ld reason=%s",
                         delivery->target.origin, status, curl_easy_strerror(code));
@@ -252,7 +252,7 @@ static void set_headers(struct delivery *delivery, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, delivery->headers);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_sent sent,
+static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
                          void *data)
 {
     struct kz_push *push = context;
@@ -261,7 +261,7 @@ static void send_message(void *context, const struct kz_notification_text *messa
     *delivery = (struct delivery){.push = push, .sent = sent, .data = data};
     size_t size = write_body(message, delivery->body);
     if (size == 0 || !read_target(push, message->to->address, &delivery->target)) {
-        finish(delivery, size == 0 ? KZ_ANSWERED_NEVER : KZ_ANSWERED_LATER);
+        finish(delivery, size == 0 ? KZ_DELIVERY_REJECTED : KZ_DELIVERY_RETRY);
         return;
     }
     CURL *easy = curl_easy_init();

@@ -46,12 +46,12 @@ static void on_response(void *data, const char *line)
     }
 }
 
-void kz_pseudonyms_ask(struct kz_pseudonyms *pseudonyms, const char *iin,
+void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
                        kz_pseudonym_callback callback, void *data)
 {
     static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
 
-    if (!kz_iin_is_right(iin)) {
+    if (!kz_iin_is_valid(iin)) {
         callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
         return;
     }

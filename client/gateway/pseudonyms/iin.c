@@ -13,7 +13,7 @@ static int weighted_sum(const char *text, const int weights[static KZ_IIN_DIGITS
     return sum % 11;
 }
 
-bool kz_iin_is_right(const char *text)
+bool kz_iin_is_valid(const char *text)
 {
     static const int first[] = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11};
     static const int second[] = {3, 4, 5, 6, 7, 8, 9, 10, 11, 1, 2};

@@ -10,6 +10,6 @@
 
 /* Returns true if TEXT has 12 digits and a correct check digit. The check detects most single-digit
  * errors, but not all. */
-bool kz_iin_is_right(const char *text);
+bool kz_iin_is_valid(const char *text);
 
 #endif

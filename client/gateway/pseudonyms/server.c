@@ -49,17 +49,17 @@ static bool take_token(struct server *server)
     return false;
 }
 
-static void handle_request(void *context, const char *line, char out[KZ_IPC_REPLY_SIZE])
+static void handle_request(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
 {
     struct server *server = context;
     uint8_t mac[KZ_MAC_SIZE];
 
-    (void)snprintf(out, KZ_IPC_REPLY_SIZE, "none");
-    if (!kz_iin_is_right(line)) return;
+    (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "none");
+    if (!kz_iin_is_valid(line)) return;
     int year = (line[0] - '0') * 10 + line[1] - '0';
     if (!server->keys->has[year]) return;
     if (!take_token(server) || !kz_mac(server->keys->keys[year], line, KZ_IIN_DIGITS, mac)) {
-        (void)snprintf(out, KZ_IPC_REPLY_SIZE, "busy");
+        (void)snprintf(out, KZ_IPC_RESPONSE_SIZE, "busy");
     } else {
         kz_hex_write(mac, PSEUDONYM_SIZE, out);
     }

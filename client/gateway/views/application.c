@@ -49,7 +49,7 @@ static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue
 static const char *next_message_key(const struct kz_machine *machine,
                                     const struct kz_application_view *view, bool by_wishes)
 {
-    if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_words, view->state);
+    if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_names, view->state);
     if (view->owed) return "owed";
     if (by_wishes) return "waiting"; /* The order depends on other families' wishes. */
     return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
@@ -232,10 +232,10 @@ size_t kz_view_application(const struct kz_view *view, const struct kz_local *lo
     next = put_number(next, "application", application->number);
     next = put_number(next, "territory", queue->territory);
     next = put_number(next, "birth_year", queue->birth_year);
-    next = put_string(next, "kind", kz_enum_name(&kz_kind_words, queue->kind));
-    next = put_string(next, "category", kz_enum_name(&kz_category_words, application->category));
+    next = put_string(next, "kind", kz_enum_name(&kz_kind_names, queue->kind));
+    next = put_string(next, "category", kz_enum_name(&kz_category_names, application->category));
     next = put_instant(next, "applied_at", local, application->applied_at);
-    next = put_string(next, "state", kz_enum_name(&kz_application_state_words, application->state));
+    next = put_string(next, "state", kz_enum_name(&kz_application_state_names, application->state));
     next = put_string(
         next, "sentence",
         next_message_key(view->machine, application, local->policy.by_wishes == KZ_SETTING_ON));

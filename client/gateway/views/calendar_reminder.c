@@ -84,7 +84,7 @@ char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool wi
     bool is_called = found.state == KZ_CALLED;
     bool has_last_day = is_called || (found.state == KZ_REFERRED && with_family);
     const char *name = is_called ? "choose" : has_last_day ? "papers" : "look";
-    kz_catalogue_say(catalogue, "reminder", name, NULL, 0, summary, sizeof summary);
+    kz_catalogue_format(catalogue, "reminder", name, NULL, 0, summary, sizeof summary);
 
     FILE *out = open_memstream(&text, out_size);
     if (out == NULL) return NULL;

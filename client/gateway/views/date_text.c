@@ -23,8 +23,8 @@ void kz_long_date_text(const struct kz_catalogue *catalogue, int32_t date,
     (void)snprintf(year_text, sizeof year_text, "%d", year);
     (void)snprintf(month_number, sizeof month_number, "%d", month);
     (void)snprintf(day_text, sizeof day_text, "%d", day);
-    kz_catalogue_say(catalogue, "month", month_number, NULL, 0, month_text, sizeof month_text);
-    const struct kz_filling fillings[] = {
+    kz_catalogue_format(catalogue, "month", month_number, NULL, 0, month_text, sizeof month_text);
+    const struct kz_placeholder fillings[] = {
         {"day", day_text}, {"month", month_text}, {"year", year_text}};
-    kz_catalogue_say(catalogue, "date", "full", fillings, 3, out, KZ_LONG_DATE_SIZE);
+    kz_catalogue_format(catalogue, "date", "full", fillings, 3, out, KZ_LONG_DATE_SIZE);
 }

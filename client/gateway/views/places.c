@@ -122,7 +122,7 @@ static json_t *list_head(const struct kz_local *local, const struct place *place
         "{so si ss ss so so so sI sI}", "bulletin",
         place->view.bulletin == 0 ? json_null() : json_integer((json_int_t)place->view.bulletin),
         "birth_year", (int)place->view.birth_year, "kind",
-        kz_enum_name(&kz_kind_words, place->view.kind), "state", state_names[place->state],
+        kz_enum_name(&kz_kind_names, place->view.kind), "state", state_names[place->state],
         "choose_at", is_published ? kz_json_instant(local, local->next_morning) : json_null(),
         "last_day", is_priority ? kz_json_date(bulletin->last_day) : json_null(), "open_to_all_at",
         open_at, "calls_due", (json_int_t)bulletin->calls_due, "called",
@@ -183,7 +183,7 @@ static json_t *own_places(const struct places *places, uint32_t kindergarten)
         int32_t last_day = place->state == PLACE_PRIORITY ? place->bulletin.last_day : 0;
         (void)json_array_append_new(
             list, json_pack("{si ss ss sI so}", "birth_year", (int)place->view.birth_year, "kind",
-                            kz_enum_name(&kz_kind_words, place->view.kind), "state",
+                            kz_enum_name(&kz_kind_names, place->view.kind), "state",
                             state_names[place->state], "free", (json_int_t)place->view.free_places,
                             "last_day", kz_json_date(last_day)));
     }
@@ -204,7 +204,7 @@ static json_t *referred(const struct kz_machine *machine, uint32_t kindergarten)
         (void)json_array_append_new(
             list, json_pack("{sI si ss sI so}", "application", (json_int_t)number, "birth_year",
                             (int)application.queue.birth_year, "kind",
-                            kz_enum_name(&kz_kind_words, application.queue.kind), "referral",
+                            kz_enum_name(&kz_kind_names, application.queue.kind), "referral",
                             (json_int_t)application.referral, "last_day",
                             kz_json_date(application.last_day)));
     }

@@ -76,7 +76,7 @@ static void add_values(const struct kz_move *move, json_t *object)
     }
     if (move->cause == KZ_CAUSE_OWN_RECLASSIFIED) {
         (void)json_object_set_new(object, "category",
-                                  json_string(kz_enum_name(&kz_category_words, move->category)));
+                                  json_string(kz_enum_name(&kz_category_names, move->category)));
     }
 }
 
@@ -108,7 +108,7 @@ static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with
                      (int)causes->before, "after", (int)causes[count - 1].after, "moves", moves);
 }
 
-json_t *kz_changes_days(const struct kz_daily_summary *changes, int32_t from, bool with_family,
+json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from, bool with_family,
                         bool *out_more)
 {
     const struct kz_day_cause *causes = changes->causes;
@@ -126,7 +126,7 @@ json_t *kz_changes_days(const struct kz_daily_summary *changes, int32_t from, bo
     return days;
 }
 
-uint32_t kz_changes_position(const struct kz_daily_summary *changes, int32_t date,
+uint32_t kz_position_changes_at(const struct kz_daily_summary *changes, int32_t date,
                              int32_t *out_date)
 {
     size_t i = 0;

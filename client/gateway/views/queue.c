@@ -42,7 +42,7 @@ json_t *kz_view_queues(const struct kz_view *view, uint32_t territory)
             if (!kz_machine_calling(view->machine, id, &calling)) continue;
             (void)json_array_append_new(list,
                                         json_pack("{si ss sI so sI}", "birth_year", (int)year,
-                                                  "kind", kz_enum_name(&kz_kind_words, kind),
+                                                  "kind", kz_enum_name(&kz_kind_names, kind),
                                                   "count", (json_int_t)count_waiting(&calling),
                                                   "waiting", waiting(calling.waiting),
                                                   "open_places", (json_int_t)queue.open_places));
@@ -72,7 +72,7 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
         (void)json_array_append_new(
             rows, json_pack("{sI sI ss sb so}", "position", (json_int_t)first + i, "application",
                             (json_int_t)numbers[i], "category",
-                            kz_enum_name(&kz_category_words, application.category), "owed",
+                            kz_enum_name(&kz_category_names, application.category), "owed",
                             (int)application.owed, "applied_at",
                             kz_json_instant(&local, application.applied_at)));
     }
@@ -82,7 +82,7 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     return json_pack(
         "{sI sI si ss so sI ss sI so so}", "index", (json_int_t)kz_machine_applied(view->machine),
         "territory", (json_int_t)queue.territory, "birth_year", (int)queue.birth_year, "kind",
-        kz_enum_name(&kz_kind_words, queue.kind), "as_of", kz_json_instant(&local, view->now),
+        kz_enum_name(&kz_kind_names, queue.kind), "as_of", kz_json_instant(&local, view->now),
         "count", (json_int_t)total, "ratio", ratio, "first", (json_int_t)first, "next",
         has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
 }
@@ -104,14 +104,14 @@ static void write_head(const struct file *file)
         return;
     }
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(file->csv, "table", columns[i]);
+        kz_csv_message(file->csv, "table", columns[i]);
     kz_csv_end_row(file->csv);
 }
 
 static void write_row(const struct file *file, uint32_t position,
                       const struct kz_application_view *application)
 {
-    const char *category = kz_enum_name(&kz_category_words, application->category);
+    const char *category = kz_enum_name(&kz_category_names, application->category);
     char at[KZ_INSTANT_SIZE];
     int32_t minutes = 0;
 
@@ -123,7 +123,7 @@ static void write_row(const struct file *file, uint32_t position,
     }
     kz_csv_number(file->csv, position);
     kz_csv_number(file->csv, application->number);
-    kz_csv_word(file->csv, application->owed ? "order" : "category",
+    kz_csv_message(file->csv, application->owed ? "order" : "category",
                 application->owed ? "owed" : category);
     kz_csv_date(file->csv,
                 kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));

@@ -45,7 +45,7 @@ static json_t *settings(const struct kz_policy_fields *policy)
     return json_pack("{ss ss si si si ss si si si sb sb sb}", "evening", evening, "morning",
                      morning, "first_priority", policy->first_priority, "general", policy->general,
                      "access_days", policy->access_days, "access_unit",
-                     kz_enum_name(&kz_access_unit_words, policy->access_unit), "referral_days",
+                     kz_enum_name(&kz_access_unit_names, policy->access_unit), "referral_days",
                      policy->referral_days, "stop_list_days", policy->stop_list_days,
                      "unused_limit", policy->unused_limit, "register_closed",
                      (int)policy->register_closed, "by_wishes", policy->by_wishes == KZ_SETTING_ON,
@@ -123,7 +123,7 @@ json_t *kz_view_actor(const struct kz_actor_fields *actor)
 {
     char hash[2 * KZ_HASH_SIZE + 1];
     return json_pack("{sI ss sI sI ss}", "number", (json_int_t)actor->number, "role",
-                     kz_enum_name(&kz_role_words, actor->role), "territory",
+                     kz_enum_name(&kz_role_names, actor->role), "territory",
                      (json_int_t)actor->territory, "kindergarten", (json_int_t)actor->kindergarten,
                      "key_hash", kz_hex_write(actor->key_hash, KZ_HASH_SIZE, hash));
 }

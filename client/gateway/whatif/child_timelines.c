@@ -17,7 +17,7 @@ static void add(struct kz_timelines *timelines, struct kz_timeline_event event)
     timelines->events[timelines->count++] = event;
 }
 
-void kz_timelines_take(struct kz_timelines *timelines, const struct kz_machine *machine,
+void kz_timelines_record(struct kz_timelines *timelines, const struct kz_machine *machine,
                        const struct kz_entry *entry)
 {
     uint32_t cursor = 0;

@@ -28,7 +28,7 @@ struct kz_timelines {
 };
 
 /* Records the state changes caused by ENTRY, which is the last entry that MACHINE applied. */
-void kz_timelines_take(struct kz_timelines *timelines, const struct kz_machine *machine,
+void kz_timelines_record(struct kz_timelines *timelines, const struct kz_machine *machine,
                        const struct kz_entry *entry);
 
 /* Sorts the events. Call it after the last entry and before any lookup. */

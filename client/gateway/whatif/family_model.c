@@ -11,14 +11,14 @@
 
 /* ---- The heap of planned actions ---- */
 
-static bool is_before(const struct kz_act *a, const struct kz_act *b)
+static bool is_before(const struct kz_family_action *a, const struct kz_family_action *b)
 {
     if (a->time != b->time) return a->time < b->time;
     if (a->index != b->index) return a->index < b->index;
     return a->kind < b->kind;
 }
 
-static void push(struct kz_family_model *families, struct kz_act act)
+static void push(struct kz_family_model *families, struct kz_family_action act)
 {
     if (families->count == families->capacity) {
         families->capacity = families->capacity == 0 ? 1024 : 2 * families->capacity;
@@ -31,11 +31,11 @@ static void push(struct kz_family_model *families, struct kz_act act)
     families->acts[slot] = act;
 }
 
-static struct kz_act pop(struct kz_family_model *families)
+static struct kz_family_action pop(struct kz_family_model *families)
 {
-    struct kz_act *acts = families->acts;
-    struct kz_act first = acts[0];
-    struct kz_act last = acts[--families->count];
+    struct kz_family_action *acts = families->acts;
+    struct kz_family_action first = acts[0];
+    struct kz_family_action last = acts[--families->count];
     uint32_t slot = 0;
 
     for (;;) {
@@ -49,7 +49,7 @@ static struct kz_act pop(struct kz_family_model *families)
     return first;
 }
 
-const struct kz_act *kz_family_model_next(const struct kz_family_model *families)
+const struct kz_family_action *kz_family_model_next(const struct kz_family_model *families)
 {
     return families->count == 0 ? NULL : &families->acts[0];
 }
@@ -59,12 +59,12 @@ const struct kz_act *kz_family_model_next(const struct kz_family_model *families
 /* Returns true if an entry of TYPE ends a call or a referral by the family's own decision, as
  * opposed to a timeout in a `morning` entry, for example. In that case ACT is set to repeat the
  * decision. */
-static bool repeat_response(struct kz_act *act, uint8_t type)
+static bool repeat_response(struct kz_family_action *act, uint8_t type)
 {
     switch (type) {
-    case KZ_CLAIM: act->kind = KZ_TAKES_ITS_TURN; return true;
-    case KZ_ENROL: act->kind = KZ_ENROLS; return true;
-    case KZ_DECLINE: act->kind = KZ_GIVES_BACK; return true;
+    case KZ_CLAIM: act->kind = KZ_FAMILY_CLAIMS; return true;
+    case KZ_ENROL: act->kind = KZ_FAMILY_ENROLS; return true;
+    case KZ_DECLINE: act->kind = KZ_FAMILY_DECLINES; return true;
     default: return false;
     }
 }
@@ -92,7 +92,7 @@ static void plan(struct kz_family_model *families, uint64_t application, uint8_t
 {
     struct kz_timeline_event **example = state == KZ_CALLED ? &families->call : &families->referral;
     struct kz_timeline_event *event = reuse_event(families->timelines, application, state);
-    struct kz_act act = {.time = now, .application = (uint32_t)application};
+    struct kz_family_action act = {.time = now, .application = (uint32_t)application};
 
     if (event != NULL && kz_timelines_next(families->timelines, event) != NULL) {
         *example = event;
@@ -108,7 +108,7 @@ static void plan(struct kz_family_model *families, uint64_t application, uint8_t
     if (repeat_response(&act, response->type)) push(families, act);
 }
 
-void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine)
+void kz_family_model_observe(struct kz_family_model *families, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;
@@ -117,7 +117,7 @@ void kz_family_model_look(struct kz_family_model *families, const struct kz_mach
         uint8_t state = change.after.state;
         if (change.after.queue.territory != families->timelines->territory) continue;
         if (change.before.state == state || (state != KZ_CALLED && state != KZ_REFERRED)) continue;
-        plan(families, kz_renumbering_was(families->numbers, change.application), state,
+        plan(families, kz_renumbering_to_real(families->numbers, change.application), state,
              kz_machine_time(machine));
     }
 }
@@ -147,10 +147,10 @@ void kz_family_model_join(struct kz_family_model *families, uint64_t application
     while (event != NULL && event->state != KZ_REFERRED)
         event = kz_timelines_next(families->timelines, event);
     if (event == NULL || !families->adds_wishes) return;
-    push(families, (struct kz_act){.time = now,
+    push(families, (struct kz_family_action){.time = now,
                                    .application = event->application,
                                    .kindergarten = event->kindergarten,
-                                   .kind = KZ_TELLS_ITS_WISH});
+                                   .kind = KZ_FAMILY_WISHES});
 }
 
 void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
@@ -166,8 +166,8 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
         .actor = find_administrator(machine)};
     for (uint32_t i = 0; i < timelines->count; i++) {
         const struct kz_timeline_event *event = &timelines->events[i];
-        struct kz_act act = {event->time, event->index, event->application, event->kindergarten,
-                             KZ_LOOKS};
+        struct kz_family_action act = {event->time, event->index, event->application, event->kindergarten,
+                             KZ_FAMILY_LOOKS_FOR_PLACE};
         if (event->state == KZ_REFERRED) push(families, act);
         if (i > 0 && event[-1].application == event->application) continue;
         if (!kz_machine_application(machine, event->application, &view)) continue;
@@ -187,7 +187,7 @@ static bool can_claim(const struct kz_machine *machine, uint64_t application, ui
 {
     out_entry->type = KZ_CLAIM;
     out_entry->claim = (struct kz_claim_fields){application, kindergarten};
-    return kindergarten != 0 && kz_machine_judge(machine, out_entry) == KZ_RESULT_OK;
+    return kindergarten != 0 && kz_machine_validate(machine, out_entry) == KZ_RESULT_OK;
 }
 
 static bool take_turn(const struct kz_machine *machine, const struct kz_application_view *view,
@@ -222,7 +222,7 @@ static bool make_wish(const struct kz_application_view *view, uint32_t kindergar
  * the next day, and makes a resting application ready. Returns true if OUT_ENTRY is to be
  * appended. */
 static bool look_for_place(struct kz_family_model *families, const struct kz_machine *machine,
-                           const struct kz_application_view *view, struct kz_act act,
+                           const struct kz_application_view *view, struct kz_family_action act,
                            struct kz_entry *out_entry)
 {
     if (view->state == KZ_REFERRED || view->state == KZ_ENROLLED || view->state == KZ_WITHDRAWN)
@@ -239,21 +239,21 @@ static bool look_for_place(struct kz_family_model *families, const struct kz_mac
 bool kz_family_model_act(struct kz_family_model *families, const struct kz_machine *machine,
                          struct kz_entry *out_entry)
 {
-    struct kz_act act = pop(families);
+    struct kz_family_action act = pop(families);
     struct kz_application_view view;
     int64_t now = kz_machine_time(machine);
 
     *out_entry =
         (struct kz_entry){.time = act.time < now ? now : act.time, .actor = families->actor};
-    if (!kz_machine_application(machine, kz_renumbering_is(families->numbers, act.application),
+    if (!kz_machine_application(machine, kz_renumbering_to_simulated(families->numbers, act.application),
                                 &view))
         return false;
     switch (act.kind) {
-    case KZ_TELLS_ITS_WISH: return make_wish(&view, act.kindergarten, out_entry);
-    case KZ_TAKES_ITS_TURN: return take_turn(machine, &view, act.kindergarten, out_entry);
-    case KZ_LOOKS: return look_for_place(families, machine, &view, act, out_entry);
-    case KZ_ENROLS: out_entry->type = KZ_ENROL; break;
-    case KZ_GIVES_BACK: out_entry->type = KZ_DECLINE; break;
+    case KZ_FAMILY_WISHES: return make_wish(&view, act.kindergarten, out_entry);
+    case KZ_FAMILY_CLAIMS: return take_turn(machine, &view, act.kindergarten, out_entry);
+    case KZ_FAMILY_LOOKS_FOR_PLACE: return look_for_place(families, machine, &view, act, out_entry);
+    case KZ_FAMILY_ENROLS: out_entry->type = KZ_ENROL; break;
+    case KZ_FAMILY_DECLINES: out_entry->type = KZ_DECLINE; break;
     }
     out_entry->application_only.application = view.number;
     return view.state == KZ_REFERRED;

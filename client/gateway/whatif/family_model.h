@@ -21,16 +21,16 @@
 #include "client/gateway/whatif/child_timelines.h"
 #include "client/gateway/whatif/renumbering.h"
 
-enum kz_doing { KZ_TELLS_ITS_WISH, KZ_TAKES_ITS_TURN, KZ_ENROLS, KZ_GIVES_BACK, KZ_LOOKS };
+enum kz_family_action_kind { KZ_FAMILY_WISHES, KZ_FAMILY_CLAIMS, KZ_FAMILY_ENROLS, KZ_FAMILY_DECLINES, KZ_FAMILY_LOOKS_FOR_PLACE };
 
 /* A planned action of a family. */
-struct kz_act {
+struct kz_family_action {
     int64_t time;
     /* The index of the real entry that this action repeats. It orders actions with equal times. */
     uint32_t index;
     uint32_t application;  /* The application's number in the real ledger. */
     uint32_t kindergarten; /* The preferred kindergarten, or 0 for any. */
-    enum kz_doing kind;
+    enum kz_family_action_kind kind;
 };
 
 struct kz_family_model {
@@ -39,7 +39,7 @@ struct kz_family_model {
     bool adds_wishes; /* True if assumption 5 applies. */
     /* The actor that writes the families' entries, or 0 if the ledger has no actors. */
     uint32_t actor;
-    struct kz_act *acts; /* The planned actions, as a heap with the earliest first. */
+    struct kz_family_action *acts; /* The planned actions, as a heap with the earliest first. */
     uint32_t count;
     uint32_t capacity;
     /* The most recent call whose real response is known, or NULL if there is none yet. It is the
@@ -59,10 +59,10 @@ void kz_family_model_join(struct kz_family_model *families, uint64_t application
 
 /* Plans the responses of the families that were called or got a place in the last entry that
  * MACHINE applied. */
-void kz_family_model_look(struct kz_family_model *families, const struct kz_machine *machine);
+void kz_family_model_observe(struct kz_family_model *families, const struct kz_machine *machine);
 
 /* Returns the earliest planned action, or NULL if there is none. */
-const struct kz_act *kz_family_model_next(const struct kz_family_model *families);
+const struct kz_family_action *kz_family_model_next(const struct kz_family_model *families);
 
 /* Removes and performs the earliest planned action. Returns true if the action results in an entry,
  * which is written to OUT_ENTRY with its time set. */

@@ -27,7 +27,7 @@ struct kz_whatif_launcher {
     char line[TEXT_SIZE];
     char text[TEXT_SIZE];
     size_t size;
-    kz_trials_callback callback;
+    kz_whatif_callback callback;
     void *callback_data;
 };
 
@@ -119,7 +119,7 @@ static int start(struct kz_whatif_launcher *launcher)
 }
 
 bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *line, size_t size,
-                              kz_trials_callback callback, void *callback_data)
+                              kz_whatif_callback callback, void *callback_data)
 {
     if (launcher->open > 0 || size > sizeof launcher->line) return false;
     memcpy(launcher->line, line, size);

@@ -36,12 +36,12 @@ static uint64_t find(const struct kz_renumbering *numbers, uint64_t number, bool
     return is_real ? pair->simulated : pair->real;
 }
 
-uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t real)
+uint64_t kz_renumbering_to_simulated(const struct kz_renumbering *numbers, uint64_t real)
 {
     return find(numbers, real, true);
 }
 
-uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t simulated)
+uint64_t kz_renumbering_to_real(const struct kz_renumbering *numbers, uint64_t simulated)
 {
     return find(numbers, simulated, false);
 }

@@ -25,8 +25,8 @@ void kz_renumbering_add(struct kz_renumbering *numbers, uint64_t real, uint64_t 
 
 /* These two functions convert an application number from the real ledger to the simulation, and
  * back. They take O(log applications) time. */
-uint64_t kz_renumbering_is(const struct kz_renumbering *numbers, uint64_t real);
-uint64_t kz_renumbering_was(const struct kz_renumbering *numbers, uint64_t simulated);
+uint64_t kz_renumbering_to_simulated(const struct kz_renumbering *numbers, uint64_t real);
+uint64_t kz_renumbering_to_real(const struct kz_renumbering *numbers, uint64_t simulated);
 
 void kz_renumbering_finish(struct kz_renumbering *numbers);
 

@@ -20,7 +20,7 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
     KZ_ASSERT(status == KZ_OK);
     if (outcome.result != KZ_RESULT_OK) return outcome.result;
     kz_tally_take(&rerun->tally, rerun->machine, entry);
-    kz_family_model_look(&rerun->families, rerun->machine);
+    kz_family_model_observe(&rerun->families, rerun->machine);
     return KZ_RESULT_OK;
 }
 
@@ -50,7 +50,7 @@ static void advance_to(struct kz_rerun *rerun, int64_t time, uint64_t index)
     struct kz_entry entry;
 
     for (;;) {
-        const struct kz_act *act = kz_family_model_next(&rerun->families);
+        const struct kz_family_action *act = kz_family_model_next(&rerun->families);
         bool acts = act != NULL && (act->time < time || (act->time == time && act->index <= index));
         if (rerun->next_due <= (acts ? act->time : time)) {
             append_due_entries(rerun, rerun->next_due);
@@ -88,7 +88,7 @@ static void renumber(const struct kz_rerun *rerun, struct kz_entry *entry)
     for (unsigned i = 0; i < schema->count; i++) {
         uint64_t *number = (uint64_t *)((uint8_t *)entry + schema->fields[i].offset);
         if (schema->fields[i].type == KZ_FIELD_TYPE_U64)
-            *number = kz_renumbering_is(&rerun->numbers, *number);
+            *number = kz_renumbering_to_simulated(&rerun->numbers, *number);
     }
 }
 

@@ -69,7 +69,7 @@ static enum kz_status visit_baseline(void *context, uint64_t index, const struct
     if (status != KZ_OK || outcome.result != KZ_RESULT_OK) return status;
     if (baseline->first != 0) {
         kz_tally_take(&baseline->tally, baseline->machine, entry);
-        kz_timelines_take(&baseline->timelines, baseline->machine, entry);
+        kz_timelines_record(&baseline->timelines, baseline->machine, entry);
     }
     if (entry->type != KZ_MORNING || entry->clock.territory != baseline->timelines.territory)
         return KZ_OK;

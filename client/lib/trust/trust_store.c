@@ -262,7 +262,7 @@ static void advise(const struct kz_trust_store *store, char out[static ADVICE_SI
 }
 
 static enum kz_status refuse_cluster(const struct kz_trust_store *store,
-                                     const struct kz_met_node *node, struct kz_error *error)
+                                     const struct kz_node_identity *node, struct kz_error *error)
 {
     char theirs[CLUSTER_ID_TEXT];
     char ours[CLUSTER_ID_TEXT];
@@ -278,7 +278,7 @@ static enum kz_status refuse_cluster(const struct kz_trust_store *store,
 
 /* Returns the current key that is stored for the id of NODE, or NULL if there is none. */
 static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
-                                    const struct kz_met_node *node)
+                                    const struct kz_node_identity *node)
 {
     for (unsigned i = 0; i < cluster->count; i++) {
         if (cluster->nodes[i].id == node->id && cluster->nodes[i].until == 0)
@@ -287,7 +287,7 @@ static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
     return NULL;
 }
 
-static enum kz_status refuse_key(const struct kz_trust_store *store, const struct kz_met_node *node,
+static enum kz_status refuse_key(const struct kz_trust_store *store, const struct kz_node_identity *node,
                                  struct kz_error *error)
 {
     char theirs[KEY_TEXT];
@@ -305,7 +305,7 @@ static enum kz_status refuse_key(const struct kz_trust_store *store, const struc
 
 /* Accepts NODE, whose key is unknown, only if its id and its address are also unknown. */
 static enum kz_status check_unknown_node(const struct kz_trust_store *store,
-                                         const struct kz_met_node *node, struct kz_error *error)
+                                         const struct kz_node_identity *node, struct kz_error *error)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
     struct stat link;
@@ -319,7 +319,7 @@ static enum kz_status check_unknown_node(const struct kz_trust_store *store,
 
 /* Trusts NODE on the first connection to a cluster, and saves its key. */
 static enum kz_status trust_on_first_use(struct kz_trust_store *store,
-                                         const struct kz_met_node *node, struct kz_error *error)
+                                         const struct kz_node_identity *node, struct kz_error *error)
 {
     struct kz_trusted_node first = {.id = node->id};
     char file[NAME_SIZE];
@@ -338,7 +338,7 @@ static enum kz_status trust_on_first_use(struct kz_trust_store *store,
     return status;
 }
 
-enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_met_node *node,
+enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_node_identity *node,
                                     struct kz_error *error)
 {
     char file[NAME_SIZE];

@@ -34,7 +34,7 @@ struct kz_trust_store {
 
 /* The identity of a connected node. The cluster id and the node id are the node's own claims, and
  * the key is the one that it proved to hold in the TLS handshake. */
-struct kz_met_node {
+struct kz_node_identity {
     const uint8_t *cluster;
     uint64_t id;
     const char *address; /* The address that the client connected to. */
@@ -59,7 +59,7 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
  *   KZ_IO, KZ_NO_SPACE  The directory cannot be read or written.
  *   KZ_MALFORMED        A saved cluster file is invalid.
  */
-enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_met_node *node,
+enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_node_identity *node,
                                     struct kz_error *error);
 
 /* Adds NODE, which a trusted node has reported. Writes the cluster file if the node is new or has

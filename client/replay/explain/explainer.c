@@ -284,7 +284,7 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
     return false;
 }
 
-uint32_t kz_explainer_tell(struct kz_explainer *explainer, const struct kz_move **out_moves)
+uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move **out_moves)
 {
     uint32_t count = explainer->move_count;
     *out_moves = explainer->moves;

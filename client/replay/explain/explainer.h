@@ -106,6 +106,6 @@ bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *ste
 
 /* Returns the number of moves that the steps since the previous call produced, which is at most
  * KZ_MOVES_MAX. Call it after the steps of each entry. *OUT_MOVES is valid until the next step. */
-uint32_t kz_explainer_tell(struct kz_explainer *explainer, const struct kz_move **out_moves);
+uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move **out_moves);
 
 #endif

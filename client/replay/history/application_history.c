@@ -10,14 +10,14 @@ struct traversal {
     const struct kz_change_index *changes;
     struct kz_explainer *explainer;
     uint64_t to;
-    kz_story_visit visit;
+    kz_application_history_visit visit;
     void *context;
 };
 
 static void report_moves(const struct traversal *traversal, const struct kz_step *step)
 {
     const struct kz_move *moves = NULL;
-    uint32_t count = kz_explainer_tell(traversal->explainer, &moves);
+    uint32_t count = kz_explainer_moves(traversal->explainer, &moves);
     for (uint32_t i = 0; i < count; i++)
         traversal->visit(traversal->context, step, &moves[i]);
 }
@@ -27,7 +27,7 @@ static void report_moves(const struct traversal *traversal, const struct kz_step
 static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
     const struct kz_step *rows = traversal->changes->rows;
-    const struct kz_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
+    const struct kz_change_row_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
     const struct kz_step *last = NULL; /* A step of the entry not yet reported. */
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
@@ -46,7 +46,7 @@ static const struct kz_step *follow(const struct traversal *traversal, struct kz
 }
 
 bool kz_application_history_read(const struct kz_change_index *changes, uint64_t application,
-                                 uint64_t to, kz_story_visit visit, void *context)
+                                 uint64_t to, kz_application_history_visit visit, void *context)
 {
     const struct kz_step *step = kz_change_index_find(changes, application);
     if (step == NULL) return false;

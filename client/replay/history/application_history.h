@@ -10,7 +10,7 @@
 /* The callback that receives each MOVE, in order. STEP is one of the steps of the move's entry, and
  * supplies the entry's index, its time and the territory's UTC offset. Both pointers are valid only
  * during the call. */
-typedef void (*kz_story_visit)(void *context, const struct kz_step *step,
+typedef void (*kz_application_history_visit)(void *context, const struct kz_step *step,
                                const struct kz_move *move);
 
 /* Calls VISIT for each move of APPLICATION in the entries up to the index TO. It reads every queue
@@ -18,6 +18,6 @@ typedef void (*kz_story_visit)(void *context, const struct kz_step *step,
  * Returns false if the application does not exist, if the rules refused it, or if memory runs
  * out. */
 bool kz_application_history_read(const struct kz_change_index *changes, uint64_t application,
-                                 uint64_t to, kz_story_visit visit, void *context);
+                                 uint64_t to, kz_application_history_visit visit, void *context);
 
 #endif

@@ -13,7 +13,7 @@ static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
 }
 
 /* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
-static struct kz_list *find_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
+static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
 {
     uint64_t key =
         (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
@@ -31,7 +31,7 @@ static void grow(struct kz_change_rows *lists)
     larger.items = calloc(larger.capacity, sizeof *larger.items);
     KZ_ASSERT(larger.items != NULL);
     for (uint32_t i = 0; i < lists->capacity; i++) {
-        const struct kz_list *list = &lists->items[i];
+        const struct kz_change_row_list *list = &lists->items[i];
         if (list->queue.territory != 0) *find_slot(&larger, list->queue) = *list;
     }
     free(lists->items);
@@ -42,7 +42,7 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
 {
     KZ_ASSERT(queue.territory != 0);
     if (2 * lists->count >= lists->capacity) grow(lists);
-    struct kz_list *list = find_slot(lists, queue);
+    struct kz_change_row_list *list = find_slot(lists, queue);
     if (list->queue.territory == 0) {
         list->queue = queue;
         lists->count++;
@@ -59,17 +59,17 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
 void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row)
 {
     for (uint32_t i = 0; i < lists->capacity; i++) {
-        struct kz_list *list = &lists->items[i];
+        struct kz_change_row_list *list = &lists->items[i];
         while (list->count > 0 && list->rows[list->count - 1] >= row)
             list->count--;
     }
 }
 
-const struct kz_list *kz_change_rows_find(const struct kz_change_rows *lists,
+const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
                                           struct kz_queue_id queue)
 {
     if (lists->capacity == 0 || queue.territory == 0) return NULL;
-    const struct kz_list *list = find_slot(lists, queue);
+    const struct kz_change_row_list *list = find_slot(lists, queue);
     return list->queue.territory == 0 ? NULL : list;
 }
 

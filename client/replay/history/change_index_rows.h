@@ -6,7 +6,7 @@
 
 #include "statemachine/rules/machine.h"
 
-struct kz_list {
+struct kz_change_row_list {
     struct kz_queue_id queue; /* The queue. Territory 0 marks a free slot. */
     uint32_t count;
     uint32_t capacity;
@@ -15,7 +15,7 @@ struct kz_list {
 
 /* A hash table from a queue to its list of rows. A zeroed struct is an empty table. */
 struct kz_change_rows {
-    struct kz_list *items;
+    struct kz_change_row_list *items;
     uint32_t count;
     /* The number of slots: 0 or a power of two. At most half of them are used. */
     uint32_t capacity;
@@ -30,7 +30,7 @@ void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row);
 
 /* Returns the list of QUEUE, or NULL if the queue has never had a step. The list is valid until the
  * table is next changed. */
-const struct kz_list *kz_change_rows_find(const struct kz_change_rows *lists,
+const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
                                           struct kz_queue_id queue);
 
 void kz_change_rows_finish(struct kz_change_rows *lists);

@@ -30,7 +30,7 @@ static enum kz_status apply(struct kz_machine *machine, uint64_t index,
 }
 
 static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_batch *batch,
-                                  kz_past_visit visit, void *context, struct kz_error *error)
+                                  kz_history_state_visit visit, void *context, struct kz_error *error)
 {
     struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status status = KZ_OK;
@@ -56,7 +56,7 @@ static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_ba
 }
 
 enum kz_status kz_history_state_advance(struct kz_history_state *state, struct kz_log *log,
-                                        uint64_t to, kz_past_visit visit, void *context,
+                                        uint64_t to, kz_history_state_visit visit, void *context,
                                         struct kz_error *error)
 {
     struct kz_machine *machine = state->machine;

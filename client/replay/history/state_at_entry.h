@@ -35,14 +35,14 @@ bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
 
 /* The callback that receives each entry after it was applied. Any result other than KZ_OK stops the
  * replay. */
-typedef enum kz_status (*kz_past_visit)(void *context, const struct kz_machine *machine,
+typedef enum kz_status (*kz_history_state_visit)(void *context, const struct kz_machine *machine,
                                         const struct kz_entry *entry, struct kz_error *error);
 
 /* Applies the entries of LOG that follow STATE, up to and including the index TO. VISIT may be
  * NULL.
  * Errors: those of kz_history_state_open() and of VISIT. */
 enum kz_status kz_history_state_advance(struct kz_history_state *state, struct kz_log *log,
-                                        uint64_t to, kz_past_visit visit, void *context,
+                                        uint64_t to, kz_history_state_visit visit, void *context,
                                         struct kz_error *error);
 
 void kz_history_state_close(struct kz_history_state *state);

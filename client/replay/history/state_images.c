@@ -113,9 +113,9 @@ static bool open_machine(struct kz_image_reader *reader, const struct header *he
 static bool open_image(const char *data, struct kz_log *log, uint64_t index, struct kz_arena *arena,
                        struct kz_history_image *image, struct kz_error *error)
 {
-    struct kz_state_file file;
+    struct kz_image_file file;
     struct kz_image_reader reader;
-    if (kz_state_files_read(data, index, arena, &file, error) != KZ_OK ||
+    if (kz_image_files_read(data, index, arena, &file, error) != KZ_OK ||
         kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
         return false;
     const struct header *header = kz_image_read(&reader, TAG_HEADER, sizeof *header);
@@ -134,8 +134,8 @@ bool kz_history_image_open(const char *data, struct kz_log *log, uint64_t at,
                            struct kz_arena *arena, struct kz_history_image *out_image,
                            struct kz_error *warning)
 {
-    uint64_t indexes[KZ_STATE_FILES_MAX];
-    unsigned count = kz_state_files_list(data, indexes, warning);
+    uint64_t indexes[KZ_IMAGE_FILES_MAX];
+    unsigned count = kz_image_files_list(data, indexes, warning);
     for (unsigned i = 0; i < count; i++) {
         struct kz_history_image image = {.index = 0};
         struct kz_error error = {.status = KZ_OK};

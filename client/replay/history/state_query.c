@@ -15,7 +15,7 @@ void kz_state_query_init(struct kz_state_query *session, const struct kz_machine
 void kz_state_query_finish(struct kz_state_query *session)
 {
     free(session->content);
-    kz_contents_finish(&session->contents);
+    kz_answer_storage_finish(&session->contents);
 }
 
 static void fail(struct kezek_answer *answer, enum kezek_code code, const char *text)
@@ -34,7 +34,7 @@ static enum kezek_code reply(struct kz_state_query *session, size_t size)
     struct kz_writer writer = kz_writer_init(session->content, size);
     kz_replies_write(session->machine, query, &writer);
     struct kz_reader reader = kz_reader_init(session->content, kz_writer_size(&writer));
-    return kz_contents_read(query->what, query->count, query->version, &reader, &session->contents,
+    return kz_answer_storage_decode(query->what, query->count, query->version, &reader, &session->contents,
                             &session->answer);
 }
 

@@ -11,7 +11,7 @@ struct kz_state_query {
     const struct kz_machine *machine;
     struct kz_client_query asked;
     uint8_t *content; /* The content of the last response, in its wire encoding. */
-    struct kz_contents contents;
+    struct kz_answer_storage contents;
     struct kezek_answer answer;
 };
 

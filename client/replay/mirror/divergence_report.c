@@ -14,7 +14,7 @@
 #define TIME_SIZE 32
 
 static bool write_version(int file, const char *name, uint64_t index,
-                          const struct kz_version *version)
+                          const struct kz_divergence_side *version)
 {
     struct kz_entry entry;
     char line[KZ_LINE_SIZE_MAX] = "not a record that this program knows";
@@ -26,7 +26,7 @@ static bool write_version(int file, const char *name, uint64_t index,
 
 /* Writes the record in hexadecimal, because the JSON line cannot represent a record that this
  * program cannot decode. */
-static bool write_bytes(int file, const struct kz_version *version)
+static bool write_bytes(int file, const struct kz_divergence_side *version)
 {
     bool is_written = dprintf(file, "sent, byte by byte: ") > 0;
     for (uint32_t i = 0; i < version->size; i++)

@@ -8,7 +8,7 @@
 #include "statemachine/record/record.h"
 
 /* One side's version of an entry. */
-struct kz_version {
+struct kz_divergence_side {
     uint64_t term;
     const uint8_t *record; /* The record, or NULL if this side has none. */
     uint32_t size;
@@ -19,8 +19,8 @@ struct kz_divergence_report {
     uint64_t index;
     const char *text; /* A description of the difference. */
     const char *node; /* The address of the node that sent the entry. */
-    struct kz_version sent;
-    struct kz_version own;
+    struct kz_divergence_side sent;
+    struct kz_divergence_side own;
 };
 
 /* Appends DIFFERENCE to its file in the directory DATA, and syncs the file.

@@ -13,7 +13,7 @@ struct job {
     uint64_t at;
     struct kz_history_state state;
     struct kz_error error;
-    kz_recall_callback callback;
+    kz_history_worker_callback callback;
     void *context;
     void *callback_data;
 };
@@ -34,7 +34,7 @@ static void on_opened(uv_work_t *work, int status)
 }
 
 void kz_history_worker_begin(uv_loop_t *loop, const char *data, struct kz_log *log, uint64_t at,
-                             kz_recall_callback callback, void *context, void *callback_data)
+                             kz_history_worker_callback callback, void *context, void *callback_data)
 {
     struct job *job = calloc(1, sizeof *job);
     KZ_ASSERT(job != NULL);

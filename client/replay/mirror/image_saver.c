@@ -16,35 +16,35 @@
 #define RESERVED_SPACE   ((uint64_t)256 << 20) /* Disk space to leave free for the ledger. */
 
 /* Lists the images, and reports a directory that cannot be read. */
-static unsigned list_images(const struct kz_state_saver *saver,
-                            uint64_t out_indexes[static KZ_STATE_FILES_MAX])
+static unsigned list_images(const struct kz_image_saver *saver,
+                            uint64_t out_indexes[static KZ_IMAGE_FILES_MAX])
 {
     struct kz_error error = {.status = KZ_OK};
-    unsigned count = kz_state_files_list(saver->data, out_indexes, &error);
+    unsigned count = kz_image_files_list(saver->data, out_indexes, &error);
     if (error.status != KZ_OK) saver->on_error(saver->context, &error);
     return count;
 }
 
 /* Removes every second image, but never the newest. Returns true if any image was removed. */
-static bool thin_out(const struct kz_state_saver *saver)
+static bool thin_out(const struct kz_image_saver *saver)
 {
-    uint64_t indexes[KZ_STATE_FILES_MAX];
+    uint64_t indexes[KZ_IMAGE_FILES_MAX];
     unsigned count = list_images(saver, indexes);
     for (unsigned i = 1; i < count; i += 2)
-        kz_state_files_remove(saver->data, indexes[i]);
+        kz_image_files_remove(saver->data, indexes[i]);
     return count > 1;
 }
 
 /* Removes the unfinished image, and reports ERROR. */
-static void discard_image(struct kz_state_saver *saver, const struct kz_error *error)
+static void discard_image(struct kz_image_saver *saver, const struct kz_error *error)
 {
-    kz_state_files_remove_new(saver->data);
+    kz_image_files_remove_new(saver->data);
     saver->on_error(saver->context, error);
 }
 
 static void on_child_exit(uv_signal_t *signal, int number)
 {
-    struct kz_state_saver *saver = signal->data;
+    struct kz_image_saver *saver = signal->data;
     int code = 0;
     (void)number;
     if (saver->child == 0 || waitpid(saver->child, &code, WNOHANG) != saver->child) return;
@@ -58,39 +58,39 @@ static void on_child_exit(uv_signal_t *signal, int number)
                            reason);
         discard_image(saver, &error);
     }
-    kz_state_saver_settle(saver, saver->stored);
+    kz_image_saver_note_stored(saver, saver->stored);
     saver->on_free(saver->context);
 }
 
-void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const char *data,
+void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last)
 {
     saver->data = data;
     saver->every = every == 0 ? DEFAULT_INTERVAL : every;
     saver->last = last;
-    while (saver->last / saver->every >= KZ_SAVED_MAX)
+    while (saver->last / saver->every >= KZ_SAVED_IMAGES_MAX)
         saver->every *= 2;
-    kz_state_files_remove_new(data);
+    kz_image_files_remove_new(data);
     (void)uv_signal_init(loop, &saver->ended);
     saver->ended.data = saver;
     (void)uv_signal_start(&saver->ended, on_child_exit, SIGCHLD);
 }
 
-bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index)
+bool kz_image_saver_is_due(const struct kz_image_saver *saver, uint64_t index)
 {
     return saver->child == 0 && !saver->is_written && index >= saver->last + saver->every;
 }
 
-void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_image *image)
+void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_image *image)
 {
     int file = -1;
     struct kz_error error;
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
-    while (!kz_state_files_have_room(saver->data, size, RESERVED_SPACE)) {
+    while (!kz_image_files_have_space(saver->data, size, RESERVED_SPACE)) {
         if (!thin_out(saver)) return; /* The ledger's writes report the full disk. */
     }
-    if (kz_state_files_create(saver->data, &file, &error) != KZ_OK) {
+    if (kz_image_files_create(saver->data, &file, &error) != KZ_OK) {
         discard_image(saver, &error);
         return;
     }
@@ -104,28 +104,28 @@ void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_i
     (void)close(file);
 }
 
-void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored)
+void kz_image_saver_note_stored(struct kz_image_saver *saver, uint64_t stored)
 {
     uint64_t bytes = 0;
     struct kz_error error;
-    uint64_t indexes[KZ_STATE_FILES_MAX];
+    uint64_t indexes[KZ_IMAGE_FILES_MAX];
     saver->stored = stored;
     if (!saver->is_written || stored < saver->last) return;
     saver->is_written = false;
-    if (kz_state_files_keep(saver->data, saver->last, &bytes, &error) != KZ_OK) {
+    if (kz_image_files_commit(saver->data, saver->last, &bytes, &error) != KZ_OK) {
         discard_image(saver, &error);
-    } else if (list_images(saver, indexes) > KZ_SAVED_MAX) {
+    } else if (list_images(saver, indexes) > KZ_SAVED_IMAGES_MAX) {
         (void)thin_out(saver);
         saver->every *= 2;
     }
 }
 
-void kz_state_saver_finish(struct kz_state_saver *saver)
+void kz_image_saver_finish(struct kz_image_saver *saver)
 {
     if (saver->child != 0) {
         (void)kill(saver->child, SIGKILL);
         (void)waitpid(saver->child, NULL, 0);
         saver->child = 0;
     }
-    kz_state_files_remove_new(saver->data);
+    kz_image_files_remove_new(saver->data);
 }

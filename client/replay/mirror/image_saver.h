@@ -6,7 +6,7 @@
  * Invariants:
  * 1. Only one image is written at a time. It is kept once the child has exited successfully and the
  *    image's last entry is stored in the ledger.
- * 2. At most KZ_SAVED_MAX images are kept. When there are more, every second one is removed and the
+ * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second one is removed and the
  *    interval doubles. Every second image is also removed when the disk is short of space.
  */
 #ifndef KZ_MIRROR_IMAGE_SAVER_H
@@ -17,9 +17,9 @@
 #include <sys/types.h>
 #include <uv.h>
 
-#define KZ_SAVED_MAX 40
+#define KZ_SAVED_IMAGES_MAX 40
 
-struct kz_state_saver {
+struct kz_image_saver {
     uv_signal_t ended; /* The handle for SIGCHLD. */
     const char *data;
     uint64_t every;  /* The number of entries between two images. */
@@ -38,21 +38,21 @@ struct kz_state_saver {
  * entries between two images, or 0 for the default of 500,000. LAST is the entry index of the image
  * that the mirror started from, or 0 if it used none. Any later images were unusable, and are
  * written again. */
-void kz_state_saver_start(struct kz_state_saver *saver, uv_loop_t *loop, const char *data,
+void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
 
 /* Returns true if an image is due at the entry INDEX and no other image is in progress. */
-bool kz_state_saver_is_due(const struct kz_state_saver *saver, uint64_t index);
+bool kz_image_saver_is_due(const struct kz_image_saver *saver, uint64_t index);
 
 /* Starts to save IMAGE. If that fails, the image is skipped until the next one is due. */
-void kz_state_saver_save(struct kz_state_saver *saver, const struct kz_history_image *image);
+void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_image *image);
 
 /* Records that the ledger has stored the entries up to STORED. A written image of one of these
  * entries now gets its final name. */
-void kz_state_saver_settle(struct kz_state_saver *saver, uint64_t stored);
+void kz_image_saver_note_stored(struct kz_image_saver *saver, uint64_t stored);
 
 /* Kills the child, if one is running, and removes its unfinished image. The caller must close the
  * handle `ended`. */
-void kz_state_saver_finish(struct kz_state_saver *saver);
+void kz_image_saver_finish(struct kz_image_saver *saver);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-void kz_index_waits_add(struct kz_index_waits *waits, struct kz_wait wait)
+void kz_index_waits_add(struct kz_index_waits *waits, struct kz_index_wait wait)
 {
     if (waits->count == waits->capacity) {
         waits->capacity = waits->capacity == 0 ? 16 : 2 * waits->capacity;
@@ -16,14 +16,14 @@ void kz_index_waits_add(struct kz_index_waits *waits, struct kz_wait wait)
     waits->items[waits->count++] = wait;
 }
 
-void kz_index_waits_end(struct kz_index_waits *waits, uint64_t applied)
+void kz_index_waits_complete(struct kz_index_waits *waits, uint64_t applied)
 {
     for (uint32_t i = 0; i < waits->count;) {
         if (waits->items[i].index > applied) {
             i++;
             continue;
         }
-        struct kz_wait wait = waits->items[i];
+        struct kz_index_wait wait = waits->items[i];
         waits->items[i] = waits->items[--waits->count];
         wait.callback(wait.data);
         i = 0;

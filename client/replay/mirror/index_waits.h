@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-struct kz_wait {
+struct kz_index_wait {
     uint64_t index;
     void (*callback)(void *data);
     void *data;
@@ -13,17 +13,17 @@ struct kz_wait {
 
 /* The list of waiting callbacks. A zeroed struct is an empty list. */
 struct kz_index_waits {
-    struct kz_wait *items;
+    struct kz_index_wait *items;
     uint32_t count;
     uint32_t capacity;
 };
 
 /* Adds WAIT to the list. Aborts the process if memory runs out. */
-void kz_index_waits_add(struct kz_index_waits *waits, struct kz_wait wait);
+void kz_index_waits_add(struct kz_index_waits *waits, struct kz_index_wait wait);
 
 /* Removes and calls the callbacks that wait for an entry up to APPLIED. A callback may add or
  * cancel other waits. */
-void kz_index_waits_end(struct kz_index_waits *waits, uint64_t applied);
+void kz_index_waits_complete(struct kz_index_waits *waits, uint64_t applied);
 
 /* Removes all waits whose `data` is DATA, without calling them. */
 void kz_index_waits_cancel(struct kz_index_waits *waits, const void *data);

@@ -14,7 +14,7 @@
 #define RETRY_MS        5000              /* The retry interval after a full disk. */
 #define READER_CHECK_NS UINT64_C(60000000000)
 
-static void clear(struct kz_pile *group)
+static void clear(struct kz_mirror_write_group *group)
 {
     for (uint32_t i = 0; i < group->count; i++) {
         struct kz_batch *batch = NULL;
@@ -35,13 +35,13 @@ static void check_readers(struct kz_mirror_writer *writer)
     struct kz_readers readers;
     if (uv_hrtime() - writer->readers_checked_ns < READER_CHECK_NS) return;
     writer->readers_checked_ns = uv_hrtime();
-    (void)kz_readers_look(kz_log_store(writer->log), &readers, NULL);
+    (void)kz_readers_inspect(kz_log_store(writer->log), &readers, NULL);
 }
 
 static void write_group(uv_work_t *work)
 {
     struct kz_mirror_writer *writer = work->data;
-    const struct kz_pile *group = &writer->writing;
+    const struct kz_mirror_write_group *group = &writer->writing;
     const struct kz_log_write write = {.batches = group->batches,
                                        .batch_count = group->count,
                                        .result_first = group->batches[0]->first_index,
@@ -61,7 +61,7 @@ static void begin(struct kz_mirror_writer *writer)
 {
     if (writer->is_busy) return;
     if (writer->writing.count == 0) {
-        struct kz_pile group = writer->waiting;
+        struct kz_mirror_write_group group = writer->waiting;
         writer->waiting = writer->writing;
         writer->writing = group;
     }
@@ -121,7 +121,7 @@ void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, st
 
 /* Grows GROUP to fit one more batch with RESULT_COUNT results. Aborts the process if memory runs
  * out, which is safe because a restart loses nothing. */
-static void reserve(struct kz_pile *group, uint32_t result_count)
+static void reserve(struct kz_mirror_write_group *group, uint32_t result_count)
 {
     if (group->count == group->capacity) {
         group->capacity = group->capacity == 0 ? 64 : 2 * group->capacity;
@@ -138,7 +138,7 @@ static void reserve(struct kz_pile *group, uint32_t result_count)
 void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batch,
                           const uint8_t *results)
 {
-    struct kz_pile *group = &writer->waiting;
+    struct kz_mirror_write_group *group = &writer->waiting;
     if (batch->count == 0) {
         kz_batch_release(batch);
         return;
@@ -156,7 +156,7 @@ size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer)
     return writer->waiting.bytes + writer->writing.bytes;
 }
 
-bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer)
+bool kz_mirror_writer_drain(struct kz_mirror_writer *writer)
 {
     writer->is_draining = true;
     if (!writer->is_busy && writer->error.status == KZ_OK) begin(writer);
@@ -165,7 +165,7 @@ bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer)
 
 void kz_mirror_writer_finish(struct kz_mirror_writer *writer)
 {
-    struct kz_pile *groups[] = {&writer->waiting, &writer->writing};
+    struct kz_mirror_write_group *groups[] = {&writer->waiting, &writer->writing};
     for (size_t i = 0; i < 2; i++) {
         clear(groups[i]);
         free(groups[i]->batches);

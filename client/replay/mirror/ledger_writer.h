@@ -13,7 +13,7 @@
 #include <uv.h>
 
 /* A group of entries that are stored in one write. */
-struct kz_pile {
+struct kz_mirror_write_group {
     const struct kz_batch **batches;
     uint32_t count;
     uint32_t capacity;
@@ -27,9 +27,9 @@ struct kz_mirror_writer {
     struct kz_log *log;
     uv_timer_t timer;
     uv_work_t work;
-    struct kz_pile waiting;
+    struct kz_mirror_write_group waiting;
     /* The group being written. The pool thread owns it while `is_busy` is set. */
-    struct kz_pile writing;
+    struct kz_mirror_write_group writing;
     bool is_busy;
     /* True during shutdown, when writes start without delay and are not retried. */
     bool is_draining;
@@ -61,7 +61,7 @@ size_t kz_mirror_writer_bytes(const struct kz_mirror_writer *writer);
 
 /* Starts to write the remaining entries immediately, for shutdown. Returns true if a write is in
  * progress, in which case `on_stored` is called later. Failed writes are no longer retried. */
-bool kz_mirror_writer_hurry(struct kz_mirror_writer *writer);
+bool kz_mirror_writer_drain(struct kz_mirror_writer *writer);
 
 /* Frees the writer's memory. The caller must have closed its timer. */
 void kz_mirror_writer_finish(struct kz_mirror_writer *writer);

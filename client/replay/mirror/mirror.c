@@ -188,7 +188,7 @@ static void pause_receiving(struct kz_mirror *mirror)
 static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
 {
     struct kz_error error;
-    if (batch->count == 0 || !kz_state_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
+    if (batch->count == 0 || !kz_image_saver_is_due(&mirror->saver, kz_batch_end(batch) - 1))
         return;
     if (kz_change_index_seal(&mirror->directory.changes, batch, &error) != KZ_OK) {
         mirror->saver.last = kz_batch_end(batch) - 1; /* Retry when the next one is due. */
@@ -196,7 +196,7 @@ static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
         return;
     }
     struct kz_history_image image = kz_replica_image(&mirror->replica, batch);
-    kz_state_saver_save(&mirror->saver, &image);
+    kz_image_saver_save(&mirror->saver, &image);
 }
 
 /* Saves an image that became due while the previous one was being written. */
@@ -215,7 +215,7 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
                                 const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
-    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(mirror->replica.verifier);
+    const struct kz_verified_checkpoint *verified = kz_checkpoint_verifier_last_with_positions(mirror->replica.verifier);
     (void)data;
     mirror->rebuild_count--;
     if (mirror->is_closing) {
@@ -224,7 +224,7 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
         log_event(mirror, KZ_LEVEL_WARNING, error->text);
     } else if (kz_machine_applied(state->machine) == verified->checkpoint.at) {
         struct kz_waiting_copy waiting;
-        kz_waiting_take(state->machine, &kz_allocator_system, &waiting);
+        kz_waiting_capture(state->machine, &kz_allocator_system, &waiting);
         kz_prover_take(&mirror->prover, verified, &waiting);
         kz_waiting_release(&waiting, &kz_allocator_system);
     }
@@ -236,7 +236,7 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
-    const struct kz_vouched *verified = kz_checkpoint_verifier_placed(replica->verifier);
+    const struct kz_verified_checkpoint *verified = kz_checkpoint_verifier_last_with_positions(replica->verifier);
     if (!mirror->receiver.is_current || verified->entry <= mirror->prover.entry ||
         mirror->prover.is_busy || mirror->rebuild_count > 0)
         return;
@@ -308,7 +308,7 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
         pause_receiving(mirror);
         if (error.status != KZ_OK) receive(mirror);
     }
-    kz_index_waits_end(&mirror->waits, kz_mirror_applied(mirror));
+    kz_index_waits_complete(&mirror->waits, kz_mirror_applied(mirror));
 }
 
 static void on_stored(void *data, const struct kz_error *error)
@@ -320,7 +320,7 @@ static void on_stored(void *data, const struct kz_error *error)
         proceed_closing(mirror);
         return;
     }
-    kz_state_saver_settle(&mirror->saver, mirror->writer.stored);
+    kz_image_saver_note_stored(&mirror->saver, mirror->writer.stored);
     roll_back(mirror);
     prove_positions(mirror);
     if (error->status == KZ_NO_SPACE || error->status == KZ_NO_MEMORY) {
@@ -356,9 +356,9 @@ static void on_chunk(void *data, const struct kz_mirror_chunk *chunk)
         stop(mirror, &error);
     } else {
         save(mirror, chunk->batch);
-        kz_state_saver_settle(&mirror->saver, mirror->writer.stored);
+        kz_image_saver_note_stored(&mirror->saver, mirror->writer.stored);
     }
-    kz_index_waits_end(&mirror->waits, kz_mirror_applied(mirror));
+    kz_index_waits_complete(&mirror->waits, kz_mirror_applied(mirror));
 }
 
 /* ---- Closing ---- */
@@ -390,11 +390,11 @@ static void proceed_closing(struct kz_mirror *mirror)
 {
     bool is_reading = kz_mirror_reader_stop(&mirror->reader);
     bool is_receiving = kz_receiver_finish(&mirror->receiver);
-    bool is_writing = kz_mirror_writer_hurry(&mirror->writer);
+    bool is_writing = kz_mirror_writer_drain(&mirror->writer);
     if (is_reading || is_receiving || is_writing || mirror->prover.is_busy || mirror->rebuild_count > 0 ||
         mirror->handles > 0)
         return;
-    kz_state_saver_finish(&mirror->saver);
+    kz_image_saver_finish(&mirror->saver);
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
                               (uv_handle_t *)&mirror->receiver.timer,
                               (uv_handle_t *)&mirror->saver.ended};
@@ -532,9 +532,9 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     mirror->reader =
         (struct kz_mirror_reader){.on_chunk = on_chunk, .on_idle = on_ended, .data = mirror};
     uint64_t applied = kz_mirror_applied(mirror);
-    mirror->saver = (struct kz_state_saver){
+    mirror->saver = (struct kz_image_saver){
         .on_free = on_saver_free, .on_error = on_saver_error, .context = mirror};
-    kz_state_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
+    kz_image_saver_start(&mirror->saver, loop, mirror->options.data, mirror->options.image_every,
                          applied);
     kz_mirror_reader_start(&mirror->reader, loop, mirror->directory.log, applied + 1,
                            kz_log_last_index(mirror->directory.log));

@@ -107,7 +107,7 @@ enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **ou
  * to users. OUT_TEXT, which may be NULL, receives recovery instructions. The other results are:
  * - KZ_NOT_FOUND if the nodes' ledger ends before that entry.
  * - KZ_MISMATCH if the nodes have a different entry at that index. Both versions were saved. */
-enum kz_status kz_mirror_apart(const struct kz_mirror *mirror, const char **out_text);
+enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const char **out_text);
 
 /* Calls CALLBACK once, as soon as the entry INDEX is applied, or immediately if it already is. This
  * lets a client read its own writes. */
@@ -120,7 +120,7 @@ void kz_mirror_cancel(struct kz_mirror *mirror, const void *data);
 /* Calls VISIT for each change to APPLICATION and each move of its position, up to the last applied
  * entry. Returns false if there is no such application. The cost is O(steps of its queue), a few
  * milliseconds for 100,000 steps. */
-bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_story_visit visit,
+bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_application_history_visit visit,
                        void *context);
 
 /* Stores all steps of QUEUE, in order, in OUT_STEPS, for charts and forecasts. They are valid until
@@ -130,7 +130,7 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
 
 /* The callback that receives an earlier state. MACHINE is valid only during the call. After a
  * failure, MACHINE is NULL and ERROR gives the reason. */
-typedef void (*kz_follower_recalled)(void *data, const struct kz_machine *machine,
+typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *machine,
                                      const struct kz_error *error);
 
 /* Rebuilds the state after the entry AT on the thread pool, and then calls CALLBACK, possibly after
@@ -138,15 +138,15 @@ typedef void (*kz_follower_recalled)(void *data, const struct kz_machine *machin
  * second. Use client/replay/history/time_search.h to find AT for a given time, and
  * client/replay/history/state_query.h to run queries on the state.
  * Errors: CALLBACK receives those of kz_history_state_open(). */
-void kz_mirror_recall(struct kz_mirror *mirror, uint64_t at, kz_follower_recalled callback,
+void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
                       void *data);
 
 /* Returns the last verified checkpoint. Its `entry` is 0 if there is none yet. The pointer is valid
  * until control returns to the event loop. */
-const struct kz_vouched *kz_mirror_checkpoint(const struct kz_mirror *mirror);
+const struct kz_verified_checkpoint *kz_mirror_checkpoint(const struct kz_mirror *mirror);
 
 /* Like kz_mirror_checkpoint(), but returns the last verified checkpoint that includes positions. */
-const struct kz_vouched *kz_mirror_placed(const struct kz_mirror *mirror);
+const struct kz_verified_checkpoint *kz_mirror_positions_checkpoint(const struct kz_mirror *mirror);
 
 /* Writes a proof that the last verified checkpoint includes the entry INDEX. This takes about 20
  * µs.

@@ -23,7 +23,7 @@ struct kz_mirror {
     struct kz_receiver receiver;
     struct kz_mirror_writer writer;
     struct kz_prover prover;
-    struct kz_state_saver saver;
+    struct kz_image_saver saver;
     uint32_t rebuild_count; /* The number of earlier states that are being rebuilt. */
     /* Called after an earlier state was rebuilt, so that a pending close can continue. */
     void (*on_ended)(void *mirror);

@@ -42,7 +42,7 @@ static void on_made(uv_work_t *work, int status)
     prover->on_made(prover->data, &prover->error);
 }
 
-void kz_prover_take(struct kz_prover *prover, const struct kz_vouched *vouched,
+void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *vouched,
                     struct kz_waiting_copy *waiting)
 {
     if (prover->is_busy) return;

@@ -33,7 +33,7 @@ struct kz_prover {
 
 /* Starts to verify WAITING, the waiting applications at the checkpoint VOUCHED, and takes ownership
  * of it. Does nothing while the previous verification is in progress. */
-void kz_prover_take(struct kz_prover *prover, const struct kz_vouched *vouched,
+void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *vouched,
                     struct kz_waiting_copy *waiting);
 
 /* Frees the prover's memory. No verification may be in progress. */

@@ -31,14 +31,14 @@ enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **ou
     return mirror->stopped.status;
 }
 
-enum kz_status kz_mirror_apart(const struct kz_mirror *mirror, const char **out_text)
+enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const char **out_text)
 {
     if (out_text != NULL) *out_text = mirror->cluster_mismatch.text;
     return mirror->cluster_mismatch.status;
 }
 
 struct request {
-    kz_follower_recalled callback;
+    kz_mirror_state_callback callback;
     void *data;
 };
 
@@ -53,7 +53,7 @@ static void on_state_rebuilt(void *context, void *data, struct kz_history_state 
     mirror->on_ended(mirror);
 }
 
-void kz_mirror_recall(struct kz_mirror *mirror, uint64_t at, kz_follower_recalled callback,
+void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
                       void *data)
 {
     struct request *request = malloc(sizeof *request);
@@ -64,7 +64,7 @@ void kz_mirror_recall(struct kz_mirror *mirror, uint64_t at, kz_follower_recalle
                             on_state_rebuilt, mirror, request);
 }
 
-bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_story_visit visit,
+bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_application_history_visit visit,
                        void *context)
 {
     return kz_application_history_read(&mirror->directory.changes, application, UINT64_MAX, visit,
@@ -75,7 +75,7 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
                      const struct kz_step **out_steps, uint32_t *out_count)
 {
     const struct kz_change_index *changes = &mirror->directory.changes;
-    const struct kz_list *list = kz_change_rows_find(&changes->lists, queue);
+    const struct kz_change_row_list *list = kz_change_rows_find(&changes->lists, queue);
     struct kz_steps *steps = &mirror->steps;
     if (list == NULL || list->count == 0) return false;
     if (steps->capacity < list->count) {
@@ -92,25 +92,25 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
     return true;
 }
 
-const struct kz_vouched *kz_mirror_checkpoint(const struct kz_mirror *mirror)
+const struct kz_verified_checkpoint *kz_mirror_checkpoint(const struct kz_mirror *mirror)
 {
-    return kz_checkpoint_verifier_vouched(mirror->replica.verifier);
+    return kz_checkpoint_verifier_last_trusted(mirror->replica.verifier);
 }
 
 enum kz_status kz_mirror_prove_entry(struct kz_mirror *mirror, uint64_t index,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error)
 {
-    const struct kz_vouched *vouched = kz_checkpoint_verifier_vouched(mirror->replica.verifier);
+    const struct kz_verified_checkpoint *vouched = kz_checkpoint_verifier_last_trusted(mirror->replica.verifier);
     if (vouched->checkpoint.at > mirror->writer.stored || vouched->entry == 0)
         return kz_error_set(error, KZ_NOT_FOUND, "no checkpoint is available for a proof yet");
     return kz_prove_entry(mirror->directory.log, mirror->replica.tiles, vouched->cluster,
                           &vouched->checkpoint, index, out_text, error);
 }
 
-const struct kz_vouched *kz_mirror_placed(const struct kz_mirror *mirror)
+const struct kz_verified_checkpoint *kz_mirror_positions_checkpoint(const struct kz_mirror *mirror)
 {
-    return kz_checkpoint_verifier_placed(mirror->replica.verifier);
+    return kz_checkpoint_verifier_last_with_positions(mirror->replica.verifier);
 }
 
 enum kz_status kz_mirror_prove_position(const struct kz_mirror *mirror, uint64_t application,
@@ -145,7 +145,7 @@ void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(v
         callback(data);
         return;
     }
-    kz_index_waits_add(&mirror->waits, (struct kz_wait){index, callback, data});
+    kz_index_waits_add(&mirror->waits, (struct kz_index_wait){index, callback, data});
 }
 
 void kz_mirror_cancel(struct kz_mirror *mirror, const void *data)

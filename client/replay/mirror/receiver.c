@@ -18,7 +18,7 @@ static void connect_later(struct kz_receiver *receiver);
 static uint8_t result_of(const char *name)
 {
     uint8_t result = KZ_RESULT_NONE;
-    (void)kz_enum_name_find(&kz_result_words, name, strlen(name), &result);
+    (void)kz_enum_name_find(&kz_result_names, name, strlen(name), &result);
     return result;
 }
 

@@ -90,8 +90,8 @@ static enum kz_status apply(struct kz_replica *replica, uint64_t index,
     if (result == outcome.result) return KZ_OK;
     return kz_error_set(error, KZ_MISMATCH,
                         "entry %" PRIu64 " came with the result %s, but the rules give %s", index,
-                        kz_enum_name(&kz_result_words, result),
-                        kz_enum_name(&kz_result_words, outcome.result));
+                        kz_enum_name(&kz_result_names, result),
+                        kz_enum_name(&kz_result_names, outcome.result));
 }
 
 static void copy_waiting(struct kz_replica *replica, uint64_t index)
@@ -99,7 +99,7 @@ static void copy_waiting(struct kz_replica *replica, uint64_t index)
     if (!replica->copies_waiting) return;
     if (!kz_checkpoint_verifier_wants_positions(replica->verifier, replica->state.machine)) return;
     kz_waiting_release(&replica->waiting, &kz_allocator_system);
-    kz_waiting_take(replica->state.machine, &kz_allocator_system, &replica->waiting);
+    kz_waiting_capture(replica->state.machine, &kz_allocator_system, &replica->waiting);
     replica->waiting_at = index;
 }
 
@@ -117,7 +117,7 @@ static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_
     }
     kz_tiles_add(replica->tiles, leaf);
     if (entry->type == KZ_BARRIER) kz_tiles_root(replica->tiles, root);
-    const struct kz_examined examined = {
+    const struct kz_verifier_entry examined = {
         .index = applied->index,
         .entry = entry,
         .result = applied->result,
@@ -195,13 +195,13 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
     return kz_change_index_seal(replica->changes, batch, error);
 }
 
-struct kz_version kz_replica_own(const struct kz_replica *replica, uint64_t index,
-                                 const struct kz_version *sent,
+struct kz_divergence_side kz_replica_own(const struct kz_replica *replica, uint64_t index,
+                                 const struct kz_divergence_side *sent,
                                  uint8_t buffer[static KZ_RECORD_SIZE_MAX])
 {
     struct kz_entry entry;
-    struct kz_version own = {.term = sent->term, .result = replica->result};
-    const struct kz_checkpoint_fields *values = kz_checkpoint_verifier_own(replica->verifier);
+    struct kz_divergence_side own = {.term = sent->term, .result = replica->result};
+    const struct kz_checkpoint_fields *values = kz_checkpoint_verifier_expected(replica->verifier);
     bool is_applied = kz_machine_applied(replica->state.machine) == index;
     if (!is_applied || kz_record_decode(sent->record, sent->size, &entry) != KZ_OK) return own;
     if (entry.type == KZ_CHECKPOINT) entry.checkpoint = *values;

@@ -44,9 +44,9 @@ struct kz_checkpoint_verifier {
     /* The values that the last `digest` or `checkpoint` entry should have contained. */
     struct kz_checkpoint_fields expected;
     /* The last checkpoint that is valid according to the ledger's own keys. */
-    struct kz_vouched last;
-    struct kz_vouched trusted; /* The last valid checkpoint that is also trusted. */
-    struct kz_vouched with_positions;  /* The last trusted checkpoint that includes positions. */
+    struct kz_verified_checkpoint last;
+    struct kz_verified_checkpoint trusted; /* The last valid checkpoint that is also trusted. */
+    struct kz_verified_checkpoint with_positions;  /* The last trusted checkpoint that includes positions. */
 };
 
 struct kz_checkpoint_verifier *
@@ -67,13 +67,13 @@ void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier)
     free(verifier);
 }
 
-const struct kz_vouched *
-kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *verifier)
+const struct kz_verified_checkpoint *
+kz_checkpoint_verifier_last_trusted(const struct kz_checkpoint_verifier *verifier)
 {
     return &verifier->trusted;
 }
 
-uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *verifier)
+uint64_t kz_checkpoint_verifier_untrusted_index(const struct kz_checkpoint_verifier *verifier)
 {
     return verifier->last.entry == verifier->trusted.entry ? 0 : verifier->last.entry;
 }
@@ -90,13 +90,13 @@ const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifie
 }
 
 const struct kz_checkpoint_fields *
-kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *verifier)
+kz_checkpoint_verifier_expected(const struct kz_checkpoint_verifier *verifier)
 {
     return &verifier->expected;
 }
 
-const struct kz_vouched *
-kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *verifier)
+const struct kz_verified_checkpoint *
+kz_checkpoint_verifier_last_with_positions(const struct kz_checkpoint_verifier *verifier)
 {
     return &verifier->with_positions;
 }
@@ -156,7 +156,7 @@ static enum kz_status check_signatures(const struct kz_checkpoint_verifier *veri
                                 " with a key that the ledger does not list for a voter",
                                 index, signature->node);
         kz_key_spki(signature->key, spki);
-        if (!kz_signature_is_right(spki, sizeof spki, text, size, signature->signature))
+        if (!kz_signature_verify(spki, sizeof spki, text, size, signature->signature))
             return kz_error_set(error, KZ_CORRUPT,
                                 "entry %" PRIu64 " is bad: the signature of node %" PRIu64
                                 " does not match this checkpoint and this cluster",
@@ -175,7 +175,7 @@ static enum kz_status check_signatures(const struct kz_checkpoint_verifier *veri
 static enum kz_status report_root_mismatch(const struct kz_checkpoint_verifier *verifier,
                                            uint64_t index, uint64_t at, struct kz_error *error)
 {
-    const struct kz_vouched *last = &verifier->last;
+    const struct kz_verified_checkpoint *last = &verifier->last;
     uint64_t from = last->entry == 0 ? 1 : last->checkpoint.at + 1;
 
     if (last->entry > 0 && at <= last->checkpoint.at)
@@ -223,7 +223,7 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
                             "; this program supports up to version %" PRIu32,
                             index, claimed->version, kz_rules_known());
     }
-    enum kz_digest_verdict result = kz_digests_judge(verifier->digests, claimed, &expected);
+    enum kz_digest_outcome result = kz_digests_check(verifier->digests, claimed, &expected);
     record_expected(verifier, &expected);
     switch (result) {
     case KZ_DIGEST_RIGHT: return KZ_OK;
@@ -268,7 +268,7 @@ static bool is_successor(const struct members *before, const struct members *now
 /* Returns true if the valid checkpoint CANDIDATE is trusted: it was signed by a majority of the
  * cluster file's nodes, or of the learned voters, or of the voters that succeeded those by one
  * change. */
-static bool is_trusted(const struct kz_checkpoint_verifier *verifier, struct kz_vouched *candidate)
+static bool is_trusted(const struct kz_checkpoint_verifier *verifier, struct kz_verified_checkpoint *candidate)
 {
     const struct kz_trusted_cluster *cluster_file = verifier->cluster_file;
     if (cluster_file == NULL) return true;
@@ -289,12 +289,12 @@ static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index
                          const struct point *point, const struct kz_checkpoint_fields *checkpoint,
                          struct kz_signers signers)
 {
-    struct kz_vouched *last = &verifier->last;
+    struct kz_verified_checkpoint *last = &verifier->last;
     last->entry = index;
     last->checkpoint = *checkpoint;
     last->signers = signers;
     memcpy(last->cluster, verifier->cluster, KZ_ID_SIZE);
-    struct kz_vouched vouched = *last;
+    struct kz_verified_checkpoint vouched = *last;
     if (!is_trusted(verifier, &vouched)) return;
     verifier->trusted = vouched;
     verifier->learned = point->members;
@@ -339,14 +339,14 @@ static void record_members(struct kz_checkpoint_verifier *verifier,
     }
 }
 
-static void record_point(struct kz_checkpoint_verifier *verifier, const struct kz_examined *entry)
+static void record_point(struct kz_checkpoint_verifier *verifier, const struct kz_verifier_entry *entry)
 {
     uint8_t state[KZ_ID_SIZE];
     uint32_t rules = kz_machine_rules(entry->machine);
     struct point *point = &verifier->points[verifier->next_point];
 
     kz_machine_digest(entry->machine, state);
-    kz_digests_note_point(verifier->digests, rules, state);
+    kz_digests_record_point(verifier->digests, rules, state);
     if (rules < KZ_RULES_WITH_CHECKPOINTS) return;
     KZ_ASSERT(entry->root != NULL);
     verifier->next_point = (verifier->next_point + 1) % POINTS_KEPT;
@@ -356,7 +356,7 @@ static void record_point(struct kz_checkpoint_verifier *verifier, const struct k
 }
 
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
-                                           const struct kz_examined *entry, struct kz_error *error)
+                                           const struct kz_verifier_entry *entry, struct kz_error *error)
 {
     const struct kz_digest_fields claimed = kz_digests_claim(entry->entry);
     enum kz_status status = KZ_OK;
@@ -370,7 +370,7 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
     if (status != KZ_OK) return status;
 
     if (entry->entry->type == KZ_MEMBERSHIP) record_members(verifier, &entry->entry->membership);
-    kz_digests_note(verifier->digests, entry->index, entry->entry->type, entry->result);
+    kz_digests_record(verifier->digests, entry->index, entry->entry->type, entry->result);
     if (kz_digests_is_point(verifier->digests, kz_machine_rules(entry->machine)))
         record_point(verifier, entry);
     return KZ_OK;
@@ -388,9 +388,9 @@ struct saved {
     uint64_t next_point;
     struct members members;
     uint8_t cluster[KZ_ID_SIZE];
-    struct kz_vouched last;
-    struct kz_vouched trusted;
-    struct kz_vouched with_positions;
+    struct kz_verified_checkpoint last;
+    struct kz_verified_checkpoint trusted;
+    struct kz_verified_checkpoint with_positions;
 };
 
 void kz_checkpoint_verifier_save(const struct kz_checkpoint_verifier *verifier,

@@ -22,7 +22,7 @@
 struct kz_checkpoint_verifier;
 
 /* An entry that has just been applied. */
-struct kz_examined {
+struct kz_verifier_entry {
     uint64_t index;
     const struct kz_entry *entry;
     enum kz_result result;
@@ -33,7 +33,7 @@ struct kz_examined {
 };
 
 /* A checkpoint that has been verified, and its signers. */
-struct kz_vouched {
+struct kz_verified_checkpoint {
     uint64_t entry; /* The index of the checkpoint entry, or 0 if there is none. */
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
@@ -63,7 +63,7 @@ void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier);
  * Errors: KZ_CORRUPT (verification failed; ERROR names the entry, or the range that contains it),
  * KZ_NEWER (the entry requires newer rules), KZ_NO_MEMORY. */
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
-                                           const struct kz_examined *entry, struct kz_error *error);
+                                           const struct kz_verifier_entry *entry, struct kz_error *error);
 
 /* Returns true if a checkpoint of the most recent entry, which is a `barrier`, would include the
  * positions. MACHINE has applied that entry. */
@@ -78,20 +78,20 @@ const uint8_t *kz_checkpoint_verifier_cluster(const struct kz_checkpoint_verifie
  * and the values that the local replay computed for that index, without signatures. Everything is
  * zero if `at` is not a valid point. The pointer is valid until the next entry. */
 const struct kz_checkpoint_fields *
-kz_checkpoint_verifier_own(const struct kz_checkpoint_verifier *verifier);
+kz_checkpoint_verifier_expected(const struct kz_checkpoint_verifier *verifier);
 
 /* Returns the last trusted checkpoint. The pointer is valid until the next entry. */
-const struct kz_vouched *
-kz_checkpoint_verifier_vouched(const struct kz_checkpoint_verifier *verifier);
+const struct kz_verified_checkpoint *
+kz_checkpoint_verifier_last_trusted(const struct kz_checkpoint_verifier *verifier);
 
 /* Returns the index of the last checkpoint if it is valid according to the ledger's own keys but is
  * not trusted. Otherwise returns 0. */
-uint64_t kz_checkpoint_verifier_unvouched(const struct kz_checkpoint_verifier *verifier);
+uint64_t kz_checkpoint_verifier_untrusted_index(const struct kz_checkpoint_verifier *verifier);
 
 /* Returns the last trusted checkpoint that includes positions. The pointer is valid until the next
  * entry. */
-const struct kz_vouched *
-kz_checkpoint_verifier_placed(const struct kz_checkpoint_verifier *verifier);
+const struct kz_verified_checkpoint *
+kz_checkpoint_verifier_last_with_positions(const struct kz_checkpoint_verifier *verifier);
 
 /* ---- Saving in a state image, so that verification can resume from the image ---- */
 

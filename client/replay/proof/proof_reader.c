@@ -25,7 +25,7 @@ static const char *take(struct kz_proof_reader *reader, size_t size)
     return text;
 }
 
-bool kz_proof_reader_sees(const struct kz_proof_reader *reader, const char *literal)
+bool kz_proof_reader_starts_with(const struct kz_proof_reader *reader, const char *literal)
 {
     size_t size = strlen(literal);
     return !reader->failed && remaining(reader) >= size && memcmp(reader->next, literal, size) == 0;
@@ -33,7 +33,7 @@ bool kz_proof_reader_sees(const struct kz_proof_reader *reader, const char *lite
 
 void kz_proof_reader_skip(struct kz_proof_reader *reader, const char *literal)
 {
-    if (kz_proof_reader_sees(reader, literal))
+    if (kz_proof_reader_starts_with(reader, literal))
         reader->next += strlen(literal);
     else
         reader->failed = true;
@@ -92,7 +92,7 @@ size_t kz_proof_reader_bytes(struct kz_proof_reader *reader, uint8_t *out, size_
 void kz_proof_reader_hashes(struct kz_proof_reader *reader, struct kz_proof *out_proof)
 {
     out_proof->count = 0;
-    while (!reader->failed && !kz_proof_reader_sees(reader, "\n")) {
+    while (!reader->failed && !kz_proof_reader_starts_with(reader, "\n")) {
         if (out_proof->count == KZ_PROOF_HASHES_MAX) {
             reader->failed = true;
             return;

@@ -16,7 +16,7 @@ struct kz_proof_reader {
 };
 
 /* Returns true if LITERAL comes next, without consuming it. */
-bool kz_proof_reader_sees(const struct kz_proof_reader *reader, const char *literal);
+bool kz_proof_reader_starts_with(const struct kz_proof_reader *reader, const char *literal);
 
 /* Consumes LITERAL, and fails if it does not come next. */
 void kz_proof_reader_skip(struct kz_proof_reader *reader, const char *literal);

@@ -120,8 +120,8 @@ static void read_position(struct kz_proof_reader *reader, struct kz_position_pro
 static enum kz_status report_malformed(const struct kz_proof_reader *begin,
                                        const struct kz_proof_reader *end, struct kz_error *error)
 {
-    bool is_ours = kz_proof_reader_sees(begin, POSITION_LINE) ||
-                   kz_proof_reader_sees(begin, ENTRY_LINE) || kz_proof_reader_sees(begin, "kezek/");
+    bool is_ours = kz_proof_reader_starts_with(begin, POSITION_LINE) ||
+                   kz_proof_reader_starts_with(begin, ENTRY_LINE) || kz_proof_reader_starts_with(begin, "kezek/");
     unsigned line = 1;
 
     if (!is_ours)
@@ -142,10 +142,10 @@ enum kz_status kz_proof_text_parse(const char *text, size_t size, struct kz_proo
     struct kz_proof_reader reader = begin;
 
     *out_proof = (struct kz_proof_text){.kind = KZ_PROOF_OF_CHECKPOINT};
-    if (kz_proof_reader_sees(&reader, ENTRY_LINE)) {
+    if (kz_proof_reader_starts_with(&reader, ENTRY_LINE)) {
         out_proof->kind = KZ_PROOF_OF_ENTRY;
         read_entry(&reader, &out_proof->entry);
-    } else if (kz_proof_reader_sees(&reader, POSITION_LINE)) {
+    } else if (kz_proof_reader_starts_with(&reader, POSITION_LINE)) {
         out_proof->kind = KZ_PROOF_OF_POSITION;
         read_position(&reader, &out_proof->position);
     }
@@ -167,7 +167,7 @@ static bool leads_to_root(const struct kz_proof_text *proof)
         return kz_proof_includes(&proof->entry.path, proof->entry.index - 1, signed_fields->at,
                                  leaf, signed_fields->root);
     case KZ_PROOF_OF_POSITION:
-        return kz_position_proof_is_right(&proof->position, signed_fields->queues,
+        return kz_position_proof_is_valid(&proof->position, signed_fields->queues,
                                           signed_fields->positions);
     }
     return false;

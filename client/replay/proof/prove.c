@@ -58,7 +58,7 @@ struct kz_proved_positions {
     struct kz_checkpoint_fields checkpoint;
     struct kz_waiting_copy state;
     const struct kz_allocator *allocator;
-    struct kz_kept_positions *kept;
+    struct kz_position_tree *kept;
     /* The offsets into state.applications, sorted by the application number at each offset. */
     uint32_t *offsets;
 };
@@ -67,7 +67,7 @@ void kz_proved_positions_destroy(struct kz_proved_positions *positions)
 {
     if (positions == NULL) return;
     kz_waiting_release(&positions->state, positions->allocator);
-    kz_kept_positions_destroy(positions->kept);
+    kz_position_tree_destroy(positions->kept);
     free(positions->offsets);
     free(positions);
 }
@@ -142,13 +142,13 @@ enum kz_status kz_proved_positions_create(const uint8_t cluster[static KZ_ID_SIZ
     memcpy(positions->cluster, cluster, KZ_ID_SIZE);
     positions->checkpoint = *checkpoint;
     positions->allocator = allocator;
-    positions->kept = kz_kept_positions_create(state->queues, state->count);
+    positions->kept = kz_position_tree_create(state->queues, state->count);
     positions->offsets = sort(state);
     if (positions->offsets == NULL) {
         kz_proved_positions_destroy(positions);
         return no_memory(error);
     }
-    kz_kept_positions_root(positions->kept, root);
+    kz_position_tree_root(positions->kept, root);
     if (memcmp(root, checkpoint->positions, sizeof root) != 0) {
         kz_proved_positions_destroy(positions);
         return report_mismatch(checkpoint, error);
@@ -172,7 +172,7 @@ enum kz_status kz_prove_position(const struct kz_proved_positions *positions, ui
                             application, positions->checkpoint.at);
     for (; offset >= positions->state.queues[number].count; number++)
         offset -= positions->state.queues[number].count;
-    kz_kept_positions_prove(positions->kept, number, offset + 1, &proof);
+    kz_position_tree_prove(positions->kept, number, offset + 1, &proof);
     (void)kz_proof_text_of_position(positions->cluster, &positions->checkpoint, &proof, out_text);
     return KZ_OK;
 }

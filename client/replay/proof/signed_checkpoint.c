@@ -78,7 +78,7 @@ static void read_text(struct kz_proof_reader *reader, struct kz_signed_checkpoin
     kz_proof_reader_hex(reader, fields->results, KZ_HASH_SIZE);
     kz_proof_reader_skip(reader, "\n");
     uint64_t queues = 0;
-    if (kz_proof_reader_sees(reader, "positions ")) {
+    if (kz_proof_reader_starts_with(reader, "positions ")) {
         kz_proof_reader_skip(reader, "positions ");
         queues = kz_proof_reader_number(reader);
         kz_proof_reader_skip(reader, " ");
@@ -191,7 +191,7 @@ static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char
     for (unsigned i = 0; i < checkpoint->count; i++) {
         const struct kz_note_signature *signature = &checkpoint->signatures[i];
         if (memcmp(signature->key_id, key_id, KZ_KEY_ID_SIZE) != 0) continue;
-        if (!kz_signature_is_right(spki, sizeof spki, text, text_size, signature->bytes))
+        if (!kz_signature_verify(spki, sizeof spki, text, text_size, signature->bytes))
             return false;
         tally->known++;
         if (may_sign(node, checkpoint->fields.at))

@@ -17,7 +17,7 @@
 static void translate(const struct kz_catalogue *catalogue, const char *group, const char *name,
                       char out[static PHRASE_SIZE])
 {
-    kz_catalogue_say(catalogue, group, name, NULL, 0, out, PHRASE_SIZE);
+    kz_catalogue_format(catalogue, group, name, NULL, 0, out, PHRASE_SIZE);
 }
 
 static void translate_author(const struct kz_catalogue *catalogue, uint8_t author,
@@ -25,7 +25,7 @@ static void translate_author(const struct kz_catalogue *catalogue, uint8_t autho
 {
     static const char *const others[] = {"clock", "cluster", "before", "unknown"};
     if (author < KZ_ROLE_END)
-        translate(catalogue, "role", kz_enum_name(&kz_role_words, author), out);
+        translate(catalogue, "role", kz_enum_name(&kz_role_names, author), out);
     else
         translate(catalogue, "author", others[author - KZ_AUTHOR_CLOCK], out);
 }
@@ -45,14 +45,14 @@ void kz_describe_columns(struct kz_csv *csv)
         {"journal", "paper"},      {"journal", "result"},     {"journal", "look"},
     };
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(csv, columns[i].group, columns[i].name);
+        kz_csv_message(csv, columns[i].group, columns[i].name);
     kz_csv_end_row(csv);
 }
 
 static void write_number(struct kz_csv *csv, uint64_t number)
 {
     if (number == 0)
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
     else
         kz_csv_number(csv, number);
 }
@@ -60,9 +60,9 @@ static void write_number(struct kz_csv *csv, uint64_t number)
 static void write_category(struct kz_csv *csv, uint8_t category)
 {
     if (category >= KZ_CATEGORY_END)
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
     else
-        kz_csv_word(csv, "category", kz_enum_name(&kz_category_words, category));
+        kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, category));
 }
 
 static void write_location(struct kz_csv *csv, const struct kz_machine *machine,
@@ -93,17 +93,17 @@ static void write_findings(struct kz_csv *csv, uint32_t kinds)
             (size_t)snprintf(all + size, sizeof all - size, "%s%s", size == 0 ? "" : "; ", text);
     }
     if (size == 0)
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
     else
         kz_csv_text(csv, all, size);
 }
 
-void kz_describe_paper(struct kz_csv *csv, const struct kz_action *action)
+void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action)
 {
-    if (action->evidence != KZ_NO_PAPER_NEEDED)
-        kz_csv_word(csv, "journal", action->evidence == KZ_PAPER_SHOWN ? "shown" : "missing");
+    if (action->evidence != KZ_EVIDENCE_NOT_NEEDED)
+        kz_csv_message(csv, "journal", action->evidence == KZ_EVIDENCE_SHOWN ? "shown" : "missing");
     else
-        kz_csv_nothing(csv);
+        kz_csv_empty_cell(csv);
 }
 
 void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
@@ -116,7 +116,7 @@ void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
     kz_csv_time(csv, action->time, action->utc_offset_minutes);
     kz_csv_text(csv, author, strlen(author));
     write_number(csv, action->actor);
-    kz_csv_word(csv, "entry", kz_enum_name(&kz_entry_type_words, action->type));
+    kz_csv_message(csv, "entry", kz_enum_name(&kz_entry_type_names, action->type));
     write_number(csv, action->application);
     write_location(csv, machine, action);
     write_number(csv, action->places > 0 ? (uint64_t)action->places : 0);
@@ -125,9 +125,9 @@ void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
     if (action->applied_at != 0)
         kz_csv_date(csv, kz_date_at(action->applied_at, action->utc_offset_minutes, &minutes));
     else
-        kz_csv_nothing(csv);
-    kz_describe_paper(csv, action);
-    kz_csv_word(csv, "result", kz_enum_name(&kz_result_words, action->result));
+        kz_csv_empty_cell(csv);
+    kz_describe_evidence(csv, action);
+    kz_csv_message(csv, "result", kz_enum_name(&kz_result_names, action->result));
     write_findings(csv, kinds);
     kz_csv_end_row(csv);
 }
@@ -172,9 +172,9 @@ static void add_categories(struct line *line, const struct kz_catalogue *catalog
     char before[PHRASE_SIZE] = "";
     char after[PHRASE_SIZE];
     if (action->after >= KZ_CATEGORY_END) return;
-    translate(catalogue, "category", kz_enum_name(&kz_category_words, action->after), after);
+    translate(catalogue, "category", kz_enum_name(&kz_category_names, action->after), after);
     if (action->before < KZ_CATEGORY_END)
-        translate(catalogue, "category", kz_enum_name(&kz_category_words, action->before), before);
+        translate(catalogue, "category", kz_enum_name(&kz_category_names, action->before), before);
     add(line, "%s%s%s", before, before[0] == 0 ? "" : " → ", after);
 }
 
@@ -184,8 +184,8 @@ static void add_message(struct line *line, const struct kz_catalogue *catalogue,
                         const char *placeholder, const char *value)
 {
     char text[PHRASE_SIZE];
-    const struct kz_filling filling = {placeholder, value};
-    kz_catalogue_say(catalogue, "journal", name, &filling, 1, text, sizeof text);
+    const struct kz_placeholder filling = {placeholder, value};
+    kz_catalogue_format(catalogue, "journal", name, &filling, 1, text, sizeof text);
     add(line, "%s", text);
 }
 
@@ -207,7 +207,7 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     struct line line = {text, 0};
     char phrase[PHRASE_SIZE];
     struct kz_kindergarten_fields kindergarten;
-    translate(catalogue, "entry", kz_enum_name(&kz_entry_type_words, action->type), phrase);
+    translate(catalogue, "entry", kz_enum_name(&kz_entry_type_names, action->type), phrase);
     add(&line, "%s", phrase);
     if (action->application != 0) add(&line, "№ %" PRIu64, action->application);
     if (action->twin != 0) add(&line, "№ %" PRIu64, action->twin);
@@ -220,11 +220,11 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     }
     add_categories(&line, catalogue, action);
     add_dates(&line, catalogue, action);
-    if (action->evidence != KZ_NO_PAPER_NEEDED)
+    if (action->evidence != KZ_EVIDENCE_NOT_NEEDED)
         add_message(&line, catalogue,
-                    action->evidence == KZ_PAPER_SHOWN ? "shown_in_line" : "missing_in_line", "", "");
+                    action->evidence == KZ_EVIDENCE_SHOWN ? "shown_in_line" : "missing_in_line", "", "");
     if (action->result == KZ_RESULT_OK) return;
-    translate(catalogue, "result", kz_enum_name(&kz_result_words, action->result), phrase);
+    translate(catalogue, "result", kz_enum_name(&kz_result_names, action->result), phrase);
     add(&line, "%s", phrase);
 }
 

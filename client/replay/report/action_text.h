@@ -14,7 +14,7 @@ void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
                      const struct kz_action *action, uint32_t kinds);
 
 /* Writes a cell that says whether a document was shown. The cell is empty if none is required. */
-void kz_describe_paper(struct kz_csv *csv, const struct kz_action *action);
+void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action);
 
 /* Writes the author of ACTION to OUT, for example "clerk 12". */
 void kz_describe_author(const struct kz_catalogue *catalogue, const struct kz_action *action,

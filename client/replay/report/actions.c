@@ -10,7 +10,7 @@ uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields 
     if (kz_type_is_clock(entry->type)) return KZ_AUTHOR_CLOCK;
     if (kz_type_is_cluster(entry->type)) return KZ_AUTHOR_CLUSTER;
     if (writer != NULL) return writer->role;
-    return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_BEFORE;
+    return has_actors ? KZ_AUTHOR_UNKNOWN : KZ_AUTHOR_IMPORT;
 }
 
 bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
@@ -28,7 +28,7 @@ bool kz_actions_kindergarten(const struct kz_machine *machine, uint32_t number,
 static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
 {
     static const uint8_t none[KZ_ID_SIZE];
-    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_PAPER_MISSING : KZ_PAPER_SHOWN;
+    return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
 }
 
 /* Records the requested CATEGORY. For a privilege, also records whether a document was shown. */

@@ -15,7 +15,7 @@ enum kz_author_kind {
     KZ_AUTHOR_CLOCK = KZ_ROLE_END, /* A clock entry: `publish`, `morning` or `grant`. */
     KZ_AUTHOR_CLUSTER,             /* A cluster entry, such as `membership` or `version`. */
     /* An entry before the first `actor` entry, when anybody may write. This is an import. */
-    KZ_AUTHOR_BEFORE,
+    KZ_AUTHOR_IMPORT,
     KZ_AUTHOR_UNKNOWN, /* An unknown actor, whose entry R30 refused. */
 };
 
@@ -24,7 +24,7 @@ enum kz_author_kind {
 uint8_t kz_author_of(const struct kz_entry *entry, const struct kz_actor_fields *writer,
                      bool has_actors);
 
-enum kz_paper_shown { KZ_NO_PAPER_NEEDED, KZ_PAPER_SHOWN, KZ_PAPER_MISSING };
+enum kz_evidence_status { KZ_EVIDENCE_NOT_NEEDED, KZ_EVIDENCE_SHOWN, KZ_EVIDENCE_MISSING };
 
 /* The summary of one entry. A number that does not apply to the entry is 0. */
 struct kz_action {
@@ -39,7 +39,7 @@ struct kz_action {
     uint8_t before; /* The category before the entry, or KZ_CATEGORY_END if it does not apply. */
     /* The category that the entry requested, even if it was refused, or KZ_CATEGORY_END. */
     uint8_t after;
-    uint8_t evidence; /* Whether a document was shown (enum kz_paper_shown). */
+    uint8_t evidence; /* Whether a document was shown (enum kz_evidence_status). */
     uint32_t actor;
     uint32_t territory;
     uint32_t kindergarten;

@@ -23,7 +23,7 @@ static void write_share(const struct kz_html *html, const char *name, uint64_t s
     (void)fprintf(html->out, " %s=\"%" PRIu64 ".%02" PRIu64 "%%\"", name, share / 100, share % 100);
 }
 
-void kz_chart_bar(const struct kz_html *html, const struct kz_part *parts, size_t count, int height,
+void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count, int height,
                   bool is_labelled)
 {
     uint64_t sum = 0;
@@ -62,8 +62,8 @@ void kz_chart_tone(const struct kz_html *html, int tone)
 
 void kz_chart_key(const struct kz_html *html, int tone, const char *group, const char *name)
 {
-    char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(html->catalogue, group, name, NULL, 0, text, sizeof text);
+    char text[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, group, name, NULL, 0, text, sizeof text);
     (void)fputs("<span class=\"key\">", html->out);
     kz_chart_tone(html, tone);
     kz_html_put(html, "span", text);

@@ -11,14 +11,14 @@
 #define KZ_COLUMNS_MAX 12
 
 /* One segment of a bar. Its tone is 1 (the darkest) to 4, or 5 for the warning colour. */
-struct kz_part {
+struct kz_chart_segment {
     uint64_t value;
     int tone;
 };
 
 /* Draws a horizontal bar of COUNT segments that is HEIGHT pixels high. If IS_LABELLED is true, each
  * segment that is wide enough is labelled with its percentage. */
-void kz_chart_bar(const struct kz_html *html, const struct kz_part *parts, size_t count, int height,
+void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count, int height,
                   bool is_labelled);
 
 /* Draws the small square that represents TONE in a legend. */

@@ -13,12 +13,12 @@
 void kz_csv_begin(struct kz_csv *csv, FILE *out, const struct kz_catalogue *catalogue)
 {
     *csv = (struct kz_csv){.out = out, .catalogue = catalogue};
-    kz_catalogue_say(catalogue, "table", "separator", NULL, 0, csv->separator,
+    kz_catalogue_format(catalogue, "table", "separator", NULL, 0, csv->separator,
                      sizeof csv->separator);
     (void)fputs(BYTE_ORDER_MARK, out);
 }
 
-void kz_csv_nothing(struct kz_csv *csv)
+void kz_csv_empty_cell(struct kz_csv *csv)
 {
     if (csv->in_row) (void)fputs(csv->separator, csv->out);
     csv->in_row = true;
@@ -26,7 +26,7 @@ void kz_csv_nothing(struct kz_csv *csv)
 
 void kz_csv_text(struct kz_csv *csv, const char *text, size_t size)
 {
-    kz_csv_nothing(csv);
+    kz_csv_empty_cell(csv);
     (void)fputc('"', csv->out);
     if (size > 0 && strchr("=+-@\t\r", text[0]) != NULL) (void)fputc('\'', csv->out);
     for (size_t i = 0; i < size; i++) {
@@ -36,16 +36,16 @@ void kz_csv_text(struct kz_csv *csv, const char *text, size_t size)
     (void)fputc('"', csv->out);
 }
 
-void kz_csv_word(struct kz_csv *csv, const char *group, const char *name)
+void kz_csv_message(struct kz_csv *csv, const char *group, const char *name)
 {
     char text[TEXT_SIZE];
-    kz_catalogue_say(csv->catalogue, group, name, NULL, 0, text, sizeof text);
+    kz_catalogue_format(csv->catalogue, group, name, NULL, 0, text, sizeof text);
     kz_csv_text(csv, text, strlen(text));
 }
 
 void kz_csv_number(struct kz_csv *csv, uint64_t number)
 {
-    kz_csv_nothing(csv);
+    kz_csv_empty_cell(csv);
     (void)fprintf(csv->out, "%" PRIu64, number);
 }
 
@@ -53,7 +53,7 @@ void kz_csv_date(struct kz_csv *csv, int32_t date)
 {
     char text[KZ_DATE_TEXT_SIZE];
     kz_date_format(date, text);
-    kz_csv_nothing(csv);
+    kz_csv_empty_cell(csv);
     (void)fputs(text, csv->out);
 }
 

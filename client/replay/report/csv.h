@@ -25,11 +25,11 @@ void kz_csv_begin(struct kz_csv *csv, FILE *out, const struct kz_catalogue *cata
  * the message NAME from the catalogue's GROUP, a number, a date such as "2026-11-24", a local time
  * such as "2026-11-24 07:00", and an empty cell. */
 void kz_csv_text(struct kz_csv *csv, const char *text, size_t size);
-void kz_csv_word(struct kz_csv *csv, const char *group, const char *name);
+void kz_csv_message(struct kz_csv *csv, const char *group, const char *name);
 void kz_csv_number(struct kz_csv *csv, uint64_t number);
 void kz_csv_date(struct kz_csv *csv, int32_t date);
 void kz_csv_time(struct kz_csv *csv, int64_t time, int32_t utc_offset_minutes);
-void kz_csv_nothing(struct kz_csv *csv);
+void kz_csv_empty_cell(struct kz_csv *csv);
 
 void kz_csv_end_row(struct kz_csv *csv);
 

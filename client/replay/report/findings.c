@@ -92,7 +92,7 @@ static void check_category(struct check *check)
     const struct kz_action *action = check->action;
     if (action->after == KZ_GENERAL || read(check, &check->findings->begun, action->territory) == 0)
         return;
-    if (action->evidence == KZ_PAPER_MISSING) mark(check, KZ_FINDING_NO_PAPER);
+    if (action->evidence == KZ_EVIDENCE_MISSING) mark(check, KZ_FINDING_NO_PAPER);
     if (!is_working_time(check)) mark(check, KZ_FINDING_OFF_HOURS);
 }
 
@@ -227,7 +227,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
         if (!is_kept || (check.kinds >> kind & 1) == 0) continue;
         struct kz_finding *finding = find(findings, kind, out_action);
         if (finding == NULL) return false;
-        if (finding->count < KZ_FINDING_DEEDS) finding->actions[finding->count] = *out_action;
+        if (finding->count < KZ_FINDING_ACTIONS_MAX) finding->actions[finding->count] = *out_action;
         finding->count++;
     }
     *out_kinds = check.kinds;

@@ -7,7 +7,7 @@
 
 #include "client/replay/report/actions.h"
 
-#define KZ_FINDING_DEEDS 20 /* The maximum number of actions that are kept for one finding. */
+#define KZ_FINDING_ACTIONS_MAX 20 /* The maximum number of actions that are kept for one finding. */
 
 /* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
  * catalogue key of each kind's description. */
@@ -41,7 +41,7 @@ const char *kz_finding_name(enum kz_finding_kind kind);
 struct kz_finding {
     enum kz_finding_kind kind;
     uint64_t count;
-    struct kz_action actions[KZ_FINDING_DEEDS]; /* The first KZ_FINDING_DEEDS of these actions. */
+    struct kz_action actions[KZ_FINDING_ACTIONS_MAX]; /* The first KZ_FINDING_ACTIONS_MAX of these actions. */
 };
 
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the

@@ -7,10 +7,10 @@
 #include <inttypes.h>
 
 static void write_message(const struct kz_html *html, const char *tag, const char *group,
-                          const char *name, const struct kz_filling *filling)
+                          const char *name, const struct kz_placeholder *filling)
 {
-    char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(html->catalogue, group, name, filling, filling == NULL ? 0 : 1, text,
+    char text[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, group, name, filling, filling == NULL ? 0 : 1, text,
                      sizeof text);
     kz_html_put(html, tag, text);
 }
@@ -18,13 +18,13 @@ static void write_message(const struct kz_html *html, const char *tag, const cha
 /* Writes the indexes of the entries that were kept for FINDING. */
 static void write_entries(const struct kz_html *html, const struct kz_finding *finding)
 {
-    char list[KZ_FINDING_DEEDS * 24];
+    char list[KZ_FINDING_ACTIONS_MAX * 24];
     size_t size = 0;
-    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_DEEDS; i++)
+    for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++)
         size += (size_t)snprintf(list + size, sizeof list - size, "%s%" PRIu64, i == 0 ? "" : ", ",
                                  finding->actions[i].index);
-    if (finding->count > KZ_FINDING_DEEDS) (void)snprintf(list + size, sizeof list - size, " …");
-    const struct kz_filling filling = {"list", list};
+    if (finding->count > KZ_FINDING_ACTIONS_MAX) (void)snprintf(list + size, sizeof list - size, " …");
+    const struct kz_placeholder filling = {"list", list};
     write_message(html, "small", "notice", "entries", &filling);
 }
 
@@ -36,19 +36,19 @@ static void write_finding(const struct kz_html *html, const struct kz_finding *f
     (void)fputs("<tr><td>", html->out);
     kz_html_put(html, "span", author);
     (void)fputs("<br>", html->out);
-    write_message(html, "small", "entry", kz_enum_name(&kz_entry_type_words, first->type), NULL);
+    write_message(html, "small", "entry", kz_enum_name(&kz_entry_type_names, first->type), NULL);
     if (first->result != KZ_RESULT_OK) {
         (void)fputs("<br>", html->out);
-        write_message(html, "small", "result", kz_enum_name(&kz_result_words, first->result), NULL);
+        write_message(html, "small", "result", kz_enum_name(&kz_result_names, first->result), NULL);
     }
     (void)fputs("<br>", html->out);
     write_entries(html, finding);
     (void)fputs("</td>", html->out);
-    kz_html_figure(html, "td", finding->count);
+    kz_html_put_number(html, "td", finding->count);
     (void)fputs("</tr>\n", html->out);
 }
 
-void kz_section_looks(const struct kz_html *html, const struct kz_report_data *data)
+void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data)
 {
     const struct kz_findings *findings = data->findings;
     (void)fputs("<section class=\"long\">\n", html->out);

@@ -19,7 +19,7 @@ static void write_head(const struct kz_html *html, const char *language)
                   "<!DOCTYPE html>\n<html lang=\"%s\">\n<meta charset=\"utf-8\">\n"
                   "<meta name=\"viewport\" content=\"width=device-width\">\n",
                   language);
-    kz_html_say(html, "title", "title");
+    kz_html_message(html, "title", "title");
     (void)fputs("<style>\n", html->out);
     (void)fwrite(style, 1, sizeof style, html->out);
     (void)fputs("</style>\n", html->out);
@@ -39,7 +39,7 @@ static void write_time(const struct kz_html *html, const struct kz_report_data *
     int32_t minutes = 0;
     kz_html_date(html, kz_date_at(time, territory.utc_offset_minutes, &minutes), date);
     kz_hour_format(minutes, hour);
-    const struct kz_filling fillings[] = {{"date", date}, {"hour", hour}};
+    const struct kz_placeholder fillings[] = {{"date", date}, {"hour", hour}};
     kz_html_fill(html, "p", name, fillings, 2);
 }
 
@@ -51,7 +51,7 @@ static void write_check(const struct kz_html *html, const char *class, const cha
     (void)fprintf(html->out,
                   "<li class=\"%s\"><svg width=\"24\" height=\"24\" aria-hidden=\"true\">%s</svg>",
                   class, sign);
-    kz_html_say(html, "b", name);
+    kz_html_message(html, "b", name);
     (void)fputs("<br>", html->out);
     kz_html_count(html, "small", detail, number);
     (void)fputs("</li>\n", html->out);
@@ -65,7 +65,7 @@ static void write_names(const struct kz_html *html, const struct kz_report_data 
         return;
     }
     (void)fputs("<p>", html->out);
-    kz_section_town(html, data, places->territories[0].number);
+    kz_section_territory_name(html, data, places->territories[0].number);
     (void)fputs("</p>\n", html->out);
 }
 
@@ -87,10 +87,10 @@ static void write_headline(const struct kz_html *html, const struct kz_report_da
                   "aria-hidden=\"true\"><circle cx=\"5\" cy=\"10\" r=\"4\"/><circle cx=\"19\" "
                   "cy=\"10\" r=\"4\"/><circle class=\"sun\" cx=\"38\" cy=\"10\" r=\"8\"/></svg>",
                   class);
-    kz_html_say(html, "span", "title");
+    kz_html_message(html, "span", "title");
     (void)fputs("</div>\n", html->out);
     write_names(html, data);
-    kz_html_say(html, "h1", lost > 0 ? "bad" : is_signed ? "good" : "unproven");
+    kz_html_message(html, "h1", lost > 0 ? "bad" : is_signed ? "good" : "unproven");
 }
 
 static void write_signed(const struct kz_html *html, const struct kz_report_data *data)
@@ -135,15 +135,15 @@ static void write_verdict(const struct kz_html *html, const struct kz_report_dat
 static void write_footer(const struct kz_html *html, const struct kz_report_data *data)
 {
     (void)fputs("<footer>\n", html->out);
-    kz_html_say(html, "h2", "check");
-    kz_html_say(html, "p", "check_note");
+    kz_html_message(html, "h2", "check");
+    kz_html_message(html, "p", "check_note");
     kz_html_put(html, "code", data->root);
     kz_html_count(html, "p", "check_entry", data->statistics->last_index);
-    kz_html_say(html, "p", "privacy");
+    kz_html_message(html, "p", "privacy");
     (void)fputs("</footer>\n</html>\n", html->out);
 }
 
-void kz_page_write(const struct kz_html *html, const char *language,
+void kz_html_report_write(const struct kz_html *html, const char *language,
                    const struct kz_report_data *data)
 {
     write_head(html, language);
@@ -154,8 +154,8 @@ void kz_page_write(const struct kz_html *html, const char *language,
     kz_section_waits(html, data);
     kz_section_mornings(html, data);
     kz_section_unused(html, data);
-    kz_section_towns(html, data);
-    kz_section_looks(html, data);
+    kz_section_territories(html, data);
+    kz_section_findings(html, data);
     (void)fputs("</main>\n", html->out);
     write_footer(html, data);
 }

@@ -19,8 +19,8 @@ void kz_html_number(const struct kz_html *html, uint64_t number, char out[static
         char rest[4];
         char longer[KZ_PHRASE_SIZE];
         (void)snprintf(rest, sizeof rest, "%03u", (unsigned)(number / power % 1000));
-        const struct kz_filling fillings[] = {{"thousands", out}, {"rest", rest}};
-        kz_catalogue_say(html->catalogue, "number", "thousands", fillings, 2, longer,
+        const struct kz_placeholder fillings[] = {{"thousands", out}, {"rest", rest}};
+        kz_catalogue_format(html->catalogue, "number", "thousands", fillings, 2, longer,
                          sizeof longer);
         memcpy(out, longer, sizeof longer);
     }
@@ -39,9 +39,9 @@ void kz_html_date(const struct kz_html *html, int32_t date, char out[static KZ_P
     (void)snprintf(years, sizeof years, "%d", year);
     (void)snprintf(number, sizeof number, "%d", month);
     (void)snprintf(days, sizeof days, "%d", day);
-    kz_catalogue_say(html->catalogue, "month", number, NULL, 0, name, sizeof name);
-    const struct kz_filling fillings[] = {{"year", years}, {"month", name}, {"day", days}};
-    kz_catalogue_say(html->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
+    kz_catalogue_format(html->catalogue, "month", number, NULL, 0, name, sizeof name);
+    const struct kz_placeholder fillings[] = {{"year", years}, {"month", name}, {"day", days}};
+    kz_catalogue_format(html->catalogue, "date", "full", fillings, 3, out, KZ_PHRASE_SIZE);
 }
 
 void kz_html_share(const struct kz_html *html, uint64_t part, uint64_t whole,
@@ -49,8 +49,8 @@ void kz_html_share(const struct kz_html *html, uint64_t part, uint64_t whole,
 {
     char percent[24];
     (void)snprintf(percent, sizeof percent, "%" PRIu64, (part * 200 + whole) / (2 * whole));
-    const struct kz_filling filling = {"n", percent};
-    kz_catalogue_say(html->catalogue, "number", "percent", &filling, 1, out, KZ_PHRASE_SIZE);
+    const struct kz_placeholder filling = {"n", percent};
+    kz_catalogue_format(html->catalogue, "number", "percent", &filling, 1, out, KZ_PHRASE_SIZE);
 }
 
 /* ---- Writing elements ---- */
@@ -75,7 +75,7 @@ void kz_html_put(const struct kz_html *html, const char *tag, const char *text)
     (void)fprintf(html->out, "</%.*s>\n", (int)strcspn(tag, " "), tag);
 }
 
-void kz_html_figure(const struct kz_html *html, const char *tag, uint64_t number)
+void kz_html_put_number(const struct kz_html *html, const char *tag, uint64_t number)
 {
     char text[KZ_PHRASE_SIZE];
     kz_html_number(html, number, text);
@@ -83,14 +83,14 @@ void kz_html_figure(const struct kz_html *html, const char *tag, uint64_t number
 }
 
 void kz_html_fill(const struct kz_html *html, const char *tag, const char *name,
-                  const struct kz_filling *fillings, size_t count)
+                  const struct kz_placeholder *fillings, size_t count)
 {
-    char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(html->catalogue, "report", name, fillings, count, text, sizeof text);
+    char text[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, "report", name, fillings, count, text, sizeof text);
     kz_html_put(html, tag, text);
 }
 
-void kz_html_say(const struct kz_html *html, const char *tag, const char *name)
+void kz_html_message(const struct kz_html *html, const char *tag, const char *name)
 {
     kz_html_fill(html, tag, name, NULL, 0);
 }
@@ -99,6 +99,6 @@ void kz_html_count(const struct kz_html *html, const char *tag, const char *name
 {
     char text[KZ_PHRASE_SIZE];
     kz_html_number(html, number, text);
-    const struct kz_filling filling = {"n", text};
+    const struct kz_placeholder filling = {"n", text};
     kz_html_fill(html, tag, name, &filling, 1);
 }

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#define KZ_SENTENCE_SIZE 1024
+#define KZ_HTML_MESSAGE_SIZE 1024
 #define KZ_PHRASE_SIZE   64 /* The buffer size for a formatted number, date or percentage. */
 
 struct kz_html {
@@ -30,13 +30,13 @@ void kz_html_text(const struct kz_html *html, const char *text, size_t size);
 /* These three functions write the element TAG, which may include attributes, with the message NAME
  * from the catalogue's group "report". The second substitutes NUMBER for {n}, and the third
  * substitutes the COUNT FILLINGS for their placeholders. */
-void kz_html_say(const struct kz_html *html, const char *tag, const char *name);
+void kz_html_message(const struct kz_html *html, const char *tag, const char *name);
 void kz_html_count(const struct kz_html *html, const char *tag, const char *name, uint64_t number);
 void kz_html_fill(const struct kz_html *html, const char *tag, const char *name,
-                  const struct kz_filling *fillings, size_t count);
+                  const struct kz_placeholder *fillings, size_t count);
 
 /* These two functions write the element TAG with TEXT, or with the formatted NUMBER. */
 void kz_html_put(const struct kz_html *html, const char *tag, const char *text);
-void kz_html_figure(const struct kz_html *html, const char *tag, uint64_t number);
+void kz_html_put_number(const struct kz_html *html, const char *tag, uint64_t number);
 
 #endif

@@ -17,15 +17,15 @@ static void *extend(void *list, uint32_t count, size_t size)
     return realloc(list, (count == 0 ? 1 : 2 * (size_t)count) * size);
 }
 
-struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number)
+struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, uint32_t number)
 {
     uint32_t *ordinal = kz_count_map_at(&places->territory_of, number);
     if (ordinal == NULL) return NULL;
     if (*ordinal == 0) {
-        struct kz_town *towns = extend(places->territories, places->territory_count, sizeof *towns);
+        struct kz_territory_flow *towns = extend(places->territories, places->territory_count, sizeof *towns);
         if (towns == NULL) return NULL;
         places->territories = towns;
-        towns[places->territory_count++] = (struct kz_town){.number = number};
+        towns[places->territory_count++] = (struct kz_territory_flow){.number = number};
         *ordinal = places->territory_count;
     }
     return &places->territories[*ordinal - 1];
@@ -35,7 +35,7 @@ struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number
 static bool count_kindergarten(struct kz_place_flow *places,
                                const struct kz_kindergarten_fields *fields)
 {
-    struct kz_town *territory = kz_place_flow_town(places, fields->territory);
+    struct kz_territory_flow *territory = kz_place_flow_territory(places, fields->territory);
     uint32_t *ordinal = kz_count_map_at(&places->kindergarten_of, fields->kindergarten);
     if (territory == NULL || ordinal == NULL) return false;
     if (*ordinal == 0) {
@@ -148,7 +148,7 @@ bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *m
                         const struct kz_entry *entry)
 {
     switch (entry->type) {
-    case KZ_TERRITORY: return kz_place_flow_town(places, entry->territory.territory) != NULL;
+    case KZ_TERRITORY: return kz_place_flow_territory(places, entry->territory.territory) != NULL;
     case KZ_KINDERGARTEN: return count_kindergarten(places, &entry->kindergarten);
     case KZ_VACANCY: return count_report(places, &entry->places, false);
     case KZ_RETRACT: return count_report(places, &entry->places, true);

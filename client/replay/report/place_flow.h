@@ -21,7 +21,7 @@ struct kz_flow {
 };
 
 /* The flow of places in one territory. */
-struct kz_town {
+struct kz_territory_flow {
     uint32_t number;
     struct kz_flow flow;
     int32_t last_morning; /* The date of the last `morning` entry, or 0 if there was none. */
@@ -35,7 +35,7 @@ struct kz_place_flow_kindergarten {
 
 /* The flow of places in all territories. A zeroed struct is the initial state. */
 struct kz_place_flow {
-    struct kz_town *territories; /* The territories, in order of creation. */
+    struct kz_territory_flow *territories; /* The territories, in order of creation. */
     uint32_t territory_count;
     struct kz_place_flow_kindergarten *kindergartens; /* The kindergartens, in order of creation. */
     uint32_t kindergarten_count;
@@ -54,7 +54,7 @@ bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *m
 
 /* Returns the territory with this NUMBER, which must exist in the ledger, after adding it to the
  * list if necessary. Returns NULL if memory runs out. */
-struct kz_town *kz_place_flow_town(struct kz_place_flow *places, uint32_t number);
+struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, uint32_t number);
 
 /* Starts a new period. The places that are free or referred now are counted as `before`. */
 void kz_place_flow_begin(struct kz_place_flow *places);

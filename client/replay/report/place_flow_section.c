@@ -38,7 +38,7 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
     return sum;
 }
 
-void kz_section_town(const struct kz_html *html, const struct kz_report_data *data,
+void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
                      uint32_t territory)
 {
     struct kz_territory_fields fields;
@@ -50,7 +50,7 @@ void kz_section_town(const struct kz_html *html, const struct kz_report_data *da
 static void draw(const struct kz_html *html, const struct kz_flow *flow, int height,
                  bool is_labelled)
 {
-    const struct kz_part parts[] = {{flow->enrolled, ENROLLED},
+    const struct kz_chart_segment parts[] = {{flow->enrolled, ENROLLED},
                                     {flow->referred, REFERRED},
                                     {flow->free, FREE},
                                     {flow->returned, RETURNED}};
@@ -61,9 +61,9 @@ static void write_row(const struct kz_html *html, int tone, const char *name, ui
 {
     (void)fputs("<tr><td>", html->out);
     kz_chart_tone(html, tone);
-    kz_html_say(html, "span", name);
+    kz_html_message(html, "span", name);
     (void)fputs("</td>", html->out);
-    kz_html_figure(html, "td", number);
+    kz_html_put_number(html, "td", number);
     (void)fputs("</tr>\n", html->out);
 }
 
@@ -72,9 +72,9 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     uint64_t lost = 0;
     struct kz_flow flow = kz_section_flow(data, &lost);
     (void)fputs("<section>\n", html->out);
-    kz_html_say(html, "h2", "places");
-    kz_html_say(html, "p", "reported");
-    kz_html_figure(html, "p class=\"figure\"", flow.reported);
+    kz_html_message(html, "h2", "places");
+    kz_html_message(html, "p", "reported");
+    kz_html_put_number(html, "p class=\"figure\"", flow.reported);
     if (flow.before > 0) kz_html_count(html, "p class=\"quiet\"", "before", flow.before);
     draw(html, &flow, 48, true);
     (void)fputs("<table class=\"keys\">\n", html->out);
@@ -85,13 +85,13 @@ void kz_section_places(const struct kz_html *html, const struct kz_report_data *
     (void)fputs("</table>\n</section>\n", html->out);
 }
 
-void kz_section_towns(const struct kz_html *html, const struct kz_report_data *data)
+void kz_section_territories(const struct kz_html *html, const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
     if (places->territory_count < 2) return;
 
     (void)fputs("<section class=\"long\">\n", html->out);
-    kz_html_say(html, "h2", "by_town");
+    kz_html_message(html, "h2", "by_town");
     kz_chart_key(html, ENROLLED, "report", "enrolled");
     kz_chart_key(html, REFERRED, "report", "referred");
     kz_chart_key(html, FREE, "report", "free");
@@ -99,9 +99,9 @@ void kz_section_towns(const struct kz_html *html, const struct kz_report_data *d
     for (uint32_t i = 0; i < places->territory_count; i++) {
         const struct kz_flow *flow = &places->territories[i].flow;
         (void)fputs("<div class=\"town\"><span>", html->out);
-        kz_section_town(html, data, places->territories[i].number);
+        kz_section_territory_name(html, data, places->territories[i].number);
         (void)fputs("</span>", html->out);
-        kz_html_figure(html, "span", flow->before + flow->reported);
+        kz_html_put_number(html, "span", flow->before + flow->reported);
         draw(html, flow, 12, false);
         (void)fputs("</div>\n", html->out);
     }

@@ -18,16 +18,16 @@ static const enum kz_category categories[] = {KZ_OUT_OF_TURN, KZ_FIRST_PRIORITY,
 
 static void write_category(const struct kz_html *html, enum kz_category category)
 {
-    char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(html->catalogue, "category", kz_enum_name(&kz_category_words, category), NULL,
+    char text[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, "category", kz_enum_name(&kz_category_names, category), NULL,
                      0, text, sizeof text);
     kz_html_put(html, "td", text);
 }
 
 static void write_too_early(const struct kz_html *html, const char *tag)
 {
-    char text[KZ_SENTENCE_SIZE];
-    kz_catalogue_say(html->catalogue, "wait", "too_early", NULL, 0, text, sizeof text);
+    char text[KZ_HTML_MESSAGE_SIZE];
+    kz_catalogue_format(html->catalogue, "wait", "too_early", NULL, 0, text, sizeof text);
     kz_html_put(html, tag, text);
 }
 
@@ -38,8 +38,8 @@ static void write_too_early(const struct kz_html *html, const char *tag)
 static void write_order(const struct kz_html *html, const char *name, uint64_t first,
                         uint64_t whole)
 {
-    const struct kz_part parts[] = {{first, 1}, {whole - first, 3}};
-    kz_html_say(html, "p class=\"quiet\"", name);
+    const struct kz_chart_segment parts[] = {{first, 1}, {whole - first, 3}};
+    kz_html_message(html, "p class=\"quiet\"", name);
     kz_chart_bar(html, parts, 2, 36, true);
 }
 
@@ -48,23 +48,23 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
     const struct kz_statistics *statistics = data->statistics;
     const struct kz_period *period = &statistics->period;
     (void)fputs("<section class=\"long\">\n<div class=\"keep\">\n", html->out);
-    kz_html_say(html, "h2", "turns");
-    kz_html_say(html, "p", "turns_note");
+    kz_html_message(html, "h2", "turns");
+    kz_html_message(html, "p", "turns_note");
     (void)fputs("<table class=\"wide\">\n<tr><th></th>", html->out);
-    kz_html_say(html, "th", "called");
-    kz_html_say(html, "th", "enrolled_short");
-    kz_html_say(html, "th", "waiting");
+    kz_html_message(html, "th", "called");
+    kz_html_message(html, "th", "enrolled_short");
+    kz_html_message(html, "th", "waiting");
     (void)fputs("</tr>\n", html->out);
     for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
         (void)fputs("<tr>", html->out);
         write_category(html, categories[i]);
-        kz_html_figure(html, "td", period->called[categories[i]]);
-        kz_html_figure(html, "td", period->enrolled[categories[i]]);
-        kz_html_figure(html, "td", statistics->waiting[categories[i]]);
+        kz_html_put_number(html, "td", period->called[categories[i]]);
+        kz_html_put_number(html, "td", period->enrolled[categories[i]]);
+        kz_html_put_number(html, "td", statistics->waiting[categories[i]]);
         (void)fputs("</tr>\n", html->out);
     }
     (void)fputs("</table>\n</div>\n<div class=\"keep\">\n", html->out);
-    kz_html_say(html, "h3", "order");
+    kz_html_message(html, "h3", "order");
     if (period->in_turn < ENOUGH_IN_TURN * (uint64_t)statistics->places.territory_count) {
         write_too_early(html, "p");
     } else {
@@ -126,19 +126,19 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
         all += period->waits[i / KZ_WAITS][i % KZ_WAITS];
     }
     (void)fputs("<section>\n", html->out);
-    kz_html_say(html, "h2", "waits");
+    kz_html_message(html, "h2", "waits");
     if (all < KZ_WAITS_ENOUGH) {
         write_too_early(html, "p");
         (void)fputs("</section>\n", html->out);
         return;
     }
-    kz_html_say(html, "p", "waits_half");
+    kz_html_message(html, "p", "waits_half");
     write_wait(html, "p class=\"figure\"", "months", waits, 5);
-    kz_html_say(html, "p class=\"quiet\"", "waits_note");
+    kz_html_message(html, "p class=\"quiet\"", "waits_note");
     draw_waits(html, waits);
     (void)fputs("<table class=\"wide\">\n<tr><th></th>", html->out);
-    kz_html_say(html, "th", "half");
-    kz_html_say(html, "th", "nine_of_ten");
+    kz_html_message(html, "th", "half");
+    kz_html_message(html, "th", "nine_of_ten");
     (void)fputs("</tr>\n", html->out);
     for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
         (void)fputs("<tr>", html->out);
@@ -177,11 +177,11 @@ static void draw_calls(const struct kz_html *html, const struct kz_month months[
         (void)snprintf(column->label, sizeof column->label, "%" PRIu32, KZ_FIRST_YEAR + i / 12);
         if (span > 1) continue;
         (void)snprintf(number, sizeof number, "%" PRIu32, i % 12 + 1);
-        kz_catalogue_say(html->catalogue, "month_short", number, NULL, 0, column->label,
+        kz_catalogue_format(html->catalogue, "month_short", number, NULL, 0, column->label,
                          sizeof column->label);
     }
     uint32_t count = (last - first) / span + 1;
-    const struct kz_part parts[] = {{columns[0].lower, 1}, {columns[0].upper, 5}};
+    const struct kz_chart_segment parts[] = {{columns[0].lower, 1}, {columns[0].upper, 5}};
     if (count == 1)
         kz_chart_bar(html, parts, 2, 48, true);
     else
@@ -198,9 +198,9 @@ void kz_section_unused(const struct kz_html *html, const struct kz_report_data *
     }
     uint64_t all = sum.used + sum.unused;
     (void)fputs("<section>\n", html->out);
-    kz_html_say(html, "h2", "unused");
+    kz_html_message(html, "h2", "unused");
     if (all == 0) {
-        kz_html_say(html, "p", "none");
+        kz_html_message(html, "p", "none");
     } else {
         char unused[KZ_PHRASE_SIZE];
         char ended[KZ_PHRASE_SIZE];
@@ -208,10 +208,10 @@ void kz_section_unused(const struct kz_html *html, const struct kz_report_data *
         kz_html_number(html, sum.unused, unused);
         kz_html_number(html, all, ended);
         kz_html_share(html, sum.unused, all, share);
-        const struct kz_filling fillings[] = {{"n", unused}, {"all", ended}};
+        const struct kz_placeholder fillings[] = {{"n", unused}, {"all", ended}};
         kz_html_put(html, "p class=\"figure\"", share);
         kz_html_fill(html, "p", "unused_of", fillings, 2);
-        if (sum.unused > 0) kz_html_say(html, "p class=\"quiet\"", "unused_note");
+        if (sum.unused > 0) kz_html_message(html, "p class=\"quiet\"", "unused_note");
         draw_calls(html, months);
         kz_chart_key(html, 1, "report", "used_call");
         kz_chart_key(html, 5, "report", "unused_call");
@@ -247,7 +247,7 @@ static void write_late(const struct kz_html *html, int32_t day, const struct kz_
     kz_html_date(html, day, date);
     (void)snprintf(hours, sizeof hours, "%" PRId32, late->minutes / 60);
     (void)snprintf(minutes, sizeof minutes, "%" PRId32, late->minutes % 60);
-    const struct kz_filling fillings[] = {{"hours", hours}, {"minutes", minutes}};
+    const struct kz_placeholder fillings[] = {{"hours", hours}, {"minutes", minutes}};
     (void)fputs("<tr><td>", html->out);
     kz_html_put(html, "span", date);
     if (has_territories) {
@@ -267,16 +267,16 @@ void kz_section_mornings(const struct kz_html *html, const struct kz_report_data
     char all[KZ_PHRASE_SIZE];
     kz_html_number(html, period->late, late);
     kz_html_number(html, period->mornings, all);
-    const struct kz_filling fillings[] = {{"n", late}, {"all", all}};
+    const struct kz_placeholder fillings[] = {{"n", late}, {"all", all}};
 
     (void)fputs("<section>\n", html->out);
-    kz_html_say(html, "h2", "mornings");
-    kz_html_say(html, "p", "on_time");
-    kz_html_figure(html, "p class=\"figure\"", period->mornings - period->late);
+    kz_html_message(html, "h2", "mornings");
+    kz_html_message(html, "p", "on_time");
+    kz_html_put_number(html, "p class=\"figure\"", period->mornings - period->late);
     kz_html_fill(html, "p", "mornings_all", fillings, 2);
     if (period->missed > 0) kz_html_count(html, "p", "missed", period->missed);
     if (period->late > 0) {
-        kz_html_say(html, "h3", "latest");
+        kz_html_message(html, "h3", "latest");
         (void)fputs("<table>\n", html->out);
         uint32_t latest[LATE_DATES_MAX];
         uint32_t count = find_longest_delays(period->late_dates, latest);

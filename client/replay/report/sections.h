@@ -21,10 +21,10 @@ void kz_section_mornings(const struct kz_html *html, const struct kz_report_data
 void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Writes the flow of places for each territory, if there is more than one. */
-void kz_section_towns(const struct kz_html *html, const struct kz_report_data *data);
+void kz_section_territories(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Writes the section on findings. */
-void kz_section_looks(const struct kz_html *html, const struct kz_report_data *data);
+void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Returns the flow of places summed over all territories, with the state machine's count of free
  * places. OUT_LOST receives the number of places by which that count differs from the count derived
@@ -32,7 +32,7 @@ void kz_section_looks(const struct kz_html *html, const struct kz_report_data *d
 struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost);
 
 /* Writes the name of TERRITORY. */
-void kz_section_town(const struct kz_html *html, const struct kz_report_data *data,
+void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
                      uint32_t territory);
 
 #endif

@@ -6,7 +6,7 @@
  * NUMBER. */
 static void write_number(struct kz_csv *csv, const char *what, uint64_t number)
 {
-    kz_csv_word(csv, "report", what);
+    kz_csv_message(csv, "report", what);
     kz_csv_number(csv, number);
     kz_csv_end_row(csv);
 }
@@ -28,7 +28,7 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
         struct kz_policy_fields policy;
         (void)kz_machine_territory(data->machine, places->territories[i].number, &territory, &policy);
         for (size_t j = 0; j < sizeof rows / sizeof rows[0]; j++) {
-            kz_csv_word(csv, "report", "places");
+            kz_csv_message(csv, "report", "places");
             kz_csv_text(csv, territory.name.bytes, territory.name.size);
             write_number(csv, rows[j].what, rows[j].number);
         }
@@ -39,8 +39,8 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 static void write_turn(struct kz_csv *csv, const char *section, enum kz_category category,
                        const char *what, uint64_t number)
 {
-    kz_csv_word(csv, "report", section);
-    kz_csv_word(csv, "category", kz_enum_name(&kz_category_words, category));
+    kz_csv_message(csv, "report", section);
+    kz_csv_message(csv, "category", kz_enum_name(&kz_category_names, category));
     write_number(csv, what, number);
 }
 
@@ -66,10 +66,10 @@ static void write_calls(struct kz_csv *csv, const struct kz_month months[static 
     for (int i = 0; i < KZ_MONTHS; i++) {
         int32_t first_day = kz_date_from_civil(KZ_FIRST_YEAR + i / 12, i % 12 + 1, 1);
         if (months[i].used + months[i].unused == 0) continue;
-        kz_csv_word(csv, "report", "unused");
+        kz_csv_message(csv, "report", "unused");
         kz_csv_date(csv, first_day);
         write_number(csv, "used_call", months[i].used);
-        kz_csv_word(csv, "report", "unused");
+        kz_csv_message(csv, "report", "unused");
         kz_csv_date(csv, first_day);
         write_number(csv, "unused_call", months[i].unused);
     }
@@ -79,7 +79,7 @@ static void write_mornings(struct kz_csv *csv, const struct kz_late_date dates[s
 {
     for (int32_t i = 0; i < KZ_DATES; i++) {
         if (dates[i].minutes == 0) continue;
-        kz_csv_word(csv, "report", "mornings");
+        kz_csv_message(csv, "report", "mornings");
         kz_csv_date(csv, KZ_DATE_MIN + i);
         write_number(csv, "late_minutes", (uint64_t)dates[i].minutes);
     }
@@ -90,7 +90,7 @@ void kz_statistics_csv_write(struct kz_csv *csv, const struct kz_report_data *da
     static const char *const columns[] = {"question", "whose", "what", "number"};
     const struct kz_period *period = &data->statistics->period;
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
-        kz_csv_word(csv, "table", columns[i]);
+        kz_csv_message(csv, "table", columns[i]);
     kz_csv_end_row(csv);
     write_places(csv, data);
     write_turns(csv, data->statistics);

@@ -19,11 +19,11 @@
 #include <string.h>
 
 static const uint8_t rights_of[KZ_ROLE_END] = {
-    [KZ_ADMINISTRATOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
-    [KZ_CLERK] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
-    [KZ_ROLE_KINDERGARTEN] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS,
-    [KZ_PORTAL] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
-    [KZ_AUDITOR] = KZ_MAY_ASK | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_ADMINISTRATOR] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
+    [KZ_CLERK] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
+    [KZ_ROLE_KINDERGARTEN] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS,
+    [KZ_PORTAL] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
+    [KZ_AUDITOR] = KZ_MAY_QUERY | KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH,
     [KZ_OPERATOR] = KZ_MAY_SEE_MEMBERS | KZ_MAY_WATCH | KZ_MAY_CHANGE | KZ_MAY_ACCEPT_CLOCKS,
 };
 
@@ -69,7 +69,7 @@ static bool is_known(const struct kz_principal *principal, bool is_local)
     return principal->has_actors ? principal->actors > 0 : is_local;
 }
 
-bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local)
 {
     uint8_t hash[KZ_HASH_SIZE];
@@ -88,7 +88,7 @@ uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state
 
 /* ---- Queries, watches and membership changes ---- */
 
-enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
+enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                        enum kz_right right)
 {
     const struct kz_principal *principal = kz_authorization_principal(core, link);
@@ -104,22 +104,22 @@ enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_stat
 
 /* ---- Commands ---- */
 
-static const struct kz_objection allowed = {.result = KZ_RESULT_OK};
+static const struct kz_denial allowed = {.result = KZ_RESULT_OK};
 
-static struct kz_objection deny(enum kz_reason reason)
+static struct kz_denial deny(enum kz_reason reason)
 {
     bool concerns_signature = reason == KZ_REASON_SIGNATURE || reason == KZ_REASON_SIGNED_AT ||
                               reason == KZ_REASON_NO_REQUEST;
-    return (struct kz_objection){reason, KZ_RESULT_NOT_ALLOWED, !concerns_signature};
+    return (struct kz_denial){reason, KZ_RESULT_NOT_ALLOWED, !concerns_signature};
 }
 
 /* Checks the result of the signature verification. Signatures are stored in the ledger, so a
  * signature must be valid even if the actor's role does not require one. */
-static struct kz_objection check_signature(const struct kz_entry *entry, enum kz_check checked)
+static struct kz_denial check_signature(const struct kz_entry *entry, enum kz_check checked)
 {
     if (!kz_has_request(entry->request)) return deny(KZ_REASON_NO_REQUEST);
     if (checked == KZ_CHECK_STALE) return deny(KZ_REASON_SIGNED_AT);
-    return checked == KZ_CHECK_RIGHT ? allowed : deny(KZ_REASON_SIGNATURE);
+    return checked == KZ_CHECK_VALID ? allowed : deny(KZ_REASON_SIGNATURE);
 }
 
 static bool signed_by(const struct kz_signature *signature, const struct kz_actor_fields *actor)
@@ -146,20 +146,20 @@ static bool needs_code(const struct kz_entry *entry)
 /* Checks the family code of ENTRY. If the application does not exist yet, the command is refused
  * without an entry. The application might otherwise exist by the time the entry is applied, and its
  * code would never have been checked. */
-static struct kz_objection check_family_code(const struct kz_core *core,
+static struct kz_denial check_family_code(const struct kz_core *core,
                                              const struct kz_entry *entry, const uint8_t *code)
 {
     uint8_t secret[KZ_ID_SIZE]; /* The first bytes of the family code's hash. */
     uint8_t hash[KZ_SHA256_SIZE];
     if (!needs_code(entry)) return allowed;
     if (!kz_machine_secret(core->machine, kz_record_application(entry), secret))
-        return (struct kz_objection){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
+        return (struct kz_denial){KZ_REASON_NONE, KZ_RESULT_UNKNOWN_APPLICATION, true};
     if (code == NULL) return deny(KZ_REASON_CODE);
     kz_sha256(code, KZ_CODE_SIZE, hash);
     return kz_sha256_is_equal(hash, secret, KZ_ID_SIZE) ? allowed : deny(KZ_REASON_CODE);
 }
 
-static struct kz_objection check_actor(const struct kz_core *core, const struct kz_link_state *link,
+static struct kz_denial check_actor(const struct kz_core *core, const struct kz_link_state *link,
                                        const struct kz_entry *entry, const uint8_t *code)
 {
     const struct kz_signature *signature = &entry->signature;
@@ -179,12 +179,12 @@ static struct kz_objection check_actor(const struct kz_core *core, const struct 
     }
 }
 
-struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
+struct kz_denial kz_authorization_check_command(const struct kz_core *core, struct kz_link_state *link,
                                           const struct kz_submitted *submitted,
                                           const struct kz_entry *entry)
 {
     const struct kz_principal *principal = kz_authorization_principal(core, link);
-    struct kz_objection denial = allowed;
+    struct kz_denial denial = allowed;
     if (!principal->has_actors && !link->is_local) return deny(KZ_REASON_NOT_LOCAL);
     if (principal->has_actors && principal->actors == 0) return deny(KZ_REASON_NO_ACTOR);
     if (principal->has_actors) denial = check_actor(core, link, entry, submitted->command.code);
@@ -197,14 +197,14 @@ struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_
 void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *link,
                               uint32_t actor, enum kz_reason reason)
 {
-    struct kz_refused_askers *refused = &core->refusal_log;
+    struct kz_refusal_log *refused = &core->refusal_log;
     core->metrics.authorization_failures[reason]++;
     refused->unlogged_count++;
     if (core->now_ms < refused->next_log_ms) return; /* The next log message counts this refusal. */
 
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* The same prefix as in `kezek actor list`. */
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
                    (unsigned long long)refused->unlogged_count, actor, key, link->is_local ? "yes" : "no",
                    kz_reason_text((uint8_t)reason));

@@ -15,7 +15,7 @@ struct kz_submitted;
 /* The rights of a role, apart from commands, which rule R30 governs. A STATUS query needs no
  * right. */
 enum kz_right {
-    KZ_MAY_ASK = 1, /* The right to query the state machine. */
+    KZ_MAY_QUERY = 1, /* The right to query the state machine. */
     KZ_MAY_SEE_MEMBERS = 2,
     KZ_MAY_WATCH = 4,
     KZ_MAY_CHANGE = 8,
@@ -29,7 +29,7 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
 /* Checks that the client on LINK has RIGHT. Returns KZ_REASON_NONE if it does, and
  * KZ_REASON_STARTING if the node cannot decide yet. Otherwise it counts a refusal and returns its
  * reason. */
-enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_state *link,
+enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                        enum kz_right right);
 
 /* Returns how much of LIMIT, which all clients share, may be in use for LINK to add to it. This is
@@ -39,7 +39,7 @@ enum kz_reason kz_authorization_demand(struct kz_core *core, struct kz_link_stat
 uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
                                 uint32_t limit);
 
-struct kz_objection {
+struct kz_denial {
     /* Why authorization failed, or KZ_REASON_NONE if `result` alone explains the outcome. */
     enum kz_reason reason;
     /* The result for the client, or KZ_RESULT_OK if the command is not denied. */
@@ -51,13 +51,13 @@ struct kz_objection {
 /* Checks whether the client on LINK may submit the command SUBMITTED, whose decoded form is ENTRY.
  * Returns the denial, whose result is KZ_RESULT_OK if the client may. The rules check the command
  * separately. */
-struct kz_objection kz_authorization_deny(const struct kz_core *core, struct kz_link_state *link,
+struct kz_denial kz_authorization_check_command(const struct kz_core *core, struct kz_link_state *link,
                                           const struct kz_submitted *submitted,
                                           const struct kz_entry *entry);
 
 /* The state of the rate limit on log messages about refused requests, which keeps clients from
  * flooding the service log. */
-struct kz_refused_askers {
+struct kz_refusal_log {
     uint64_t unlogged_count;
     uint64_t next_log_ms;
 };

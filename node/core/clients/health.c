@@ -29,7 +29,7 @@ static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
 {
     if (core->is_ledger_size_logged || last_index <= core->options.entries_max / 2) return;
     core->is_ledger_size_logged = true;
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "ledger_large last_index=%llu max=%llu hint=\"at the maximum, the ledger "
                    "accepts no more entries\"",
                    (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
@@ -164,7 +164,7 @@ static bool is_lagging(const struct kz_core *core)
 {
     uint64_t threshold = core->options.pending_max; /* A larger gap cannot be merely in flight. */
     if (core->notified_behind) threshold /= 2;
-    return kz_driver_told_commit(core->driver) > core->applied + threshold;
+    return kz_driver_leader_commit(core->driver) > core->applied + threshold;
 }
 
 bool kz_health_is_behind(struct kz_core *core)
@@ -177,7 +177,7 @@ bool kz_health_is_behind(struct kz_core *core)
 static bool is_left_behind(struct kz_core *core, struct kz_health *out)
 {
     if (core->role == KZ_LEADER) return false;
-    uint64_t leader_commit = kz_driver_told_commit(core->driver);
+    uint64_t leader_commit = kz_driver_leader_commit(core->driver);
     out->behind = leader_commit > core->applied ? leader_commit - core->applied : 0;
     if (core->own.disk_stalled) {
         append_text(out,

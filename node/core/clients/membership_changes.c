@@ -115,7 +115,7 @@ void kz_changes_settle(struct kz_core *core, bool lost)
 
 static struct kz_changed propose(struct kz_core *core, const struct kz_entry *entry)
 {
-    if (kz_proposals_alone(core, entry)) return done(kz_driver_last_index(core->driver));
+    if (kz_proposals_propose_alone(core, entry)) return done(kz_driver_last_index(core->driver));
     return retry_later(KZ_ANSWER_UNAVAILABLE, KZ_REASON_NO_LEADER);
 }
 
@@ -160,7 +160,7 @@ static struct kz_changed accept_clock(struct kz_core *core, uint32_t actor)
  * why the change is not possible. */
 static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *link,
                                   const struct kz_change *change,
-                                  char message[static KZ_CHANGE_SENTENCE_SIZE_MAX])
+                                  char message[static KZ_CHANGE_MESSAGE_SIZE_MAX])
 {
     /* A change does not need a trusted clock. The gate checks the clock last, so a clock problem
      * means that all its other checks passed. */
@@ -176,7 +176,7 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
 
     bool is_clock_change = change->what == KZ_CHANGE_CLOCK;
     reason =
-        kz_authorization_demand(core, link, is_clock_change ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+        kz_authorization_require(core, link, is_clock_change ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
     if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
 
     const struct kz_principal *principal = kz_authorization_principal(core, link);
@@ -196,12 +196,12 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
     return done(kz_driver_membership_index(core->driver));
 }
 
-void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
 {
     struct kz_changes *changes = &core->changes;
     struct kz_change change;
     if (kz_change_decode(frame, &change) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the CHANGE is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link, "the CHANGE is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_change_waiting request = {
@@ -219,7 +219,7 @@ void kz_changes_take(struct kz_core *core, struct kz_link_state *link, const str
         uint64_t trips_ms = KZ_ELECTION_TRIPS * (uint64_t)kz_round_trip_to(core, change.node);
         request.deadline_ms =
             core->now_ms + 2 * (uint64_t)kz_driver_election_ms(core->driver) + trips_ms;
-        if (is_refused) request.round = kz_reads_order_round(core);
+        if (is_refused) request.round = kz_reads_request_round(core);
         changes->waiting[changes->waiting_count++] = request;
     }
 }
@@ -251,10 +251,10 @@ void kz_changes_complete(struct kz_core *core)
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS) {
         entry.type = KZ_VERSION_ENTRY;
         entry.version.rules = KZ_RULES_WITH_CHECKPOINTS;
-        if (core->applied == kz_driver_last_index(core->driver)) kz_proposals_alone(core, &entry);
+        if (core->applied == kz_driver_last_index(core->driver)) kz_proposals_propose_alone(core, &entry);
     } else if (kz_driver_membership_index(core->driver) <= core->applied) {
         entry.type = KZ_MEMBERSHIP;
         entry.membership = *kz_driver_membership(core->driver);
-        if (add_key(core, &entry.membership)) kz_proposals_alone(core, &entry);
+        if (add_key(core, &entry.membership)) kz_proposals_propose_alone(core, &entry);
     }
 }

@@ -15,7 +15,7 @@ struct kz_change_waiting {
     uint64_t tag;
     /* The response to send if nothing intervenes. Its code is APPLIED or REFUSED. */
     struct kz_changed changed;
-    char message[KZ_CHANGE_SENTENCE_SIZE_MAX];
+    char message[KZ_CHANGE_MESSAGE_SIZE_MAX];
     uint64_t node;        /* For a leadership transfer, the node that should become the leader. */
     uint64_t deadline_ms; /* The time by which a leadership transfer must be complete. */
     /* For a refusal, the round that must confirm this node's leadership first (see
@@ -32,7 +32,7 @@ struct kz_changes {
     uint64_t unsigned_ms; /* The time at which the wait for that checkpoint began. */
 };
 
-void kz_changes_take(struct kz_core *core, struct kz_link_state *link,
+void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
                      const struct kz_frame *frame);
 /* Responds to the waiting changes whose outcome is known. LOST is true if this node has just lost
  * its leadership, and therefore cannot learn the outcome of uncommitted changes. */

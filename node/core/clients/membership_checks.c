@@ -220,7 +220,7 @@ static void add_again(const struct validation *context)
 }
 
 /* Allows a voter to be added or removed only after a checkpoint covers the current membership
- * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_LOST_POINT_MS, so that a
+ * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS, so that a
  * cluster that cannot produce checkpoints remains repairable. */
 static bool check_signed(const struct validation *context)
 {
@@ -231,7 +231,7 @@ static bool check_signed(const struct validation *context)
 
     if (changes->unsigned_index != last) changes->unsigned_ms = core->now_ms;
     changes->unsigned_index = last;
-    if (core->now_ms >= changes->unsigned_ms + KZ_LOST_POINT_MS) return true;
+    if (core->now_ms >= changes->unsigned_ms + KZ_CHECKPOINT_TIMEOUT_MS) return true;
     return reject(context, KZ_REASON_CHANGING,
                   "a majority of the voters has yet to sign the last change, entry %llu: try again "
                   "in a few seconds; after a minute the change proceeds without signatures",

@@ -21,7 +21,7 @@ struct kz_membership_check_result {
     /* The reason why the change is not possible, or KZ_REASON_NONE if it is. */
     enum kz_reason reason;
     /* A human-readable explanation of `reason`. It may be empty. */
-    char message[KZ_CHANGE_SENTENCE_SIZE_MAX];
+    char message[KZ_CHANGE_MESSAGE_SIZE_MAX];
     /* The membership to append. Its count is 0 if no entry is needed. Its strings point into the
      * request and into the driver's membership. */
     struct kz_membership_fields next;

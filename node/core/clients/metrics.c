@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the core's metrics. This file implements kz_core_figures(), which core.h declares. */
+/* Collects the core's metrics. This file implements kz_core_metrics(), which core.h declares. */
 #include "node/core/clients/inflight.h"
 #include "node/core/core.h"
 #include "node/core/ledger/extent.h"
@@ -18,7 +18,7 @@ static bool serves(const struct kz_core *core)
     return core->role != KZ_LEADER || kz_driver_established(core->driver);
 }
 
-static void raft_metrics(const struct kz_core *core, struct kz_core_figures *out)
+static void raft_metrics(const struct kz_core *core, struct kz_core_metrics *out)
 {
     out->role = 3;
     out->last_index = out->stored_index = kz_extent_last(core);
@@ -33,7 +33,7 @@ static void raft_metrics(const struct kz_core *core, struct kz_core_figures *out
     out->is_due = kz_machine_due(core->machine, core->wall_ms, &due, 1) > 0;
 }
 
-static void member_metrics(const struct kz_core *core, struct kz_core_figures *out)
+static void member_metrics(const struct kz_core *core, struct kz_core_metrics *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
     out->voters = kz_member_voters(members);
@@ -45,7 +45,7 @@ static void member_metrics(const struct kz_core *core, struct kz_core_figures *o
     }
 }
 
-void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_metrics)
+void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics)
 {
     *out_metrics = core->metrics;
     raft_metrics(core, out_metrics);
@@ -58,7 +58,7 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_met
     out_metrics->pending_reads = core->reads.count;
     out_metrics->ledger_time = kz_machine_time(core->machine);
     out_metrics->ledger_ahead_ms = kz_timestamps_ahead(core);
-    out_metrics->clock_off_ms = kz_timestamps_off(core);
+    out_metrics->clock_off_ms = kz_timestamps_clock_offset(core);
     out_metrics->serves = serves(core);
     out_metrics->clock_trouble = core->clock_trouble;
     out_metrics->disk_full = core->own.disk_full;
@@ -68,6 +68,6 @@ void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_met
     out_metrics->scrubbed_index = core->scrub.next > 0 ? core->scrub.next - 1 : 0;
     out_metrics->replay_target = core->options.ledger.applied;
     kz_state_comparison_metrics(core, out_metrics);
-    kz_machine_figures(core->machine, &out_metrics->machine);
+    kz_machine_metrics(core->machine, &out_metrics->machine);
     out_metrics->machine.bytes += core->image_size;
 }

@@ -54,7 +54,7 @@
 
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
-    core->submits = kz_memory_room(core->submits, core->submit_count, &core->submit_capacity,
+    core->submits = kz_memory_reserve(core->submits, core->submit_count, &core->submit_capacity,
                                    sizeof(core->submits[0]));
     core->submits[core->submit_count++] = submit;
 }
@@ -120,7 +120,7 @@ static bool propose(struct kz_core *core, const struct proposal *proposal)
     return is_appended;
 }
 
-bool kz_proposals_alone(struct kz_core *core, const struct kz_entry *entry)
+bool kz_proposals_propose_alone(struct kz_core *core, const struct kz_entry *entry)
 {
     struct proposal proposal = begin(core, entry->time);
     append_entry(&proposal, entry);
@@ -177,7 +177,7 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
     struct kz_deferred *deferred =
         kz_memory_resize(NULL, sizeof(*deferred) + KZ_CODE_SIZE + given->size);
     *deferred = (struct kz_deferred){.submitted = command->submitted,
-                                     .round = kz_reads_order_round(core),
+                                     .round = kz_reads_request_round(core),
                                      .index = index,
                                      .repeats = repeats};
     struct kz_command *kept = &deferred->submitted.command;
@@ -189,17 +189,17 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
 
 /* Returns the reason to refuse COMMAND, from authorization or, for an independent command, from the
  * rules. */
-static struct kz_objection find_denial(struct kz_core *core, const struct command *command,
+static struct kz_denial find_denial(struct kz_core *core, const struct command *command,
                                        const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
-    struct kz_objection denial = kz_authorization_deny(core, command->link, submitted, entry);
+    struct kz_denial denial = kz_authorization_check_command(core, command->link, submitted, entry);
     if (denial.result != KZ_RESULT_OK || !submitted->command.independent) return denial;
-    return (struct kz_objection){KZ_REASON_NONE, kz_machine_judge(core->machine, entry), true};
+    return (struct kz_denial){KZ_REASON_NONE, kz_machine_validate(core->machine, entry), true};
 }
 
 static struct kz_answer refused(struct kz_core *core, const struct command *command,
-                                const struct kz_entry *entry, struct kz_objection denial)
+                                const struct kz_entry *entry, struct kz_denial denial)
 {
     core->metrics.refused_without_entry++;
     if (denial.reason != KZ_REASON_NONE)
@@ -232,7 +232,7 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
         return answer_with(KZ_ANSWER_MALFORMED, KZ_REASON_TYPE, 0);
     if (kz_has_request(entry->request)) {
         struct kz_answer repeated;
-        if (kz_answers_repeat(core, entry, proposal->time, &repeated)) return repeated;
+        if (kz_answers_find_duplicate(core, entry, proposal->time, &repeated)) return repeated;
         if (kz_inflight_has(inflight, entry->request)) return defer(core, proposal, command, true);
     }
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
@@ -240,7 +240,7 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
 
     /* If the host did not verify the signature, the client was still unknown when the command
      * arrived. The client must retry. */
-    const struct kz_objection denial = find_denial(core, command, entry);
+    const struct kz_denial denial = find_denial(core, command, entry);
     if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
         return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
 
@@ -282,17 +282,17 @@ static void decode(struct command *command, int64_t time, struct kz_entry *out_e
 
 /* ---- SUBMIT frames ---- */
 
-/* Checks all commands of a SUBMIT. They are decoded in groups of KZ_AHEAD, so that the state that
+/* Checks all commands of a SUBMIT. They are decoded in groups of KZ_DECODE_AHEAD, so that the state that
  * they access can be prefetched. */
 static void process_commands(struct kz_core *core, struct proposal *proposal,
                              struct kz_submission *submission, struct kz_command_reader *reader,
                              struct kz_link_state *link, const uint8_t *signature_checks)
 {
-    struct command commands[KZ_AHEAD];
-    struct kz_entry entries[KZ_AHEAD];
+    struct command commands[KZ_DECODE_AHEAD];
+    struct kz_entry entries[KZ_DECODE_AHEAD];
     while (reader->taken < reader->count) { /* The last answer frees SUBMISSION. */
         uint32_t count;
-        for (count = 0; count < KZ_AHEAD; count++) {
+        for (count = 0; count < KZ_DECODE_AHEAD; count++) {
             struct kz_submitted next = {.submission = submission, .slot = reader->taken};
             if (!kz_command_next(reader, &next.command)) break;
             next.checked = signature_checks != NULL ? (enum kz_check)signature_checks[next.slot]
@@ -335,7 +335,7 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct
     struct kz_link_state *link = kz_links_find(&core->links, submit->link);
     if (link == NULL) return;
     if (kz_submit_decode(&submit->frame, &commands) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the SUBMIT is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link, "the SUBMIT is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_submission *submission =
@@ -381,7 +381,7 @@ static void take_deferred(struct kz_core *core, struct proposal *proposal)
 }
 
 /* The deferred commands cannot be decided, because this node may not append any entry. */
-void kz_proposals_lose(struct kz_core *core)
+void kz_proposals_fail_deferred(struct kz_core *core)
 {
     const struct kz_gate gate = kz_gate_of(core);
     KZ_ASSERT(gate.code != KZ_ANSWER_APPLIED);
@@ -455,7 +455,7 @@ void kz_proposals_run(struct kz_core *core)
         propose_all(core, &gate);
         return;
     }
-    kz_proposals_lose(core);
+    kz_proposals_fail_deferred(core);
     for (uint32_t i = 0; i < core->submit_count; i++)
         take_submit(core, &gate, NULL, core->submits[i]);
 }

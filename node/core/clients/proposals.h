@@ -13,8 +13,8 @@ void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit);
 void kz_proposals_run(struct kz_core *core);
 /* Proposes ENTRY, a `membership` or `version` entry, in a batch of its own. Returns true if it was
  * appended. */
-bool kz_proposals_alone(struct kz_core *core, const struct kz_entry *entry);
+bool kz_proposals_propose_alone(struct kz_core *core, const struct kz_entry *entry);
 /* Fails all deferred commands, because this node is no longer the leader or cannot append now. */
-void kz_proposals_lose(struct kz_core *core);
+void kz_proposals_fail_deferred(struct kz_core *core);
 
 #endif

@@ -27,9 +27,9 @@
 
 static void write_status(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
-    struct kz_core_figures metrics;
+    struct kz_core_metrics metrics;
     struct kz_health health;
-    kz_core_figures(core, &metrics);
+    kz_core_metrics(core, &metrics);
     kz_core_health(core, &health);
     struct kz_status_view view = {
         .node = core->options.id,
@@ -148,9 +148,9 @@ void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_
         kz_queries_refuse(core, link, tag, query.what, KZ_ANSWER_BUSY, KZ_REASON_PENDING);
         return;
     }
-    enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_ASK;
+    enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_QUERY;
     enum kz_reason reason =
-        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_authorization_demand(core, link, right);
+        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_authorization_require(core, link, right);
     if (reason == KZ_REASON_NONE) {
         const struct kz_answer_header header = {.code = KZ_ANSWER_APPLIED, .what = query.what};
         reply(core, link, tag, header, &query);

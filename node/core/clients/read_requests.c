@@ -90,11 +90,11 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
     return true;
 }
 
-void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
 {
     struct kz_query query;
     if (kz_query_decode(frame, &query) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the QUERY is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link, "the QUERY is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!query.local && core->phase != KZ_RUNNING) {
@@ -107,7 +107,7 @@ void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struc
         kz_queries_refuse(core, link, frame->tag, query.what, KZ_ANSWER_BUSY, KZ_REASON_PENDING);
 }
 
-void kz_reads_ask_end(struct kz_core *core, struct kz_link_state *link)
+void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link)
 {
     const struct kz_frame nothing = {.type = KZ_MESSAGE_WATCH, .tag = link->watch.tag};
     if (!link->watch.is_asked)
@@ -148,7 +148,7 @@ static uint32_t complete_first(struct kz_core *core, struct kz_read_queue *queue
 
 /* ---- Messages from peers ---- */
 
-void kz_reads_on_ask(struct kz_core *core, struct kz_peer *peer, uint64_t nonce)
+void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint64_t nonce)
 {
     struct kz_reads *reads = &core->reads;
     if (core->role != KZ_LEADER) return;
@@ -236,7 +236,7 @@ static bool begin_round(struct kz_core *core, uint64_t index)
     return any;
 }
 
-uint64_t kz_reads_order_round(struct kz_core *core)
+uint64_t kz_reads_request_round(struct kz_core *core)
 {
     core->reads.requested_round = core->reads.round + 1;
     return core->reads.requested_round;

@@ -19,7 +19,7 @@ struct kz_read {
     uint64_t deadline_ms;
     uint32_t lookups; /* The number of lookups that the answer needs. */
     /* The size of the query in `body`. It is 0 if this read is a watcher's check from
-     * kz_reads_ask_end(). */
+     * kz_reads_check_ledger_end(). */
     size_t size;
     uint8_t body[];
 };
@@ -50,7 +50,7 @@ struct kz_reads {
      * request that a follower sent. */
     uint64_t round;
     uint64_t confirmed; /* On a leader, the last round that a quorum has confirmed. */
-    /* On a leader, the last round that was requested with kz_reads_order_round(). */
+    /* On a leader, the last round that was requested with kz_reads_request_round(). */
     uint64_t requested_round;
     uint64_t sent_ms;
     /* The term to which the rounds belong. A new term or a new leader invalidates them. */
@@ -62,19 +62,19 @@ struct kz_reads {
 
 void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
-void kz_reads_take(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame);
+void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame);
 /* Finds out whether the entry that the watcher on LINK already has can still reach this node. It
  * cannot once this node has applied every entry that any client could have seen. `watch.is_sure` is
  * then set. */
-void kz_reads_ask_end(struct kz_core *core, struct kz_link_state *link);
+void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link);
 /* Handles a follower's request for the read index. */
-void kz_reads_on_ask(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);
+void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);
 /* Handles the leader's response to a read index request. */
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair);
 void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz_peer_pair pair);
 /* Requests a new round in which a quorum confirms that this node is still the leader. Returns the
  * number of that round. */
-uint64_t kz_reads_order_round(struct kz_core *core);
+uint64_t kz_reads_request_round(struct kz_core *core);
 /* Returns the last round that a quorum has confirmed. This node counts towards the quorum. */
 uint64_t kz_reads_confirmed_round(struct kz_core *core);
 /* Sends the rounds that are due, and answers the reads that are ready. */

@@ -21,14 +21,14 @@ static void dismiss(struct kz_core *core, struct kz_link_state *link, uint64_t t
     kz_links_close(&core->links, link);
 }
 
-void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *message)
+void kz_sessions_disconnect(struct kz_core *core, struct kz_link_state *link, const char *message)
 {
     dismiss(core, link, 0, message);
 }
 
 bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag)
 {
-    enum kz_reason reason = kz_authorization_demand(core, link, KZ_MAY_WATCH);
+    enum kz_reason reason = kz_authorization_require(core, link, KZ_MAY_WATCH);
     if (reason == KZ_REASON_NONE || reason == KZ_REASON_STARTING) return true;
 
     dismiss(core, link, tag, kz_reason_text((uint8_t)reason));
@@ -58,17 +58,17 @@ static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t t
     kz_links_written(&core->links, link, &writer);
 }
 
-void kz_sessions_greet(struct kz_core *core, struct kz_link_state *link,
+void kz_sessions_on_hello(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame)
 {
     struct kz_hello hello;
     if (kz_hello_decode(frame, &hello) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the first message of a connection must be HELLO");
+        kz_sessions_disconnect(core, link, "the first message of a connection must be HELLO");
         return;
     }
     if (kz_has_request(hello.cluster) &&
         memcmp(hello.cluster, core->identity.cluster, KZ_ID_SIZE) != 0) {
-        kz_sessions_dismiss(core, link,
+        kz_sessions_disconnect(core, link,
                             "this node belongs to another cluster, not the requested one");
         return;
     }

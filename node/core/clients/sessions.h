@@ -9,10 +9,10 @@
 struct kz_link_state;
 
 /* Handles the first message on LINK, which must be a HELLO. */
-void kz_sessions_greet(struct kz_core *core, struct kz_link_state *link,
+void kz_sessions_on_hello(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
 /* Sends a GOODBYE with MESSAGE, and closes LINK. */
-void kz_sessions_dismiss(struct kz_core *core, struct kz_link_state *link, const char *message);
+void kz_sessions_disconnect(struct kz_core *core, struct kz_link_state *link, const char *message);
 /* Returns true if the client on LINK may have the watch with TAG. Otherwise it sends the reason and
  * closes LINK. A starting node admits every watch, and checks it again once it runs. */
 bool kz_sessions_admit_watch(struct kz_core *core, struct kz_link_state *link, uint64_t tag);

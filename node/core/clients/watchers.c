@@ -28,13 +28,13 @@
 #define HEADERS_SIZE (KZ_FRAME_HEADER_SIZE + 16)
 #define WATCHER_COST 64 /* The fixed cost of one frame, measured in entries. */
 
-void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
+void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
                       const struct kz_frame *frame)
 {
     uint64_t first;
     const uint8_t *last;
     if (kz_watch_decode(frame, &first, &last) != KZ_OK) {
-        kz_sessions_dismiss(core, link, "the WATCH is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link, "the WATCH is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!kz_sessions_admit_watch(core, link, frame->tag)) return;
@@ -123,7 +123,7 @@ static void load(struct kz_core *core, struct kz_link_state *link)
     /* Try again later. Results are stored within 200 ms. */
     if (next > core->results.stored) return;
     uint64_t left = core->results.stored + 1 - next;
-    const struct kz_load_underway request = {
+    const struct kz_pending_load request = {
         .purpose = KZ_LOAD_WATCH,
         .link = link->number,
         .request = {.first = next,
@@ -133,7 +133,7 @@ static void load(struct kz_core *core, struct kz_link_state *link)
     link->watch.load = kz_storage_load(core, &request);
 }
 
-void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *load_done,
+void kz_watchers_on_loaded(struct kz_core *core, const struct kz_pending_load *load_done,
                            struct kz_batch *batch, const uint8_t *results)
 {
     struct kz_link_state *link = kz_links_find(&core->links, load_done->link);
@@ -159,7 +159,7 @@ static uint32_t serve(struct kz_core *core, struct kz_link_state *link)
     }
     if (link->watch.next <= core->applied || link->watch.caught_up) return cost;
     if (link->watch.has_next && !link->watch.is_sure) {
-        kz_reads_ask_end(core, link);
+        kz_reads_check_ledger_end(core, link);
         return cost;
     }
     send_end(core, link);

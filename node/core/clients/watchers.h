@@ -9,9 +9,9 @@
 
 struct kz_link_state;
 
-void kz_watchers_take(struct kz_core *core, struct kz_link_state *link,
+void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
                       const struct kz_frame *frame);
-void kz_watchers_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+void kz_watchers_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                            struct kz_batch *batch, const uint8_t *results);
 void kz_watchers_run(struct kz_core *core);
 

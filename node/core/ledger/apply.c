@@ -28,9 +28,9 @@ static void halt_at(struct kz_core *core, uint64_t index, enum kz_status status)
 }
 
 uint32_t kz_apply_decode(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
-                         uint32_t to, struct kz_entry out_entries[static KZ_AHEAD])
+                         uint32_t to, struct kz_entry out_entries[static KZ_DECODE_AHEAD])
 {
-    uint32_t count = to - from < KZ_AHEAD ? to - from : KZ_AHEAD;
+    uint32_t count = to - from < KZ_DECODE_AHEAD ? to - from : KZ_DECODE_AHEAD;
     for (uint32_t i = 0; i < count; i++) {
         uint32_t size;
         const uint8_t *record = kz_batch_record(batch, from + i, &size);

@@ -122,7 +122,7 @@ static void sink_send(void *context, uint64_t peer, const uint8_t *frame, size_t
 
 static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t size_max)
 {
-    const struct kz_load_underway load = {
+    const struct kz_pending_load load = {
         .purpose = KZ_LOAD_DRIVER,
         .request = {.first = first, .count_max = count_max, .size_max = size_max}};
     uint64_t ticket = kz_storage_load(context, &load);
@@ -214,7 +214,7 @@ static void store_first_entry(struct kz_core *core, const struct kz_membership_f
     core->phase = KZ_STORING;
     kz_storage_write(core, 0, batch);
     kz_batch_release(batch);
-    kz_core_notice(core, KZ_LEVEL_INFO, "founding members=%u", members->count);
+    kz_core_log(core, KZ_LEVEL_INFO, "founding members=%u", members->count);
 }
 
 static void log_waiting(struct kz_core *core)
@@ -222,7 +222,7 @@ static void log_waiting(struct kz_core *core)
     const struct kz_member *self = &core->options.self;
     if (core->is_join_logged) return;
     core->is_join_logged = true;
-    kz_core_notice(core, KZ_LEVEL_INFO,
+    kz_core_log(core, KZ_LEVEL_INFO,
                    "waiting_to_be_added hint=\"run: kezek member add %llu=%.*s --client %.*s\"",
                    (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
                    (int)self->client.size, self->client.bytes);
@@ -270,7 +270,7 @@ void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *fr
     if (kz_peer_first_entry_decode(frame, &members) != KZ_OK) return;
 
     if (members.count == 0 || core->options.join) { /* Raft delivers the whole ledger. */
-        kz_core_notice(core, KZ_LEVEL_INFO, "joining");
+        kz_core_log(core, KZ_LEVEL_INFO, "joining");
         kz_bootstrap_start_raft(core, &(struct kz_driver_start){.vote = core->vote});
     } else if (kz_member_find(&members, core->options.id) != NULL) {
         store_first_entry(core, &members);

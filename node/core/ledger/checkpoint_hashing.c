@@ -6,7 +6,7 @@
 #include "log/log.h"
 #include "node/core/limits.h"
 
-enum kz_status kz_hashing_work(struct kz_hash_order *request, struct kz_log *log,
+enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
                                struct kz_tree *tree, const atomic_bool *is_stopping,
                                struct kz_hashes *out_hashes, struct kz_error *error)
 {

@@ -37,7 +37,7 @@
 
 /* ---- Points ---- */
 
-void kz_checkpoints_drop_order(struct kz_core *core)
+void kz_checkpoints_cancel_request(struct kz_core *core)
 {
     kz_waiting_release(&core->checkpoints.request.waiting, &kz_allocator_system);
     core->checkpoints.request.at = 0;
@@ -48,17 +48,17 @@ static bool is_open(const struct kz_core *core)
     return core->checkpoints.point > kz_digests_last(core->comparison.digests);
 }
 
-/* Returns true if the last point has got no checkpoint within KZ_LOST_POINT_MS. */
+/* Returns true if the last point has got no checkpoint within KZ_CHECKPOINT_TIMEOUT_MS. */
 static bool is_overdue(const struct kz_core *core)
 {
-    return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_LOST_POINT_MS;
+    return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_CHECKPOINT_TIMEOUT_MS;
 }
 
 static void begin_point(struct kz_core *core)
 {
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     if (is_overdue(core))
-        kz_core_notice(core, KZ_LEVEL_WARNING,
+        kz_core_log(core, KZ_LEVEL_WARNING,
                        "checkpoint_missing at=%llu hint=\"a new checkpoint has been started; if "
                        "this repeats, look for hash_failed in the nodes' logs\"",
                        (unsigned long long)checkpoints->point);
@@ -66,12 +66,12 @@ static void begin_point(struct kz_core *core)
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
     /* An earlier barrier in the same step may have made a hash request already. */
-    kz_checkpoints_drop_order(core);
+    kz_checkpoints_cancel_request(core);
     if (!kz_member_votes(kz_core_members(core), core->options.id)) return;
 
     checkpoints->request.at = core->applied;
     if (kz_digests_has_positions(core->comparison.digests, kz_machine_waiting(core->machine)))
-        kz_waiting_take(core->machine, &kz_allocator_system, &checkpoints->request.waiting);
+        kz_waiting_capture(core->machine, &kz_allocator_system, &checkpoints->request.waiting);
 }
 
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
@@ -107,8 +107,8 @@ bool kz_checkpoints_want_point(const struct kz_core *core)
     if (!is_key_in_ledger(core)) return false;
     if (core->checkpoints.point == 0) return true;
     if (is_open(core)) return is_overdue(core);
-    if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_UNPROVEN_MS) return true;
-    if (kz_digests_has_moved(digests)) return kz_scheduled_entries_rests(core);
+    if (unproven_ms != 0 && core->now_ms >= unproven_ms + KZ_CHECKPOINT_DELAY_MS) return true;
+    if (kz_digests_has_moved(digests)) return kz_scheduled_entries_is_idle(core);
     return kz_digests_is_due(digests);
 }
 
@@ -126,7 +126,7 @@ bool kz_checkpoints_complete(const struct kz_core *core, struct kz_digest_value 
 
 void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
 {
-    const struct kz_load_underway load = {
+    const struct kz_pending_load load = {
         .purpose = KZ_LOAD_HASH,
         .request = {.first = first,
                   .count_max = KZ_HASHED_AT_ONCE,

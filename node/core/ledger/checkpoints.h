@@ -17,7 +17,7 @@ struct kz_checkpoints {
      * was none. */
     uint64_t unproven_ms;
     /* The hash request of the current step. Its `at` is 0 if there is none. */
-    struct kz_hash_order request;
+    struct kz_hash_request request;
     /* The latest hashes that the host has computed. Their `at` is 0 if there are none. */
     struct kz_hashes hashes;
     /* The ticket of the load of entries that could not be hashed, or 0 if none is in progress. */
@@ -29,7 +29,7 @@ struct kz_checkpoints {
 };
 
 /* Cancels the current step's hash request. */
-void kz_checkpoints_drop_order(struct kz_core *core);
+void kz_checkpoints_cancel_request(struct kz_core *core);
 /* Updates the checkpoint state after ENTRY was applied. For a barrier, it requests the hashes. */
 void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry);
 /* Fills in the Merkle roots in VALUE, the value of a point. Returns false if they have not been

@@ -95,7 +95,7 @@ void kz_leader_preference_run(struct kz_core *core)
         preference->pause_ms = PAUSE_MS;
     if (preference->pause_ms > CALM_MS) preference->pause_ms = CALM_MS;
     preference->next_transfer_ms = core->now_ms + preference->pause_ms;
-    kz_core_notice(
+    kz_core_log(
         core, KZ_LEVEL_INFO, "leader_hands_over to=%llu why=\"%s\"", (unsigned long long)successor,
         lead == KZ_LEAD_PREFER ? "that node has lead = prefer" : "this node has lead = never");
     kz_driver_transfer(core->driver, core->now_ms, successor);

@@ -30,7 +30,7 @@ uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time)
     return due;
 }
 
-bool kz_scheduled_entries_rests(const struct kz_core *core)
+bool kz_scheduled_entries_is_idle(const struct kz_core *core)
 {
     return !in_flight(core) && !core->scheduled.may_be_due;
 }

@@ -23,7 +23,7 @@ struct kz_scheduled_entries {
  * 0 while an earlier batch is in flight, or during the wait after a refused batch. */
 uint32_t kz_scheduled_entries_due(struct kz_core *core, int64_t time);
 /* Returns true if all entries that were due at the last check have been applied. */
-bool kz_scheduled_entries_rests(const struct kz_core *core);
+bool kz_scheduled_entries_is_idle(const struct kz_core *core);
 /* Updates the schedule after entry INDEX of TYPE was applied with RESULT. */
 void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_entry_type type,
                                   enum kz_result result);

@@ -33,7 +33,7 @@ static void load_next(struct kz_core *core)
     uint64_t next = core->replay.next;
     bool with_results = next <= ledger->applied;
     uint64_t left = (with_results ? ledger->applied : ledger->last_index) + 1 - next;
-    const struct kz_load_underway load = {
+    const struct kz_pending_load load = {
         .purpose = KZ_LOAD_REPLAY,
         .request = {.first = next,
                   .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
@@ -46,7 +46,7 @@ static void load_next(struct kz_core *core)
 
 static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 {
-    replay->tail = kz_memory_room(replay->tail, replay->tail_count, &replay->tail_capacity,
+    replay->tail = kz_memory_reserve(replay->tail, replay->tail_count, &replay->tail_capacity,
                                   sizeof(struct kz_batch *));
     replay->tail[replay->tail_count++] = kz_batch_retain(batch);
 }
@@ -54,10 +54,10 @@ static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 /* Applies BATCH, and halts the node unless the state machine returns the stored RESULTS. */
 static void replay_batch(struct kz_core *core, const struct kz_batch *batch, const uint8_t *results)
 {
-    struct kz_entry entries[KZ_AHEAD];
+    struct kz_entry entries[KZ_DECODE_AHEAD];
     for (uint32_t i = 0; i < batch->count; i++) {
         uint64_t index = batch->first_index + i;
-        uint32_t at = i % KZ_AHEAD;
+        uint32_t at = i % KZ_DECODE_AHEAD;
         struct kz_outcome outcome;
         if (at == 0 && kz_apply_decode(core, batch, i, batch->count, entries) == 0) return;
         if (!kz_apply_entry(core, index, kz_batch_term(batch, i), &entries[at], &outcome)) return;
@@ -66,8 +66,8 @@ static void replay_batch(struct kz_core *core, const struct kz_batch *batch, con
                      "entry %llu has the result %s on replay, but the ledger stores %s: run "
                      "kezek-audit verify on this "
                      "node's directory",
-                     (unsigned long long)index, kz_enum_name(&kz_result_words, outcome.result),
-                     kz_enum_name(&kz_result_words, results[i]));
+                     (unsigned long long)index, kz_enum_name(&kz_result_names, outcome.result),
+                     kz_enum_name(&kz_result_names, results[i]));
         return;
     }
 }
@@ -89,7 +89,7 @@ static void finish_replay(struct kz_core *core)
         .tail = replay->tail,
         .tail_count = replay->tail_count,
     };
-    kz_core_notice(core, KZ_LEVEL_INFO, "replayed applied=%llu last=%llu",
+    kz_core_log(core, KZ_LEVEL_INFO, "replayed applied=%llu last=%llu",
                    (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
     kz_bootstrap_start_raft(core, &start);
     kz_startup_replay_finish(core);
@@ -102,7 +102,7 @@ static void log_progress(struct kz_core *core)
     if (core->now_ms < core->replay.logged_ms + PROGRESS_MS) return;
 
     core->replay.logged_ms = core->now_ms;
-    kz_core_notice(core, KZ_LEVEL_INFO, "replaying applied=%llu last=%llu percent=%llu",
+    kz_core_log(core, KZ_LEVEL_INFO, "replaying applied=%llu last=%llu percent=%llu",
                    (unsigned long long)core->applied, (unsigned long long)last,
                    (unsigned long long)(100 * core->applied / last));
 }

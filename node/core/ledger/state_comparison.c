@@ -116,9 +116,9 @@ static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_e
     struct kz_state_comparison *comparison = &core->comparison;
     struct kz_digest_value own;
     comparison->stale = true;
-    enum kz_digest_verdict outcome = kz_digests_judge(comparison->digests, claim, &own);
+    enum kz_digest_outcome outcome = kz_digests_check(comparison->digests, claim, &own);
     if (outcome == KZ_DIGEST_UNKNOWN) {
-        kz_core_notice(core, KZ_LEVEL_WARNING, "digest_not_compared entry=%llu at=%llu",
+        kz_core_log(core, KZ_LEVEL_WARNING, "digest_not_compared entry=%llu at=%llu",
                        (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
@@ -138,13 +138,13 @@ bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const str
     const struct kz_digest_fields claim = kz_digests_claim(entry);
     if (claim.at > 0 && !verify_entry(core, index, entry, &claim)) return false;
     core->comparison.needs_evaluation |= entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
-    kz_digests_note(digests, index, entry->type, result);
+    kz_digests_record(digests, index, entry->type, result);
     kz_checkpoints_applied(core, entry);
     if (!kz_digests_is_point(digests, kz_machine_rules(core->machine))) return true;
 
     uint8_t state[KZ_ID_SIZE];
     kz_machine_digest(core->machine, state);
-    kz_digests_note_point(digests, kz_machine_rules(core->machine), state);
+    kz_digests_record_point(digests, kz_machine_rules(core->machine), state);
     core->comparison.stale = true;
     return true;
 }
@@ -193,7 +193,7 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
     core->comparison.needs_evaluation = true;
     const struct kz_digest_value *own = difference(core, peer);
     if (own == NULL) return;
-    kz_core_notice(core, KZ_LEVEL_ERROR,
+    kz_core_log(core, KZ_LEVEL_ERROR,
                    "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
                    (unsigned long long)reported.at, (unsigned long long)peer->id,
                    describe(own).text, describe(&reported).text);
@@ -342,7 +342,7 @@ bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry)
     return true;
 }
 
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_metrics)
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics)
 {
     out_metrics->digest_at = kz_digests_last(core->comparison.digests);
     out_metrics->digests_due = kz_digests_points(core->comparison.digests);

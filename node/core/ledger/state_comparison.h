@@ -47,6 +47,6 @@ void kz_state_comparison_evaluate(struct kz_core *core);
 bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry);
 /* Updates and signs this node's value, and reports any change to the other voters. */
 void kz_state_comparison_run(struct kz_core *core);
-void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_figures *out_metrics);
+void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics);
 
 #endif

@@ -115,7 +115,7 @@ static enum kz_status read_image(struct kz_core_image *image, void *area,
     status = check_header(&image->header, options, entry, error);
     if (status != KZ_OK) return status;
     if (!kz_digests_open(image->digests, TAG_DIGESTS, &reader) ||
-        kz_digests_noted(image->digests) != image->header.index)
+        kz_digests_recorded_index(image->digests) != image->header.index)
         return damaged(error, KZ_CORRUPT);
 
     status = kz_machine_open(options->allocator, image->seed, &reader, &image->machine);

@@ -49,16 +49,16 @@ void kz_storage_begin_step(struct kz_core *core)
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
     struct kz_storage *storing = &core->storage;
-    storing->write_requests = kz_memory_room(storing->write_requests, storing->write_request_count,
+    storing->write_requests = kz_memory_reserve(storing->write_requests, storing->write_request_count,
                                      &storing->write_request_capacity, sizeof(storing->write_requests[0]));
-    storing->writes = kz_memory_room(storing->writes, storing->write_count,
+    storing->writes = kz_memory_reserve(storing->writes, storing->write_count,
                                      &storing->write_capacity, sizeof(storing->writes[0]));
     if (batch != NULL) kz_batch_retain(batch);
     uint64_t ticket = ++storing->last_ticket;
     storing->write_requests[storing->write_request_count++] =
-        (struct kz_write_order){.ticket = ticket, .drop_from = drop_from, .batch = batch};
+        (struct kz_write_request){.ticket = ticket, .drop_from = drop_from, .batch = batch};
     storing->writes[storing->write_count++] =
-        (struct kz_write_underway){.ticket = ticket, .batch = batch};
+        (struct kz_pending_write){.ticket = ticket, .batch = batch};
 }
 
 static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
@@ -69,12 +69,12 @@ static void set_disk_full(struct kz_core *core, bool full, bool is_stalled)
     core->own.disk_full = full;
     core->storage.probed_ms = core->now_ms;
     if (full) {
-        kz_core_notice(
+        kz_core_log(
             core, KZ_LEVEL_ERROR,
             "disk_full hint=\"free some space on this node's disk; new commands are refused "
             "while the disks of most nodes are full\"");
     } else {
-        kz_core_notice(core, KZ_LEVEL_INFO, "disk_has_room");
+        kz_core_log(core, KZ_LEVEL_INFO, "disk_has_room");
     }
 }
 
@@ -84,7 +84,7 @@ struct kz_batch *kz_storage_on_stored(struct kz_core *core, const struct kz_even
     struct kz_batch *last = NULL;
     uint32_t done = 0;
     while (done < storing->write_count && storing->writes[done].ticket <= event->ticket) {
-        const struct kz_write_underway *write = &storing->writes[done++];
+        const struct kz_pending_write *write = &storing->writes[done++];
         if (write->results_end > 0) core->results.stored = write->results_end - 1;
         if (write->batch == NULL) continue;
         kz_batch_release(last);
@@ -125,13 +125,13 @@ static void check_memory(struct kz_core *core)
 
     core->own.memory_full = full;
     if (full) {
-        kz_core_notice(core, KZ_LEVEL_ERROR,
+        kz_core_log(core, KZ_LEVEL_ERROR,
                        "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
                        "but other commands still work: give this machine more memory, or raise "
                        "--state-memory\"",
                        (unsigned long long)used, (unsigned long long)max);
     } else {
-        kz_core_notice(core, KZ_LEVEL_INFO, "memory_has_room");
+        kz_core_log(core, KZ_LEVEL_INFO, "memory_has_room");
     }
 }
 
@@ -228,7 +228,7 @@ void kz_storage_flush(struct kz_core *core, bool now)
         if (!now && core->now_ms - results->waiting_since_ms < RESULTS_WAIT_MS) return;
         kz_storage_write(core, 0, NULL);
     }
-    struct kz_write_order *order = &storing->write_requests[storing->write_request_count - 1];
+    struct kz_write_request *order = &storing->write_requests[storing->write_request_count - 1];
     uint64_t first = results->requested + 1;
     order->result_first = first;
     order->result_count = (uint32_t)count;
@@ -241,11 +241,11 @@ void kz_storage_flush(struct kz_core *core, bool now)
 
 /* ---- Loads ---- */
 
-uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load)
+uint64_t kz_storage_load(struct kz_core *core, const struct kz_pending_load *load)
 {
     struct kz_storage *storing = &core->storage;
-    struct kz_load_underway *slot = storing->loads;
-    const struct kz_load_underway *end = slot + KZ_LOADS_MAX;
+    struct kz_pending_load *slot = storing->loads;
+    const struct kz_pending_load *end = slot + KZ_LOADS_MAX;
     if (load->purpose == KZ_LOAD_WATCH || load->purpose == KZ_LOAD_PEER) end -= LOADS_RESERVED;
     while (slot < end && slot->request.ticket != 0)
         slot++;
@@ -257,9 +257,9 @@ uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *lo
     return slot->request.ticket;
 }
 
-struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket)
+struct kz_pending_load *kz_storage_find_load(struct kz_core *core, uint64_t ticket)
 {
-    struct kz_load_underway *load = core->storage.loads;
+    struct kz_pending_load *load = core->storage.loads;
     while (load->request.ticket != ticket) {
         load++;
         KZ_ASSERT(load < core->storage.loads + KZ_LOADS_MAX);
@@ -267,7 +267,7 @@ struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t tic
     return load;
 }
 
-void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load)
+void kz_storage_repeat_load(struct kz_core *core, struct kz_pending_load *load)
 {
     struct kz_storage *storing = &core->storage;
     KZ_ASSERT(storing->load_request_count < KZ_LOADS_MAX); /* Each slot has at most one request. */

@@ -13,7 +13,7 @@
 
 #define KZ_LOADS_MAX 64
 
-struct kz_write_underway {
+struct kz_pending_write {
     uint64_t ticket;
     struct kz_batch *batch; /* The entries being written, or NULL if the write has none. */
     /* This write makes the results before this index durable. It is 0 if the write has no
@@ -31,9 +31,9 @@ enum kz_load_purpose {
     KZ_LOAD_HASH,
 };
 
-struct kz_load_underway {
+struct kz_pending_load {
     /* The request to the host. Its ticket is 0 if this slot is unused. */
-    struct kz_load_order request;
+    struct kz_load_request request;
     enum kz_load_purpose purpose;
     kz_link link;               /* For KZ_LOAD_WATCH, the watcher's connection. */
     uint64_t peer;              /* For KZ_LOAD_PEER, the peer's id. */
@@ -48,14 +48,14 @@ struct kz_load_underway {
 struct kz_storage {
     uint64_t last_ticket; /* The ticket of the most recent write. */
     uint64_t last_load;
-    struct kz_write_underway *writes; /* The writes in progress, in the order of their tickets. */
+    struct kz_pending_write *writes; /* The writes in progress, in the order of their tickets. */
     uint32_t write_count;
     uint32_t write_capacity;
-    struct kz_load_underway loads[KZ_LOADS_MAX];
-    struct kz_write_order *write_requests; /* The write requests of the current step. */
+    struct kz_pending_load loads[KZ_LOADS_MAX];
+    struct kz_write_request *write_requests; /* The write requests of the current step. */
     uint32_t write_request_count;
     uint32_t write_request_capacity;
-    struct kz_load_order load_requests[KZ_LOADS_MAX]; /* The load requests of the current step. */
+    struct kz_load_request load_requests[KZ_LOADS_MAX]; /* The load requests of the current step. */
     uint32_t load_request_count;
     /* The time at which an empty write last probed the full disk for free space. */
     uint64_t probed_ms;
@@ -108,10 +108,10 @@ bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *o
 void kz_storage_flush(struct kz_core *core, bool now);
 
 /* Requests LOAD. Returns its ticket, or 0 if too many loads are in progress. */
-uint64_t kz_storage_load(struct kz_core *core, const struct kz_load_underway *load);
+uint64_t kz_storage_load(struct kz_core *core, const struct kz_pending_load *load);
 /* Requests LOAD again, after it has waited for a repair. */
-void kz_storage_repeat_load(struct kz_core *core, struct kz_load_underway *load);
+void kz_storage_repeat_load(struct kz_core *core, struct kz_pending_load *load);
 /* Returns the load with TICKET, which must be in progress. */
-struct kz_load_underway *kz_storage_find_load(struct kz_core *core, uint64_t ticket);
+struct kz_pending_load *kz_storage_find_load(struct kz_core *core, uint64_t ticket);
 
 #endif

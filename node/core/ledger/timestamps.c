@@ -48,7 +48,7 @@ static enum kz_reason check_leader_clock(const struct kz_core *core)
 
     int64_t last = kz_timestamps_last(core);
     int64_t wall = core->wall_ms + kz_clock_read(clock, core->now_ms, leader)->ahead_ms;
-    if (last == 0 || core->options.demo_clock || wall - last <= KZ_STEP_MS_MAX)
+    if (last == 0 || core->options.demo_clock || wall - last <= KZ_TIME_GAP_MS_MAX)
         return KZ_REASON_NONE;
     return kz_clock_agrees(clock, core->now_ms, members, leader, true) ? KZ_REASON_NONE
                                                                        : KZ_REASON_CLOCK_STEP;
@@ -59,14 +59,14 @@ int64_t kz_timestamps_limit(const struct kz_core *core)
     if (core->options.demo_clock) return INT64_MAX;
     int64_t time =
         kz_clock_majority(&core->clock, core->now_ms, core->wall_ms, kz_core_members(core));
-    return time < INT64_MAX - KZ_STEP_MS_MAX ? time + KZ_STEP_MS_MAX : INT64_MAX;
+    return time < INT64_MAX - KZ_TIME_GAP_MS_MAX ? time + KZ_TIME_GAP_MS_MAX : INT64_MAX;
 }
 
-void kz_timestamps_follow(struct kz_core *core)
+void kz_timestamps_check_jump(struct kz_core *core)
 {
     int64_t jumped = kz_clock_check(&core->clock, core->now_ms, core->wall_ms);
     if (jumped == 0) return;
-    kz_core_notice(core, KZ_LEVEL_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
+    kz_core_log(core, KZ_LEVEL_WARNING, "clock_jumped by_ms=%lld", (long long)jumped);
     for (uint32_t i = 0; i < core->peer_count; i++)
         core->peers[i].clock_asked_ms = 0;
 }
@@ -90,15 +90,15 @@ int64_t kz_timestamps_ahead(const struct kz_core *core)
     return ahead > 0 ? ahead : 0;
 }
 
-int64_t kz_timestamps_off(const struct kz_core *core)
+int64_t kz_timestamps_clock_offset(const struct kz_core *core)
 {
     return offset_from_majority(core, core->wall_ms);
 }
 
 /* Returns true once per episode, when the condition HOLDS and has held for PERSIST_MS. */
-static bool has_persisted(const struct kz_core *core, struct kz_lasting *condition, bool holds)
+static bool has_persisted(const struct kz_core *core, struct kz_persistent_condition *condition, bool holds)
 {
-    if (!holds) *condition = (struct kz_lasting){0};
+    if (!holds) *condition = (struct kz_persistent_condition){0};
     if (!holds || condition->is_logged) return false;
     if (condition->since_ms == 0) condition->since_ms = core->now_ms;
     condition->is_logged = core->now_ms - condition->since_ms >= PERSIST_MS;
@@ -108,16 +108,16 @@ static bool has_persisted(const struct kz_core *core, struct kz_lasting *conditi
 static void log_clock_offsets(struct kz_core *core)
 {
     int64_t ahead = kz_timestamps_ahead(core);
-    int64_t off = kz_timestamps_off(core);
+    int64_t off = kz_timestamps_clock_offset(core);
     if (has_persisted(core, &core->ledger_ahead, ahead != 0)) {
-        kz_core_notice(core, KZ_LEVEL_ERROR,
+        kz_core_log(core, KZ_LEVEL_ERROR,
                        "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now. "
                        "Until they reach the last entry's time, new entries repeat that time and "
                        "no publication or morning becomes due: run `kezek clock show`\"",
                        (long long)ahead / 1000);
     }
     if (has_persisted(core, &core->clock_off, off != 0)) {
-        kz_core_notice(core, KZ_LEVEL_WARNING,
+        kz_core_log(core, KZ_LEVEL_WARNING,
                        "clock_off ahead_s=%lld hint=\"this node's clock differs from the majority: "
                        "run `kezek clock show`, and correct the clocks that are wrong\"",
                        (long long)off / 1000);
@@ -132,7 +132,7 @@ void kz_timestamps_check(struct kz_core *core)
     core->clock_trouble = check_leader_clock(core);
     log_clock_offsets(core);
     if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
-        kz_core_notice(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
+        kz_core_log(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
                        (long long)kz_timestamps_last(core), (long long)core->wall_ms,
                        kz_reason_text(KZ_REASON_CLOCK_STEP));
     }
@@ -143,6 +143,6 @@ void kz_timestamps_check(struct kz_core *core)
     if (core->untrusted_since_ms == 0) core->untrusted_since_ms = core->now_ms;
     if (core->now_ms - core->untrusted_since_ms < UNTRUSTED_MS) return;
     if (kz_leader_preference_yield(core))
-        kz_core_notice(core, KZ_LEVEL_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
+        kz_core_log(core, KZ_LEVEL_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
                        kz_reason_text(KZ_REASON_CLOCK));
 }

@@ -6,7 +6,7 @@
 #include "node/core/core.h"
 
 /* Tracks a condition that is logged only if it persists. */
-struct kz_lasting {
+struct kz_persistent_condition {
     uint64_t since_ms; /* The time since which the condition holds, or 0 if it does not hold. */
     bool is_logged;
 };
@@ -24,10 +24,10 @@ int64_t kz_timestamps_ahead(const struct kz_core *core);
 /* Returns how far this node's clock is ahead of a majority's clocks, in milliseconds; the value is
  * negative if it is behind. Returns 0 if it is within the tolerance, or if too few clocks are
  * known. */
-int64_t kz_timestamps_off(const struct kz_core *core);
+int64_t kz_timestamps_clock_offset(const struct kz_core *core);
 /* Checks whether the wall clock has jumped. A jump invalidates the earlier readings of the peers'
  * clocks, so new ones are requested. */
-void kz_timestamps_follow(struct kz_core *core);
+void kz_timestamps_check_jump(struct kz_core *core);
 /* Decides whether the leader's clock may be used for timestamps. A leader whose clock remains
  * untrusted transfers its leadership. Also logs a message if the ledger stays ahead of the clocks,
  * or if this node's clock stays wrong. */

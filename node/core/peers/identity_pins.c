@@ -11,7 +11,7 @@
 
 #define KEY_SHOWN_SIZE 8 /* The number of leading bytes of a key that messages show. */
 
-bool kz_durable_has_fallen(const struct kz_durable *now, const struct kz_durable *earlier)
+bool kz_durable_has_regressed(const struct kz_durable *now, const struct kz_durable *earlier)
 {
     if (now->term != earlier->term) return now->term < earlier->term;
     if (earlier->voted_for != 0 && now->voted_for != earlier->voted_for) return true;
@@ -126,7 +126,7 @@ void kz_pins_mark(struct kz_core *core)
     core->identity_changed = true;
 }
 
-void kz_pins_spoil_mark(struct kz_core *core)
+void kz_pins_invalidate_mark(struct kz_core *core)
 {
     struct kz_identity *identity = &core->identity;
     kz_pins_mark(core);

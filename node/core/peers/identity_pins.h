@@ -42,7 +42,7 @@ struct kz_durable {
 
 /* Returns true if NOW is less than the progress that the same node reported EARLIER. This never
  * happens with an intact disk. */
-bool kz_durable_has_fallen(const struct kz_durable *now, const struct kz_durable *earlier);
+bool kz_durable_has_regressed(const struct kz_durable *now, const struct kz_durable *earlier);
 
 /* Returns the pin of node ID, or NULL if there is none. */
 const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t id);
@@ -62,6 +62,6 @@ bool kz_pins_match(const struct kz_core *core, uint64_t id,
 
 bool kz_pins_is_marked(const struct kz_core *core);
 void kz_pins_mark(struct kz_core *core);
-void kz_pins_spoil_mark(struct kz_core *core);
+void kz_pins_invalidate_mark(struct kz_core *core);
 
 #endif

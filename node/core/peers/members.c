@@ -85,7 +85,7 @@ static void dial(struct kz_core *core, const struct kz_membership_fields *member
     core->dial_changed = true;
 }
 
-void kz_members_on_told(struct kz_core *core, uint64_t index,
+void kz_members_on_reported(struct kz_core *core, uint64_t index,
                         const struct kz_membership_fields *members)
 {
     if (members->count == 0 || index <= core->members_index || index <= core->reported_members_index) return;
@@ -107,7 +107,7 @@ void kz_members_dial_candidate(struct kz_core *core, const struct kz_member *mem
     dial(core, &next);
 }
 
-void kz_members_follow(struct kz_core *core)
+void kz_members_update_dialed(struct kz_core *core)
 {
     struct kz_membership_fields next = core->dialed.fields;
     if (core->phase != KZ_RUNNING || kz_core_members(core)->count == 0) return;

@@ -42,13 +42,13 @@ void kz_members_on_applied(struct kz_core *core, uint64_t index,
                            const struct kz_membership_fields *members);
 /* Handles a peer's report of MEMBERS, the content of entry INDEX. If the membership is new to this
  * node, its members are dialed. */
-void kz_members_on_told(struct kz_core *core, uint64_t index,
+void kz_members_on_reported(struct kz_core *core, uint64_t index,
                         const struct kz_membership_fields *members);
 /* Dials MEMBER for DURATION_MS, because an operator wants to add it to this leader's cluster. */
 void kz_members_dial_candidate(struct kz_core *core, const struct kz_member *member,
                                uint64_t duration_ms);
 /* Updates the list of nodes to dial. This function is called at the end of each step. */
-void kz_members_follow(struct kz_core *core);
+void kz_members_update_dialed(struct kz_core *core);
 /* Returns the next unused node id, which is above all ids that this node knows. */
 uint64_t kz_members_next_id(const struct kz_core *core);
 

@@ -49,7 +49,7 @@ static void read_members(struct kz_reader *reader, struct kz_membership_fields *
 
 void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *hello)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_bytes(writer, hello->cluster, KZ_ID_SIZE);
     kz_write_u64(writer, hello->id);
     kz_write_u64(writer, hello->to);
@@ -70,16 +70,16 @@ void kz_peer_hello_encode(struct kz_writer *writer, const struct kz_peer_hello *
                             index_of_lead(hello->state.lead) << LEAD_SHIFT |
                             (hello->state.keeps_leader ? FLAG_KEEPS_LEADER : 0));
     kz_write_u8(writer, hello->state.rules);
-    kz_parts_write_address(writer, hello->peer);
-    kz_parts_write_address(writer, hello->client);
+    kz_wire_write_address(writer, hello->peer);
+    kz_wire_write_address(writer, hello->client);
     kz_write_u32(writer, KZ_PEER_VERSION);
     write_members(writer, &hello->members);
-    kz_parts_seal(writer, frame, KZ_PEER_HELLO, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_HELLO, 0);
 }
 
 enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer_hello *out_hello)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_PEER_HELLO);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_PEER_HELLO);
     struct kz_peer_hello hello = {0};
     kz_read_array(&reader, hello.cluster, KZ_ID_SIZE);
     hello.id = kz_read_u64(&reader);
@@ -102,8 +102,8 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
     hello.state.lead = leads[(flags & FLAGS_LEAD) >> LEAD_SHIFT];
     hello.state.keeps_leader = (flags & FLAG_KEEPS_LEADER) != 0;
     hello.state.rules = kz_read_u8(&reader);
-    hello.peer = kz_parts_read_address(&reader);
-    hello.client = kz_parts_read_address(&reader);
+    hello.peer = kz_wire_read_address(&reader);
+    hello.client = kz_wire_read_address(&reader);
     hello.state.version = kz_read_u32(&reader);
     read_members(&reader, &hello.members);
     if (reader.failed || hello.id == 0 || hello.id > INT64_MAX) return KZ_MALFORMED;
@@ -116,19 +116,19 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
 void kz_peer_refused_encode(struct kz_writer *writer, enum kz_refusal why, const char *message)
 {
     size_t size = strnlen(message, MESSAGE_SIZE_MAX);
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u16(writer, (uint16_t)why);
     kz_write_u16(writer, (uint16_t)size);
     kz_write_bytes(writer, message, size);
-    kz_parts_seal(writer, frame, KZ_PEER_REFUSED, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_REFUSED, 0);
 }
 
 enum kz_status kz_peer_refused_decode(const struct kz_frame *frame, enum kz_refusal *out_why,
                                       struct kz_text *out_message)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_PEER_REFUSED);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_PEER_REFUSED);
     uint16_t why = kz_read_u16(&reader);
-    struct kz_text message = kz_parts_read_text(&reader, kz_read_u16(&reader), MESSAGE_SIZE_MAX);
+    struct kz_text message = kz_wire_read_text(&reader, kz_read_u16(&reader), MESSAGE_SIZE_MAX);
     if (!kz_reader_done(&reader) || why == 0 || why >= KZ_REFUSAL_END) return KZ_MALFORMED;
 
     *out_why = (enum kz_refusal)why;
@@ -144,10 +144,10 @@ static bool has_second(enum kz_peer_frame type)
 void kz_peer_pair_encode(struct kz_writer *writer, enum kz_peer_frame type,
                          struct kz_peer_pair pair)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u64(writer, pair.first);
     if (has_second(type)) kz_write_u64(writer, pair.second);
-    kz_parts_seal(writer, frame, type, 0);
+    kz_wire_seal_frame(writer, frame, type, 0);
 }
 
 enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_pair *out_pair)
@@ -155,7 +155,7 @@ enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_
     if (frame->type < KZ_PEER_CLOCK || frame->type > KZ_PEER_READ_INDEX_ANSWER) return KZ_MALFORMED;
 
     enum kz_peer_frame type = (enum kz_peer_frame)frame->type;
-    struct kz_reader reader = kz_parts_open(frame, type);
+    struct kz_reader reader = kz_wire_open_frame(frame, type);
     struct kz_peer_pair pair = {.first = kz_read_u64(&reader)};
     if (has_second(type)) pair.second = kz_read_u64(&reader);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
@@ -166,9 +166,9 @@ enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_
 
 void kz_peer_first_entry_encode(struct kz_writer *writer, const uint8_t *record, size_t size)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_bytes(writer, record, size);
-    kz_parts_seal(writer, frame, KZ_PEER_FIRST_ENTRY, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_FIRST_ENTRY, 0);
 }
 
 enum kz_status kz_peer_first_entry_decode(const struct kz_frame *frame,
@@ -193,7 +193,7 @@ enum kz_status kz_peer_first_entry_decode(const struct kz_frame *frame,
 void kz_peer_digest_report_encode(struct kz_writer *writer, const struct kz_digest_value *value,
                                   const uint8_t signature[static KZ_SIGNATURE_SIZE])
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     kz_write_u64(writer, value->at);
     kz_write_u64(writer, value->since);
     kz_write_u32(writer, value->version);
@@ -205,14 +205,14 @@ void kz_peer_digest_report_encode(struct kz_writer *writer, const struct kz_dige
     kz_write_u32(writer, 0);
     kz_write_bytes(writer, value->positions, KZ_HASH_SIZE);
     kz_write_bytes(writer, signature, KZ_SIGNATURE_SIZE);
-    kz_parts_seal(writer, frame, KZ_PEER_DIGEST_REPORT, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_DIGEST_REPORT, 0);
 }
 
 enum kz_status kz_peer_digest_report_decode(const struct kz_frame *frame,
                                             struct kz_digest_value *out_value,
                                             uint8_t out_signature[static KZ_SIGNATURE_SIZE])
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_PEER_DIGEST_REPORT);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_PEER_DIGEST_REPORT);
     struct kz_digest_value value = {.at = kz_read_u64(&reader)};
     value.since = kz_read_u64(&reader);
     value.version = kz_read_u32(&reader);
@@ -262,14 +262,14 @@ static struct kz_peer_fetch read_fetch(struct kz_reader *reader)
 
 void kz_peer_fetch_encode(struct kz_writer *writer, const struct kz_peer_fetch *fetch)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     write_fetch(writer, fetch);
-    kz_parts_seal(writer, frame, KZ_PEER_FETCH, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_FETCH, 0);
 }
 
 enum kz_status kz_peer_fetch_decode(const struct kz_frame *frame, struct kz_peer_fetch *out_fetch)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_PEER_FETCH);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_PEER_FETCH);
     struct kz_peer_fetch fetch = read_fetch(&reader);
     if (!kz_reader_done(&reader)) return KZ_MALFORMED;
 
@@ -279,18 +279,18 @@ enum kz_status kz_peer_fetch_decode(const struct kz_frame *frame, struct kz_peer
 
 void kz_peer_fetched_encode(struct kz_writer *writer, const struct kz_peer_fetched *fetched)
 {
-    uint8_t *frame = kz_parts_begin(writer);
+    uint8_t *frame = kz_wire_begin_frame(writer);
     write_fetch(writer, &fetched->fetch);
     kz_write_u64(writer, fetched->state);
     kz_write_bytes(writer, (const uint8_t[24]){0}, 24);
     if (fetched->state == KZ_FETCHED_HERE) kz_write_bytes(writer, fetched->content, fetched->size);
-    kz_parts_seal(writer, frame, KZ_PEER_FETCHED, 0);
+    kz_wire_seal_frame(writer, frame, KZ_PEER_FETCHED, 0);
 }
 
 enum kz_status kz_peer_fetched_decode(const struct kz_frame *frame,
                                       struct kz_peer_fetched *out_fetched)
 {
-    struct kz_reader reader = kz_parts_open(frame, KZ_PEER_FETCHED);
+    struct kz_reader reader = kz_wire_open_frame(frame, KZ_PEER_FETCHED);
     struct kz_peer_fetched fetched = {.fetch = read_fetch(&reader)};
     uint64_t state = kz_read_u64(&reader);
     (void)kz_read_bytes(&reader, 24);

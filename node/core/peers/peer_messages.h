@@ -128,7 +128,7 @@ enum kz_refusal {
     KZ_REFUSED_MALFORMED = 5, /* The peer sent a malformed message. */
     KZ_REFUSED_REMOVED = 6,   /* The peer was removed from the cluster. */
     /* The peer's data directory was rolled back. It must never vote with this id again. */
-    KZ_REFUSED_OLDER = 7,
+    KZ_REFUSED_ROLLED_BACK = 7,
     KZ_REFUSAL_END,
 };
 

@@ -19,7 +19,7 @@ struct kz_peer *kz_peers_find(struct kz_core *core, uint64_t id)
     return NULL;
 }
 
-struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id)
+struct kz_peer *kz_peers_find_or_add(struct kz_core *core, uint64_t id)
 {
     struct kz_peer *peer = kz_peers_find(core, id);
     if (peer != NULL) return peer;
@@ -39,10 +39,10 @@ void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64
     char why[KZ_PINS_WHY_SIZE];
     bool has_expected_key = kz_pins_match(core, id, link->key, why);
     if (!has_expected_key) {
-        kz_core_notice(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
+        kz_core_log(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
                        (unsigned long long)id, why);
     }
-    struct kz_peer *peer = kz_peers_meet(core, id);
+    struct kz_peer *peer = kz_peers_find_or_add(core, id);
     if (peer != NULL) peer->has_other_key = !has_expected_key;
     if (peer == NULL || !has_expected_key) {
         kz_links_close(&core->links, link);
@@ -72,7 +72,7 @@ bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_r
     va_end(arguments);
 
     if (why != KZ_REFUSED_STARTING) {
-        kz_core_notice(core, KZ_LEVEL_WARNING, "peer_refused peer=%llu why=\"%s\"",
+        kz_core_log(core, KZ_LEVEL_WARNING, "peer_refused peer=%llu why=\"%s\"",
                        (unsigned long long)link->peer, message);
     }
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);

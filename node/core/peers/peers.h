@@ -50,7 +50,7 @@ struct kz_peer {
 struct kz_peer *kz_peers_find(struct kz_core *core, uint64_t id);
 /* Returns the peer with the given ID, and adds it if it is new. Returns NULL if the table is
  * full. */
-struct kz_peer *kz_peers_meet(struct kz_core *core, uint64_t id);
+struct kz_peer *kz_peers_find_or_add(struct kz_core *core, uint64_t id);
 
 /* Handles the newly established outgoing LINK to node ID. It closes LINK if the remote key is not
  * that node's. */

@@ -117,7 +117,7 @@ void kz_round_trip_update_raft(struct kz_core *core)
     const struct kz_peer *successor = kz_peers_find(core, kz_driver_successor(core->driver));
     uint32_t majority_ms = longest_to(last_of_majority(core));
     if (longest_to(successor) > majority_ms) majority_ms = longest_to(successor);
-    kz_driver_set_trips(core->driver, longest_to(leader), majority_ms);
+    kz_driver_set_round_trips(core->driver, longest_to(leader), majority_ms);
 }
 
 /* ---- Warnings ---- */
@@ -132,7 +132,7 @@ static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
     }
     if (now_ms < CONGESTED_MS / 2) distance->congested_checks = 0;
     if (now_ms < CONGESTED_MS || ++distance->congested_checks != CONGESTED_CHECKS) return;
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "link_full peer=%llu round_trip_ms=%u hint=\"the link between this node and "
                    "node %llu is congested, so the follower receives entries late. Add bandwidth\"",
                    (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
@@ -148,7 +148,7 @@ static void warn_if_voter_far(struct kz_core *core)
     if (core->role != KZ_LEADER) core->is_far_voter_logged = false;
     if (core->role != KZ_LEADER || core->is_far_voter_logged || needed_ms <= least_ms) return;
     core->is_far_voter_logged = true;
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
                    "need the vote of node %llu, and writes stop for about %u.%u s. With more "
                    "voters near each other, this takes less than 1 s\"",

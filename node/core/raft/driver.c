@@ -77,7 +77,7 @@ bool kz_driver_transfer(struct kz_driver *driver, uint64_t now, uint64_t success
     return kz_driver_step(driver, &event, NULL) == 0;
 }
 
-void kz_driver_set_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t majority_ms)
+void kz_driver_set_round_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t majority_ms)
 {
     struct raft *raft = &driver->raft;
     raft_id leader = raft_state(raft) == RAFT_FOLLOWER ? raft->follower_state.current_leader.id : 0;
@@ -163,7 +163,7 @@ uint64_t kz_driver_commit_index(const struct kz_driver *driver)
     return driver->commit;
 }
 
-uint64_t kz_driver_told_commit(const struct kz_driver *driver)
+uint64_t kz_driver_leader_commit(const struct kz_driver *driver)
 {
     return driver->leader_commit;
 }

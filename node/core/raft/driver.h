@@ -103,7 +103,7 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now);
 /* Sets the round-trip times from which the election timeout is computed. LEADER_MS is the round
  * trip to this node's leader, and MAJORITY_MS is the time until a quorum has responded. Each is 0
  * if it is unknown. Call this function before each tick. */
-void kz_driver_set_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t majority_ms);
+void kz_driver_set_round_trips(struct kz_driver *driver, uint32_t leader_ms, uint32_t majority_ms);
 
 /* Returns the current election timeout T. It limits how long a follower waits for its leader, a
  * candidate for votes, and a leader for a quorum. The node starts an election after a random time
@@ -112,7 +112,7 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
 /* The largest normal gap between the timestamps of two consecutive entries. A larger gap is
  * accepted only if the nodes' clocks confirm it. */
-#define KZ_STEP_MS_MAX INT64_C(86400000)
+#define KZ_TIME_GAP_MS_MAX INT64_C(86400000)
 
 /* How far a peer's term may be ahead of this node's. This many elections would take a month.
  * Without a limit, a single message could permanently raise every node's term to the largest
@@ -121,7 +121,7 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
 /* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    /* The latest timestamp for an entry that is more than KZ_STEP_MS_MAX after the previous one. */
+    /* The latest timestamp for an entry that is more than KZ_TIME_GAP_MS_MAX after the previous one. */
     int64_t time_max;
     uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };
@@ -193,7 +193,7 @@ uint64_t kz_driver_commit_index(const struct kz_driver *driver);
 
 /* Returns the commit index in the latest message from a leader. This node may not have all entries
  * up to that index. */
-uint64_t kz_driver_told_commit(const struct kz_driver *driver);
+uint64_t kz_driver_leader_commit(const struct kz_driver *driver);
 
 /* Returns true if this node is the leader and has committed an entry of its own term. */
 bool kz_driver_established(const struct kz_driver *driver);

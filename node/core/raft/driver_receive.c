@@ -27,7 +27,7 @@ static const char *find_entry_error(const struct kz_batch *batch, uint32_t i, in
     const uint8_t *record = kz_batch_record(batch, i, &size);
     int64_t time = kz_record_time(record);
     if (time < before) return "its timestamp is earlier than that of the previous entry";
-    if (time - before > KZ_STEP_MS_MAX && time > limits->time_max)
+    if (time - before > KZ_TIME_GAP_MS_MAX && time > limits->time_max)
         return "its timestamp is more than 24 hours ahead of the nodes' clocks";
     if (kz_record_type(record) != KZ_VERSION_ENTRY) return NULL;
 

@@ -64,7 +64,7 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
         respond_with_entry(core, peer->id, &fetch, cached);
         return;
     }
-    const struct kz_load_underway load = {
+    const struct kz_pending_load load = {
         .request = {.first = fetch.index,
                   .count_max = fetch.count,
                   .size_max = (size_t)fetch.count * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX),
@@ -77,7 +77,7 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
     kz_storage_load(core, &load);
 }
 
-void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                          const struct kz_batch *batch, const uint8_t *results)
 {
     const struct kz_peer_fetch *fetch = &load->fetch;
@@ -91,7 +91,7 @@ void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *lo
 
 /* Handles a LOAD for a peer that has found FAULT. The load does not wait for the repair, because
  * the peer will ask again. */
-static void respond_damaged(struct kz_core *core, struct kz_load_underway *load,
+static void respond_damaged(struct kz_core *core, struct kz_pending_load *load,
                             const struct kz_fault *fault)
 {
     const struct kz_peer_fetch *fetch = &load->fetch;
@@ -120,10 +120,10 @@ void kz_repair_finish(struct kz_core *core)
 
 /* Returns the slot for PEER's response in REPAIR, and allocates one if necessary. Returns NULL if
  * all slots are taken. */
-static struct kz_help *help_of(struct kz_current_repair *repair, uint64_t peer)
+static struct kz_repair_response *help_of(struct kz_current_repair *repair, uint64_t peer)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        struct kz_help *help = &repair->responses[i];
+        struct kz_repair_response *help = &repair->responses[i];
         if (help->peer == 0) help->peer = peer;
         if (help->peer == peer) return help;
     }
@@ -137,7 +137,7 @@ static void end_repair(struct kz_core *core)
     uint64_t index = core->repairing.repair.fault.index;
     kz_repair_finish(core);
     for (uint32_t i = 0; i < KZ_LOADS_MAX; i++) {
-        struct kz_load_underway *load = &core->storage.loads[i];
+        struct kz_pending_load *load = &core->storage.loads[i];
         if (load->request.ticket == 0 || !load->waits) continue;
         if (load->fault != index) load->times = 0;
         kz_storage_repeat_load(core, load);
@@ -170,7 +170,7 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
     *repair = (struct kz_current_repair){
         .fault = *fault, .begun_ms = core->now_ms, .logged_ms = core->now_ms};
     core->metrics.damaged++;
-    kz_core_notice(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
+    kz_core_log(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
                    (unsigned long long)fault->index, damage_name(repair));
 
     /* If the entry is still in this node's cache, the cached copy serves as a response. */
@@ -178,12 +178,12 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
     repair->responses[0] =
-        (struct kz_help){.peer = core->options.id,
-                         .state = KZ_HELP_GIVEN,
+        (struct kz_repair_response){.peer = core->options.id,
+                         .state = KZ_COPY_RECEIVED,
                          .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
 }
 
-void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
+void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
                         const struct kz_fault *fault)
 {
     load->times = load->fault == fault->index ? load->times + 1 : 1;
@@ -231,8 +231,8 @@ static void send_fetch(struct kz_core *core, struct kz_current_repair *repair)
     for (unsigned i = 0; i < members->count; i++) {
         uint64_t id = members->members[i].id;
         if (id == core->options.id) continue;
-        const struct kz_help *help = help_of(repair, id);
-        if (help != NULL && help->state == KZ_HELP_GIVEN) continue;
+        const struct kz_repair_response *help = help_of(repair, id);
+        if (help != NULL && help->state == KZ_COPY_RECEIVED) continue;
         kz_peers_send(core, id, frame, kz_writer_size(&writer));
     }
     repair->asked_ms = core->now_ms;
@@ -240,10 +240,10 @@ static void send_fetch(struct kz_core *core, struct kz_current_repair *repair)
 
 /* Stores the entry or the results from FETCHED in HELP. An invalid entry counts as a corrupted
  * copy. */
-static void take_content(struct kz_help *help, const struct kz_peer_fetched *fetched)
+static void take_content(struct kz_repair_response *help, const struct kz_peer_fetched *fetched)
 {
     const struct kz_peer_fetch *fetch = &fetched->fetch;
-    help->state = KZ_HELP_GIVEN;
+    help->state = KZ_COPY_RECEIVED;
     if (fetch->results) {
         help->results = kz_memory_resize(NULL, fetched->size);
         memcpy(help->results, fetched->content, fetched->size);
@@ -253,7 +253,7 @@ static void take_content(struct kz_help *help, const struct kz_peer_fetched *fet
         kz_batch_parse(fetch->index, 1, fetched->content, fetched->size, &help->entry);
     if (status == KZ_OK && kz_batch_term(help->entry, 0) == fetch->term) return;
     kz_batch_release(help->entry);
-    *help = (struct kz_help){.peer = help->peer, .state = KZ_HELP_DAMAGED};
+    *help = (struct kz_repair_response){.peer = help->peer, .state = KZ_COPY_DAMAGED};
 }
 
 void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
@@ -269,12 +269,12 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
     if (repair->fault.index != fetched.fetch.index || repair->is_writing) return;
     const struct kz_peer_fetch asked = fetch_of(core, repair);
     if (fetched.fetch.count != asked.count || fetched.fetch.term != asked.term) return;
-    struct kz_help *help = help_of(repair, peer->id);
-    if (help == NULL || help->state == KZ_HELP_GIVEN) return;
+    struct kz_repair_response *help = help_of(repair, peer->id);
+    if (help == NULL || help->state == KZ_COPY_RECEIVED) return;
     if (fetched.state == KZ_FETCHED_HERE)
         take_content(help, &fetched);
     else
-        help->state = fetched.state == KZ_FETCHED_DAMAGED ? KZ_HELP_DAMAGED : KZ_HELP_ABSENT;
+        help->state = fetched.state == KZ_FETCHED_DAMAGED ? KZ_COPY_DAMAGED : KZ_COPY_ABSENT;
 }
 
 /* ---- Choosing a copy ---- */
@@ -290,10 +290,10 @@ struct tally {
 };
 
 /* Returns true if B holds the same copy as A. A must hold a copy. */
-static bool has_same_copy(const struct kz_current_repair *repair, const struct kz_help *a,
-                          const struct kz_help *b)
+static bool has_same_copy(const struct kz_current_repair *repair, const struct kz_repair_response *a,
+                          const struct kz_repair_response *b)
 {
-    if (b->state != KZ_HELP_GIVEN) return false;
+    if (b->state != KZ_COPY_RECEIVED) return false;
     if (is_results_repair(repair)) return memcmp(a->results, b->results, repair->fault.count) == 0;
     return a->entry->size == b->entry->size &&
            memcmp(a->entry->bytes, b->entry->bytes, a->entry->size) == 0;
@@ -301,7 +301,7 @@ static bool has_same_copy(const struct kz_current_repair *repair, const struct k
 
 /* Counts the voters' responses, and the copies that equal LIKE. LIKE may be NULL. */
 static struct tally count_responses(const struct kz_core *core, struct kz_current_repair *repair,
-                                    const struct kz_help *like)
+                                    const struct kz_repair_response *like)
 {
     struct tally tally = {0};
     const struct kz_membership_fields *members = members_of(core);
@@ -310,23 +310,23 @@ static struct tally count_responses(const struct kz_core *core, struct kz_curren
         if (member->role != KZ_VOTER) continue;
         tally.voters++;
         if (member->id == core->options.id) continue;
-        const struct kz_help *help = help_of(repair, member->id);
-        enum kz_help_state state = help == NULL ? KZ_HELP_NONE : help->state;
-        tally.silent += state == KZ_HELP_NONE;
-        tally.given += state == KZ_HELP_GIVEN;
-        tally.absent += state == KZ_HELP_ABSENT;
-        tally.damaged += state == KZ_HELP_DAMAGED;
+        const struct kz_repair_response *help = help_of(repair, member->id);
+        enum kz_repair_response_state state = help == NULL ? KZ_COPY_AWAITED : help->state;
+        tally.silent += state == KZ_COPY_AWAITED;
+        tally.given += state == KZ_COPY_RECEIVED;
+        tally.absent += state == KZ_COPY_ABSENT;
+        tally.damaged += state == KZ_COPY_DAMAGED;
         tally.alike += help != NULL && like != NULL && has_same_copy(repair, like, help);
     }
     return tally;
 }
 
 /* Returns a response whose copy can be accepted, or NULL if there is none yet. */
-static const struct kz_help *choose(const struct kz_core *core, struct kz_current_repair *repair)
+static const struct kz_repair_response *choose(const struct kz_core *core, struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
-        const struct kz_help *help = &repair->responses[i];
-        if (help->state != KZ_HELP_GIVEN) continue;
+        const struct kz_repair_response *help = &repair->responses[i];
+        if (help->state != KZ_COPY_RECEIVED) continue;
         const struct tally responses = count_responses(core, repair, help);
         bool is_over = responses.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
         if (responses.alike > responses.voters / 2 ||
@@ -337,11 +337,11 @@ static const struct kz_help *choose(const struct kz_core *core, struct kz_curren
 }
 
 static void request_write(struct kz_core *core, struct kz_current_repair *repair,
-                          const struct kz_help *help)
+                          const struct kz_repair_response *help)
 {
     repair->is_writing = true;
     repair->source = help->peer;
-    core->repairing.request = (struct kz_repair_order){
+    core->repairing.request = (struct kz_repair_request){
         core->repairing.request.ticket + 1,
         {.index = repair->fault.index, .entry = help->entry, .results = help->results}};
     core->repairing.request_count = 1;
@@ -413,7 +413,7 @@ static void log_waiting(struct kz_core *core, struct kz_current_repair *repair,
 {
     if (core->now_ms - repair->logged_ms < LOG_MS) return;
     repair->logged_ms = core->now_ms;
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
                    (unsigned long long)repair->fault.index, damage_name(repair), responses->silent,
                    responses->absent, responses->damaged,
@@ -426,7 +426,7 @@ void kz_repair_run(struct kz_core *core)
 {
     struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index == 0 || repair->is_writing) return;
-    const struct kz_help *help = choose(core, repair);
+    const struct kz_repair_response *help = choose(core, repair);
     const struct tally responses = count_responses(core, repair, NULL);
     if (help != NULL) {
         request_write(core, repair, help);
@@ -447,7 +447,7 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
     repair->is_writing = false;
     switch (event->status) {
     case KZ_OK:
-        kz_core_notice(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
+        kz_core_log(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
                        (unsigned long long)repair->fault.index, damage_name(repair),
                        (unsigned long long)repair->source);
         core->metrics.repaired++;

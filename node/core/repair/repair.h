@@ -26,16 +26,16 @@
 #include "node/core/peers/peers.h"
 
 /* The response of one other member to the request for a corrupted entry. */
-enum kz_help_state {
-    KZ_HELP_NONE,
-    KZ_HELP_GIVEN,
-    KZ_HELP_ABSENT,  /* The member has no entry at that index yet, or has one from another term. */
-    KZ_HELP_DAMAGED, /* The member's copy is corrupted too. */
+enum kz_repair_response_state {
+    KZ_COPY_AWAITED,
+    KZ_COPY_RECEIVED,
+    KZ_COPY_ABSENT,  /* The member has no entry at that index yet, or has one from another term. */
+    KZ_COPY_DAMAGED, /* The member's copy is corrupted too. */
 };
 
-struct kz_help {
+struct kz_repair_response {
     uint64_t peer; /* The member's id, or 0 if this slot is unused. */
-    enum kz_help_state state;
+    enum kz_repair_response_state state;
     struct kz_batch *entry;
     uint8_t *results;
 };
@@ -50,13 +50,13 @@ struct kz_current_repair {
     uint64_t logged_ms;  /* The time of the last log message about this repair. */
     /* The time since which further waiting cannot help, or 0 if it still can. */
     uint64_t hopeless_ms;
-    struct kz_help responses[KZ_MEMBERS_MAX];
+    struct kz_repair_response responses[KZ_MEMBERS_MAX];
 };
 
 struct kz_repair {
     struct kz_current_repair repair;
     /* The most recent repair request. It belongs to the current step if the count below is 1. */
-    struct kz_repair_order request;
+    struct kz_repair_request request;
     uint32_t request_count;
 };
 
@@ -64,7 +64,7 @@ void kz_repair_finish(struct kz_core *core);
 
 /* Handles the corruption FAULT that LOAD has found. The load waits for the repair, unless it was
  * made for a peer. */
-void kz_repair_on_fault(struct kz_core *core, struct kz_load_underway *load,
+void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
                         const struct kz_fault *fault);
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event);
 void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
@@ -74,7 +74,7 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
 void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame);
 /* Responds to a peer with the BATCH and RESULTS that LOAD has read for it. BATCH is NULL if there
  * is no such entry. */
-void kz_repair_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                          const struct kz_batch *batch, const uint8_t *results);
 
 /* Advances the current repair: requests the write of an acceptable copy, halts the node if none can

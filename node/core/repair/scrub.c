@@ -30,7 +30,7 @@ void kz_scrub_run(struct kz_core *core)
 
     if (scrub->next == 0 || scrub->next > core->results.stored) scrub->next = 1;
     uint64_t left = core->results.stored + 1 - scrub->next;
-    const struct kz_load_underway load = {
+    const struct kz_pending_load load = {
         .purpose = KZ_LOAD_SCRUB,
         .request = {.first = scrub->next,
                   .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
@@ -40,7 +40,7 @@ void kz_scrub_run(struct kz_core *core)
     if (scrub->ticket == 0) scrub->due_ms = core->now_ms + RETRY_MS;
 }
 
-void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+void kz_scrub_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                         const struct kz_batch *batch)
 {
     struct kz_scrub *scrub = &core->scrub;

@@ -13,7 +13,7 @@ struct kz_scrub {
 };
 
 void kz_scrub_run(struct kz_core *core);
-void kz_scrub_on_loaded(struct kz_core *core, const struct kz_load_underway *load,
+void kz_scrub_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                         const struct kz_batch *batch);
 
 #endif

@@ -30,7 +30,7 @@ static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32
 static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
                       uint32_t to)
 {
-    struct kz_entry entries[KZ_AHEAD];
+    struct kz_entry entries[KZ_DECODE_AHEAD];
     while (from < to) {
         uint32_t count = kz_apply_decode(core, batch, from, to, entries);
         if (count == 0) return;

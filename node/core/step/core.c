@@ -127,12 +127,12 @@ void kz_core_destroy(struct kz_core *core)
 static void on_leader_found(struct kz_core *core)
 {
     if (core->leader != core->leader_preference.moved_to) core->leader_preference.moved_to = 0;
-    kz_core_notice(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu",
+    kz_core_log(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu",
                    (unsigned long long)core->leader, (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_elsewhere(core, elsewhere);
     if (elsewhere[0] != '\0')
-        kz_core_notice(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
+        kz_core_log(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
 /* Initializes the leader's state, once per term. During a leadership transfer, the driver reports
@@ -158,7 +158,7 @@ static void warn_if_leaderless(struct kz_core *core)
     core->is_leaderless = true;
     struct kz_health health;
     kz_core_health(core, &health);
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
                    "lost, see docs/operating/backup-and-recovery.md\"",
                    (unsigned long long)(core->now_ms - core->led_ms), health.text);
@@ -174,7 +174,7 @@ static void track_leadership(struct kz_core *core)
     bool moved = won || leader != core->leader;
 
     if (leader == 0 && core->leader != 0)
-        kz_core_notice(core, KZ_LEVEL_INFO, "leader_lost id=%llu",
+        kz_core_log(core, KZ_LEVEL_INFO, "leader_lost id=%llu",
                        (unsigned long long)core->leader);
     core->role = role;
     core->term = term;
@@ -182,7 +182,7 @@ static void track_leadership(struct kz_core *core)
     if (lost) {
         kz_answers_fail_after(core, kz_driver_committed(core->driver), KZ_ANSWER_UNKNOWN,
                               KZ_REASON_NONE);
-        kz_proposals_lose(core);
+        kz_proposals_fail_deferred(core);
     }
     if (lost || moved) kz_changes_settle(core, lost);
     if (!moved) return;
@@ -258,7 +258,7 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
     /* The host now owns the previous request. */
-    core->checkpoints.request = (struct kz_hash_order){.at = 0};
+    core->checkpoints.request = (struct kz_hash_request){.at = 0};
 }
 
 /* Returns the time of the next step. The core runs at least once per heartbeat interval, which is
@@ -287,7 +287,7 @@ static void drop_step(struct kz_core *core)
     core->storage.load_request_count = 0;
     core->repairing.request_count = 0;
     core->vote_changed = false;
-    kz_checkpoints_drop_order(core);
+    kz_checkpoints_cancel_request(core);
 }
 
 static void end_step(struct kz_core *core, struct kz_update *out)
@@ -324,10 +324,10 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
 {
     begin_step(core, now_ms, wall_ms);
     /* Detect a jump of the wall clock before a leader's entries are checked against the clocks. */
-    kz_timestamps_follow(core);
+    kz_timestamps_check_jump(core);
     for (uint32_t i = 0; i < count; i++) {
         if (!core->halted)
-            kz_events_take(core, &events[i]);
+            kz_events_add(core, &events[i]);
         else if (events[i].type == KZ_EVENT_LOADED)
             kz_batch_release(events[i].batch);
     }
@@ -336,6 +336,6 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
         kz_driver_tick(core->driver, core->now_ms);
     }
     if (!core->halted) run_parts(core);
-    if (!core->halted) kz_members_follow(core);
+    if (!core->halted) kz_members_update_dialed(core);
     end_step(core, out_update);
 }

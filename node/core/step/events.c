@@ -73,7 +73,7 @@ static void on_pair(struct kz_core *core, struct kz_peer *peer, enum kz_peer_fra
                            (struct kz_peer_pair){kz_driver_term(core->driver), pair.second});
         break;
     case KZ_PEER_CONFIRMED: kz_reads_on_confirmed(core, peer, pair); break;
-    case KZ_PEER_READ_INDEX: kz_reads_on_ask(core, peer, pair.first); break;
+    case KZ_PEER_READ_INDEX: kz_reads_on_index_request(core, peer, pair.first); break;
     case KZ_PEER_READ_INDEX_ANSWER: kz_reads_on_index(core, pair); break;
     default: break;
     }
@@ -88,7 +88,7 @@ static void on_admitted_frame(struct kz_core *core, struct kz_link_state *link,
 
     kz_round_trip_on_message(&peer->distance, core->now_ms);
     switch (frame->type) {
-    case KZ_PEER_HELLO: kz_peer_admission_take(core, link, frame); return;
+    case KZ_PEER_HELLO: kz_peer_admission_on_hello(core, link, frame); return;
     case KZ_PEER_FIRST_ENTRY: kz_bootstrap_on_first_entry(core, frame); return;
     case KZ_PEER_DIGEST_REPORT: kz_state_comparison_on_report(core, link, peer, frame); return;
     case KZ_PEER_FETCH: kz_repair_on_fetch(core, peer, frame); return;
@@ -118,7 +118,7 @@ static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
     if (link->greeted)
         on_admitted_frame(core, link, frame);
     else if (frame->type == KZ_PEER_HELLO)
-        kz_peer_admission_take(core, link, frame);
+        kz_peer_admission_on_hello(core, link, frame);
     else
         kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "the first message must be a hello");
 }
@@ -128,15 +128,15 @@ static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
 {
     const struct kz_frame *frame = &event->frame;
     if (!link->greeted) {
-        kz_sessions_greet(core, link, frame);
+        kz_sessions_on_hello(core, link, frame);
         return;
     }
     switch (frame->type) {
     case KZ_MESSAGE_SUBMIT: kz_proposals_gather(core, event); break;
-    case KZ_MESSAGE_QUERY: kz_reads_take(core, link, frame); break;
-    case KZ_MESSAGE_WATCH: kz_watchers_take(core, link, frame); break;
-    case KZ_MESSAGE_CHANGE: kz_changes_take(core, link, frame); break;
-    default: kz_sessions_dismiss(core, link, "a node does not accept messages of this type"); break;
+    case KZ_MESSAGE_QUERY: kz_reads_on_query(core, link, frame); break;
+    case KZ_MESSAGE_WATCH: kz_watchers_on_watch(core, link, frame); break;
+    case KZ_MESSAGE_CHANGE: kz_changes_on_request(core, link, frame); break;
+    default: kz_sessions_disconnect(core, link, "a node does not accept messages of this type"); break;
     }
 }
 
@@ -147,7 +147,7 @@ static void on_bad_frame(struct kz_core *core, struct kz_link_state *link, enum 
     if (status == KZ_TOO_LARGE) message = "the frame is larger than this port allows";
     if (status == KZ_NEWER) message = "this node supports only version 1 of the protocol";
     if (link->kind == KZ_LINK_CLIENT)
-        kz_sessions_dismiss(core, link, message);
+        kz_sessions_disconnect(core, link, message);
     else
         kz_peers_refuse(core, link, KZ_REFUSED_MALFORMED, "%s", message);
 }
@@ -169,13 +169,13 @@ static void on_stored(struct kz_core *core, const struct kz_event *event)
 
 static void on_loaded(struct kz_core *core, const struct kz_event *event)
 {
-    struct kz_load_underway *slot = kz_storage_find_load(core, event->ticket);
+    struct kz_pending_load *slot = kz_storage_find_load(core, event->ticket);
     if (event->status == KZ_CORRUPT) {
         kz_repair_on_fault(core, slot, &event->fault);
         kz_batch_release(event->batch);
         return;
     }
-    const struct kz_load_underway load = *slot;
+    const struct kz_pending_load load = *slot;
     struct kz_batch *batch = event->status == KZ_OK ? event->batch : NULL;
     slot->request.ticket = 0;
     switch (load.purpose) {
@@ -235,13 +235,13 @@ static void on_stop(struct kz_core *core)
     if (core->stopping) return;
     core->stopping = true;
     core->stop_deadline_ms = core->now_ms + KZ_STOP_MS;
-    kz_core_notice(core, KZ_LEVEL_INFO, "draining applied=%llu", (unsigned long long)core->applied);
+    kz_core_log(core, KZ_LEVEL_INFO, "draining applied=%llu", (unsigned long long)core->applied);
     if (core->phase == KZ_RUNNING && core->role == KZ_LEADER)
         core->handing_over =
             kz_driver_transfer(core->driver, core->now_ms, kz_leader_preference_find(core));
 }
 
-void kz_events_take(struct kz_core *core, const struct kz_event *event)
+void kz_events_add(struct kz_core *core, const struct kz_event *event)
 {
     switch (event->type) {
     case KZ_EVENT_PEER_DIALED:

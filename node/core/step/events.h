@@ -8,6 +8,6 @@
 /* The longest time from KZ_EVENT_STOP until the node stops, even if work is still pending. */
 #define KZ_STOP_MS 5000
 
-void kz_events_take(struct kz_core *core, const struct kz_event *event);
+void kz_events_add(struct kz_core *core, const struct kz_event *event);
 
 #endif

@@ -112,7 +112,7 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
 {
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
-    kz_core_notice(core, KZ_LEVEL_WARNING,
+    kz_core_log(core, KZ_LEVEL_WARNING,
                    "peer_unknown peer=%llu hint=\"the peer claims that it was added while node "
                    "%llu was offline; unless a member known to node %llu confirms this, start node "
                    "%llu with --cluster %llu=%.*s#KEY, where KEY is the key of node %llu\"",
@@ -166,7 +166,7 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     return true;
 }
 
-struct kz_durable kz_peer_admission_heard_of(const struct kz_core *core, const struct kz_peer *peer)
+struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core, const struct kz_peer *peer)
 {
     struct kz_durable reported = peer->state.durable;
     if (core->phase != KZ_RUNNING) return reported;
@@ -185,7 +185,7 @@ static void record_acknowledgements(struct kz_core *core)
 {
     if (core->role != KZ_LEADER) return;
     for (uint32_t i = 0; i < core->peer_count; i++)
-        core->peers[i].state.durable = kz_peer_admission_heard_of(core, &core->peers[i]);
+        core->peers[i].state.durable = kz_peer_admission_reported_durable(core, &core->peers[i]);
 }
 
 /* Returns true if the peer's disk still holds everything that the peer has reported as durable.
@@ -196,11 +196,11 @@ static bool check_no_rollback(struct kz_core *core, struct kz_link_state *link,
     const struct kz_peer *peer = kz_peers_find(core, hello->id);
     if (peer == NULL) return true;
     const struct kz_durable *now = &hello->state.durable;
-    const struct kz_durable reported = kz_peer_admission_heard_of(core, peer);
-    if (!kz_durable_has_fallen(now, &reported)) return true;
+    const struct kz_durable reported = kz_peer_admission_reported_durable(core, peer);
+    if (!kz_durable_has_regressed(now, &reported)) return true;
 
     return kz_peers_refuse(
-        core, link, KZ_REFUSED_OLDER,
+        core, link, KZ_REFUSED_ROLLED_BACK,
         "node %llu was at term %llu, vote %llu, entry %llu and is now at term %llu, vote %llu, "
         "entry %llu: its data directory was rolled back, so it must not vote: %s",
         (unsigned long long)hello->id, (unsigned long long)reported.term,
@@ -265,7 +265,7 @@ static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hel
 static void admit(struct kz_core *core, struct kz_link_state *link,
                   const struct kz_peer_hello *hello)
 {
-    struct kz_peer *peer = kz_peers_meet(core, hello->id);
+    struct kz_peer *peer = kz_peers_find_or_add(core, hello->id);
     if (peer == NULL || !kz_pins_add(core, hello->id, hello->incarnation, link->key)) {
         kz_peers_refuse(core, link, KZ_REFUSED_MISMATCH,
                         "node %llu already knows the maximum of %d nodes",
@@ -285,11 +285,11 @@ static void admit(struct kz_core *core, struct kz_link_state *link,
     peer->peer.size = hello->peer.size;
     peer->client.bytes = memcpy(peer->addresses[1], hello->client.bytes, hello->client.size);
     peer->client.size = hello->client.size;
-    kz_members_on_told(core, hello->members_index, &hello->members);
+    kz_members_on_reported(core, hello->members_index, &hello->members);
     check_own_incarnation(core, hello);
 }
 
-void kz_peer_admission_take(struct kz_core *core, struct kz_link_state *link,
+void kz_peer_admission_on_hello(struct kz_core *core, struct kz_link_state *link,
                             const struct kz_frame *frame)
 {
     struct kz_peer_hello hello;
@@ -338,7 +338,7 @@ static bool majority_reports_rollback(const struct kz_core *core)
 static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, struct kz_text message)
 {
     if (peer->has_answered) {
-        kz_core_notice(core, KZ_LEVEL_ERROR,
+        kz_core_log(core, KZ_LEVEL_ERROR,
                        "peer_contradicts_itself peer=%llu hint=\"the peer accepted this node's "
                        "hello earlier; check node %llu\" why=\"%.*s\"",
                        (unsigned long long)peer->id, (unsigned long long)peer->id,
@@ -346,7 +346,7 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
         return;
     }
     peer->reports_rollback = true;
-    if (majority_reports_rollback(core)) kz_pins_spoil_mark(core);
+    if (majority_reports_rollback(core)) kz_pins_invalidate_mark(core);
     if (core->rollback_report.status == KZ_OK) {
         kz_error_set(&core->rollback_report, KZ_MISMATCH, "node %llu refuses this node: %.*s",
                      (unsigned long long)peer->id, (int)message.size, message.bytes);
@@ -365,14 +365,14 @@ void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_sta
     struct kz_peer *peer = kz_peers_find(core, link->peer);
     if (why == KZ_REFUSED_STARTING || peer == NULL) return;
 
-    if (why == KZ_REFUSED_OLDER) {
+    if (why == KZ_REFUSED_ROLLED_BACK) {
         on_rollback_reported(core, peer, message);
     } else if (why == KZ_REFUSED_LOST && kz_bootstrap_is_empty(core)) {
         kz_core_halt(core, KZ_MISMATCH, "node %llu refuses this node: %.*s",
                      (unsigned long long)link->peer, (int)message.size, message.bytes);
     } else {
         if (why == KZ_REFUSED_REMOVED) on_removed(core, message);
-        kz_core_notice(core, KZ_LEVEL_ERROR, "refused_by peer=%llu why=\"%.*s\"",
+        kz_core_log(core, KZ_LEVEL_ERROR, "refused_by peer=%llu why=\"%.*s\"",
                        (unsigned long long)link->peer, (int)message.size, message.bytes);
     }
 }

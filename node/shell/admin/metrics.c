@@ -48,7 +48,7 @@ static void histogram(FILE *out, const char *name, const char *help,
             count);
 }
 
-static void write_denials(const struct kz_core_figures *core, FILE *out)
+static void write_denials(const struct kz_core_metrics *core, FILE *out)
 {
     static const char *const reasons[KZ_REASON_END] = {
         [KZ_REASON_NO_ACTOR] = "no_actor",
@@ -70,7 +70,7 @@ static void write_denials(const struct kz_core_figures *core, FILE *out)
     }
 }
 
-static void write_raft(const struct kz_core_figures *core, FILE *out)
+static void write_raft(const struct kz_core_metrics *core, FILE *out)
 {
     static const char *const roles[] = {"follower", "candidate", "leader", "starting", "halted"};
 
@@ -137,7 +137,7 @@ static void write_raft(const struct kz_core_figures *core, FILE *out)
 }
 
 /* Writes the metrics about commands, queries and the state machine. */
-static void write_requests(const struct kz_core_figures *core, FILE *out)
+static void write_requests(const struct kz_core_metrics *core, FILE *out)
 {
     counter(out, "kezek_proposals_total", "Commands that this node proposed as leader.",
             core->proposals);
@@ -165,7 +165,7 @@ static void write_requests(const struct kz_core_figures *core, FILE *out)
     gauge(out, "kezek_machine_bytes", "Memory used by the state machine.", core->machine.bytes);
 }
 
-static void write_links(const struct kz_sockets_figures *sockets, FILE *out)
+static void write_links(const struct kz_sockets_metrics *sockets, FILE *out)
 {
     static const char *const kinds[KZ_SOCKET_KINDS] = {"client", "peer", "dialed"};
 
@@ -198,7 +198,7 @@ static void write_links(const struct kz_sockets_figures *sockets, FILE *out)
 
 static void write_disk(const struct kz_node_metrics *metrics, FILE *out)
 {
-    const struct kz_disk_figures *disk = &metrics->disk;
+    const struct kz_disk_metrics *disk = &metrics->disk;
 
     histogram(out, "kezek_append_seconds", "Duration of writes to the ledger, including the sync.",
               &disk->append);
@@ -225,7 +225,7 @@ static void write_disk(const struct kz_node_metrics *metrics, FILE *out)
           metrics->has_disk_failed);
 }
 
-static void write_corruption(const struct kz_core_figures *core, FILE *out)
+static void write_corruption(const struct kz_core_metrics *core, FILE *out)
 {
     gauge(out, "kezek_damaged_index",
           "Index of an entry that is corrupted on this node and not yet repaired, or 0 if none is "

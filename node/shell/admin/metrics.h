@@ -10,10 +10,10 @@
 #include <stdio.h>
 
 struct kz_node_metrics {
-    struct kz_core_figures core;
+    struct kz_core_metrics core;
     struct kz_health health;
-    struct kz_sockets_figures sockets;
-    struct kz_disk_figures disk;
+    struct kz_sockets_metrics sockets;
+    struct kz_disk_metrics disk;
     struct kz_histogram steps;     /* The durations of the core's steps. */
     struct kz_images_opened image; /* The state image that the node started from. */
     uint64_t load_failures;

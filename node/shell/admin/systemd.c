@@ -38,7 +38,7 @@ static bool notify(const char *state)
     return !is_full;
 }
 
-void kz_systemd_tell(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied)
+void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied)
 {
     char text[sizeof systemd->last_message];
 
@@ -49,12 +49,12 @@ void kz_systemd_tell(struct kz_systemd *systemd, const struct kz_health *health,
     if (strcmp(text, systemd->last_message) != 0 && notify(text)) memcpy(systemd->last_message, text, sizeof text);
 }
 
-void kz_systemd_tell_stopping(void)
+void kz_systemd_notify_stopping(void)
 {
     (void)notify("STOPPING=1");
 }
 
-void kz_systemd_tell_end(const char *reason)
+void kz_systemd_notify_exit(const char *reason)
 {
     char text[KZ_HEALTH_SIZE_MAX + sizeof "STATUS="];
 

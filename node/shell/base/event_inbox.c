@@ -7,18 +7,18 @@
 void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event)
 {
     inbox->events =
-        kz_memory_room(inbox->events, inbox->count, &inbox->capacity, sizeof(struct kz_event));
+        kz_memory_reserve(inbox->events, inbox->count, &inbox->capacity, sizeof(struct kz_event));
     inbox->events[inbox->count++] = *event;
 }
 
 void kz_inbox_keep(struct kz_inbox *inbox, void *memory)
 {
-    inbox->kept = kz_memory_room(inbox->kept, inbox->kept_count, &inbox->kept_capacity,
+    inbox->kept = kz_memory_reserve(inbox->kept, inbox->kept_count, &inbox->kept_capacity,
                                  sizeof inbox->kept[0]);
     inbox->kept[inbox->kept_count++] = memory;
 }
 
-void kz_inbox_settle(struct kz_inbox *inbox)
+void kz_inbox_clear(struct kz_inbox *inbox)
 {
     while (inbox->kept_count > 0)
         free(inbox->kept[--inbox->kept_count]);
@@ -30,7 +30,7 @@ void kz_inbox_finish(struct kz_inbox *inbox)
 {
     for (uint32_t i = 0; i < inbox->count; i++)
         kz_batch_release(inbox->events[i].batch); /* Normally a step takes ownership of it. */
-    kz_inbox_settle(inbox);
+    kz_inbox_clear(inbox);
     free(inbox->kept);
     free(inbox->events);
     *inbox = (struct kz_inbox){0};

@@ -23,7 +23,7 @@ void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event);
 void kz_inbox_keep(struct kz_inbox *inbox, void *memory);
 
 /* Empties the inbox and frees the memory of its events. Call this after each step. */
-void kz_inbox_settle(struct kz_inbox *inbox);
+void kz_inbox_clear(struct kz_inbox *inbox);
 
 /* Frees the inbox, including the events that no step has processed. */
 void kz_inbox_finish(struct kz_inbox *inbox);

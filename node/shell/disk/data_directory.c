@@ -190,9 +190,9 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
             kz_log_open(options->data, KZ_LOG_CREATE, options->map_size, &directory->log, error);
     }
     if (status != KZ_OK) return status;
-    kz_log_keep_room(directory->log, KZ_DISK_ROOM);
+    kz_log_set_reserve(directory->log, KZ_DISK_RESERVE_SIZE);
     struct kz_error reason;
-    if (kz_log_use_journal(directory->log, options->data, &reason) != KZ_OK) {
+    if (kz_log_enable_wal(directory->log, options->data, &reason) != KZ_OK) {
         kz_logger_write(KZ_LEVEL_WARNING,
                         "journal_unused reason=\"%s\" hint=\"no data is lost, but writes are "
                         "slower without the write-ahead log\"",

@@ -11,7 +11,7 @@
 
 struct load {
     struct kz_job job;
-    struct kz_load_order request;
+    struct kz_load_request request;
     enum kz_status status;
     struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
@@ -24,7 +24,7 @@ struct load {
  * into the load's size limit. */
 static void examine(struct kz_log *log, struct load *load)
 {
-    const struct kz_load_order *request = &load->request;
+    const struct kz_load_request *request = &load->request;
     uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
     uint32_t count = request->count_max < fits ? request->count_max : (uint32_t)fits;
     struct kz_error error = {.text = ""};
@@ -39,7 +39,7 @@ static void read_entries(void *context, struct kz_job *job)
 {
     const struct kz_loader *loader = context;
     struct load *load = (struct load *)job;
-    const struct kz_load_order *request = &load->request;
+    const struct kz_load_request *request = &load->request;
 
     load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
                                &load->batch, &load->error);
@@ -75,20 +75,20 @@ static void on_loaded(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, load);
 }
 
-void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *request)
+void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request)
 {
     struct load *load =
         kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
 
     load->request = *request;
-    kz_worker_give(&loader->worker, &load->job, read_entries, on_loaded);
+    kz_worker_submit(&loader->worker, &load->job, read_entries, on_loaded);
 }
 
 /* ---- Hashes ---- */
 
 struct hashing {
     struct kz_job job;
-    struct kz_hash_order request;
+    struct kz_hash_request request;
     struct kz_hashes hashes;
     enum kz_status status;
     struct kz_error error;
@@ -100,7 +100,7 @@ static void hash(void *context, struct kz_job *job)
     struct hashing *hashing = (struct hashing *)job;
 
     hashing->status =
-        kz_hashing_work(&hashing->request, loader->log, &loader->tree, &loader->hasher.is_stopping,
+        kz_checkpoint_hashing_run(&hashing->request, loader->log, &loader->tree, &loader->hasher.is_stopping,
                         &hashing->hashes, &hashing->error);
 }
 
@@ -117,12 +117,12 @@ static void on_hashed(void *context, struct kz_job *job)
     kz_inbox_keep(loader->inbox, hashing);
 }
 
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *request)
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request)
 {
     struct hashing *hashing = kz_memory_zeroed(sizeof *hashing);
 
     hashing->request = *request;
-    kz_worker_give(&loader->hasher, &hashing->job, hash, on_hashed);
+    kz_worker_submit(&loader->hasher, &hashing->job, hash, on_hashed);
 }
 
 void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,

@@ -22,10 +22,10 @@ struct kz_loader {
 void kz_loader_start(struct kz_loader *loader, uv_loop_t *loop, struct kz_log *log,
                      struct kz_inbox *inbox);
 
-void kz_loader_give(struct kz_loader *loader, const struct kz_load_order *request);
+void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request);
 
 /* Computes the hashes of REQUEST on the hasher thread, and takes ownership of the memory that
  * REQUEST points to. KZ_EVENT_HASHED delivers the result. */
-void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_order *request);
+void kz_loader_hash(struct kz_loader *loader, const struct kz_hash_request *request);
 
 #endif

@@ -14,7 +14,7 @@
 struct write {
     struct kz_job job;
     /* The first write of the group, extended with the results of all its writes. */
-    struct kz_write_order request;
+    struct kz_write_request request;
     uint64_t ticket; /* The ticket of the last write in the group. */
     uint32_t count;
     uint64_t entries;
@@ -33,7 +33,7 @@ struct write {
 /* A maintenance job: a repair, or a flush of the write-ahead log to LMDB. */
 struct maintenance {
     struct kz_job job;
-    struct kz_repair_order request;
+    struct kz_repair_request request;
     enum kz_status status;
     struct kz_error error;
     /* The failures that the ledger survived since the previous flush. */
@@ -69,7 +69,7 @@ static void report_write(void *context, struct kz_job *job)
 static void on_written(void *context, struct kz_job *job)
 {
     struct kz_ledger_writer *writer = context;
-    struct kz_disk_figures *metrics = writer->metrics;
+    struct kz_disk_metrics *metrics = writer->metrics;
     struct write *write = (struct write *)job;
 
     if (write->status == KZ_OK) {
@@ -91,13 +91,13 @@ static void on_written(void *context, struct kz_job *job)
 static bool fits(const struct write *write, size_t size, const struct kz_job *next)
 {
     if (next == NULL || next->work != write->job.work || write->count == GROUP_MAX) return false;
-    const struct kz_write_order *request = &((const struct write *)next)->request;
+    const struct kz_write_request *request = &((const struct write *)next)->request;
     if (request->drop_from != 0) return false;
     return request->batch == NULL || size + request->batch->size <= KZ_WRITE_GROUP_SIZE;
 }
 
 /* Appends the results of NEXT to those of REQUEST. They must follow without a gap. */
-static void add_results(struct kz_write_order *request, const struct kz_write_order *next)
+static void add_results(struct kz_write_request *request, const struct kz_write_request *next)
 {
     uint32_t count = request->result_count + next->result_count;
 
@@ -156,13 +156,13 @@ static void check_readers(struct kz_ledger_writer *writer, uint64_t period_ms)
 
     if (now_ms - writer->readers_checked_ms < period_ms) return;
     writer->readers_checked_ms = now_ms;
-    (void)kz_readers_look(kz_log_store(writer->log), &writer->readers, NULL);
+    (void)kz_readers_inspect(kz_log_store(writer->log), &writer->readers, NULL);
 }
 
 static enum kz_status append(struct kz_ledger_writer *writer, const struct kz_log_write *group,
                              struct write *write)
 {
-    check_readers(writer, KZ_READERS_LOOK_MS);
+    check_readers(writer, KZ_READERS_CHECK_MS);
     for (bool is_reported = false;; is_reported = true) {
         uint64_t begin_ns = uv_hrtime();
         enum kz_status status = kz_log_append(writer->log, group, &write->error);
@@ -192,18 +192,18 @@ static void write_group(void *context, struct kz_job *job)
     write->status = writer->broken;
     write->syncs = kz_log_sync_count(writer->log);
     write->used_bytes = kz_log_used_bytes(writer->log);
-    write->has_space = kz_log_has_room(writer->log);
+    write->has_space = kz_log_has_reserve(writer->log);
     write->readers = writer->readers;
     free(write->request.results);
 }
 
-void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *request)
+void kz_ledger_writer_submit(struct kz_ledger_writer *writer, const struct kz_write_request *request)
 {
     struct write *write = kz_memory_resize(NULL, sizeof *write);
 
     *write = (struct write){.request = *request, .ticket = request->ticket};
     writer->metrics->waiting++;
-    kz_worker_give(&writer->worker, &write->job, write_group, on_written);
+    kz_worker_submit(&writer->worker, &write->job, write_group, on_written);
 }
 
 /* ---- Repairs ---- */
@@ -238,12 +238,12 @@ static void on_repaired(void *context, struct kz_job *job)
     free(maintenance);
 }
 
-void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_order *request)
+void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_request *request)
 {
     struct maintenance *maintenance = kz_memory_zeroed(sizeof *maintenance);
 
     maintenance->request = *request;
-    kz_worker_give(&writer->worker, &maintenance->job, repair, on_repaired);
+    kz_worker_submit(&writer->worker, &maintenance->job, repair, on_repaired);
 }
 
 /* ---- The write-ahead log ---- */
@@ -253,7 +253,7 @@ static void flush_wal(void *context, struct kz_job *job)
     struct kz_ledger_writer *writer = context;
     struct maintenance *maintenance = (struct maintenance *)job;
 
-    maintenance->status = kz_log_settle(writer->log, &maintenance->error);
+    maintenance->status = kz_log_flush_wal(writer->log, &maintenance->error);
     kz_log_take_warnings(writer->log, &maintenance->warnings);
 }
 
@@ -274,11 +274,11 @@ static void on_flushed(void *context, struct kz_job *job)
     free(maintenance);
 }
 
-void kz_ledger_writer_settle(struct kz_ledger_writer *writer)
+void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer)
 {
     if (writer->is_flushing) return;
     writer->is_flushing = true;
-    kz_worker_give(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
+    kz_worker_submit(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
                    on_flushed);
 }
 
@@ -288,7 +288,7 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
     struct kz_log_warnings warnings;
 
     kz_worker_finish(&writer->worker);
-    enum kz_status status = kz_log_end_journal(writer->log, &error);
+    enum kz_status status = kz_log_disable_wal(writer->log, &error);
     if (status != KZ_OK) {
         kz_logger_write(
             KZ_LEVEL_WARNING,
@@ -302,7 +302,7 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)
 }
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_inbox *inbox, struct kz_disk_figures *metrics)
+                            struct kz_inbox *inbox, struct kz_disk_metrics *metrics)
 {
     *writer = (struct kz_ledger_writer){.log = log, .inbox = inbox, .metrics = metrics};
     metrics->used_bytes = kz_log_used_bytes(log);

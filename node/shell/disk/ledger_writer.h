@@ -9,7 +9,7 @@
  * 4. Each repair is a separate transaction. If it fails without changing anything, writes continue.
  * 5. A write that finds the disk full is reported once and retried every KZ_SPACE_RETRY_MS. No
  *    later write overtakes it. After any other failure, all later writes fail too.
- * 6. The thread checks for other readers of the ledger file every KZ_READERS_LOOK_MS while it
+ * 6. The thread checks for other readers of the ledger file every KZ_READERS_CHECK_MS while it
  *    writes, and whenever the disk is full. The check frees the pages that exited processes
  *    held.
  */
@@ -25,7 +25,7 @@ struct kz_ledger_writer {
     struct kz_worker worker;
     struct kz_log *log;
     struct kz_inbox *inbox;
-    struct kz_disk_figures *metrics;
+    struct kz_disk_metrics *metrics;
     /* True while a job to flush the write-ahead log is pending, which can be a long time if the
      * disk is full. */
     bool is_flushing;
@@ -37,7 +37,7 @@ struct kz_ledger_writer {
 };
 
 void kz_ledger_writer_start(struct kz_ledger_writer *writer, uv_loop_t *loop, struct kz_log *log,
-                            struct kz_inbox *inbox, struct kz_disk_figures *metrics);
+                            struct kz_inbox *inbox, struct kz_disk_metrics *metrics);
 
 /* Completes the queued writes, unless the disk is full, and moves the write-ahead log's records to
  * LMDB. Returns false if a write or sync failed in this last step, which is logged. */
@@ -46,14 +46,14 @@ bool kz_ledger_writer_finish(struct kz_ledger_writer *writer);
 /* Queues a repair, which runs in order with the writes. The memory that REQUEST points to must
  * remain unchanged until KZ_EVENT_REPAIRED. */
 void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
-                             const struct kz_repair_order *request);
+                             const struct kz_repair_request *request);
 
 /* Moves the write-ahead log's records to LMDB after the queued writes. Logs and counts the failures
  * that the ledger survived since the previous call. */
-void kz_ledger_writer_settle(struct kz_ledger_writer *writer);
+void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
 
 /* Queues a write, and takes ownership of the results in REQUEST. The core still owns the batch, and
  * must keep it until KZ_EVENT_STORED. */
-void kz_ledger_writer_give(struct kz_ledger_writer *writer, const struct kz_write_order *request);
+void kz_ledger_writer_submit(struct kz_ledger_writer *writer, const struct kz_write_request *request);
 
 #endif

@@ -9,7 +9,7 @@
 #include <inttypes.h>
 #include <uv.h>
 
-void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what, uint64_t took_ns)
+void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what, uint64_t took_ns)
 {
     uint64_t now_ms = uv_hrtime() / 1000000;
     uint64_t took_ms = took_ns / 1000000;
@@ -26,7 +26,7 @@ void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what
                     what, took_ms, metrics->election_timeout_ms);
 }
 
-void kz_disk_metrics_note_warnings(struct kz_disk_figures *metrics,
+void kz_disk_metrics_note_warnings(struct kz_disk_metrics *metrics,
                                    const struct kz_log_warnings *warnings)
 {
     if (warnings->count == 0) return;
@@ -38,7 +38,7 @@ void kz_disk_metrics_note_warnings(struct kz_disk_figures *metrics,
                     warnings->count, warnings->last.text);
 }
 
-void kz_disk_metrics_note_readers(struct kz_disk_figures *metrics, const struct kz_readers *found)
+void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *found)
 {
     metrics->held_bytes = found->held_bytes;
     if (metrics->holder != 0 && found->process != metrics->holder) {

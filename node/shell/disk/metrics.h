@@ -7,7 +7,7 @@
 #include "log/store/free_space.h"
 #include "node/shell/base/histogram.h"
 
-struct kz_disk_figures {
+struct kz_disk_metrics {
     struct kz_histogram append; /* The durations of ledger transactions. */
     /* The durations of writes of the term, the vote and the identity. */
     struct kz_histogram votes;
@@ -34,15 +34,15 @@ struct kz_disk_figures {
 /* Counts a sync, and logs a warning, if it took at least half the election timeout. A vote must be
  * durable before it is sent, so no leader can be elected if a quorum of the disks need a whole
  * election timeout to sync. WHAT names the data that was synced: "vote" or "ledger". */
-void kz_disk_metrics_note_sync(struct kz_disk_figures *metrics, const char *what, uint64_t took_ns);
+void kz_disk_metrics_note_sync(struct kz_disk_metrics *metrics, const char *what, uint64_t took_ns);
 
 /* Logs and counts the failed writes and syncs that the ledger survived. */
-void kz_disk_metrics_note_warnings(struct kz_disk_figures *metrics,
+void kz_disk_metrics_note_warnings(struct kz_disk_metrics *metrics,
                                    const struct kz_log_warnings *warnings);
 
 /* Records FOUND, the result of a check for readers. If a process keeps at least KZ_HELD_PAGES_SIZE
  * bytes from being reused, which makes the ledger file grow, this logs its id and repeats the
  * warning every KZ_HELD_PAGES_AGAIN_MS. */
-void kz_disk_metrics_note_readers(struct kz_disk_figures *metrics, const struct kz_readers *found);
+void kz_disk_metrics_note_readers(struct kz_disk_metrics *metrics, const struct kz_readers *found);
 
 #endif

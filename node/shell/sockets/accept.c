@@ -10,7 +10,7 @@
  * does not accept at once are lost. */
 static void refuse(struct link *link, const char *message)
 {
-    kz_link_say(link, message);
+    kz_link_send_goodbye(link, message);
     link->sockets->metrics.refused++;
     kz_logger_write_untrusted("connection_refused reason=\"%s\"", message);
     kz_link_drop(link);

@@ -53,14 +53,14 @@ bool kz_remote_address_is_local(const struct link *link)
     return is_v4 ? remote_host.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&remote_host);
 }
 
-const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE])
+const char *kz_remote_address_text(const struct link *link, char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE])
 {
     struct sockaddr_storage address = remote_address(link);
     char host[INET6_ADDRSTRLEN] = "unknown";
     bool is_v6 = address.ss_family == AF_INET6;
 
     (void)uv_ip_name((const struct sockaddr *)&address, host, sizeof host);
-    snprintf(out, KZ_ORIGIN_TEXT_SIZE, is_v6 ? "[%s]:%u" : "%s:%u", host,
+    snprintf(out, KZ_REMOTE_ADDRESS_TEXT_SIZE, is_v6 ? "[%s]:%u" : "%s:%u", host,
              ntohs(is_v6 ? ((const struct sockaddr_in6 *)&address)->sin6_port
                          : ((const struct sockaddr_in *)&address)->sin_port));
     return out;

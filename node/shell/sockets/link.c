@@ -54,7 +54,7 @@ static void on_link_closed(uv_handle_t *handle)
     free(link);
 }
 
-void kz_link_leave(struct link *link)
+void kz_link_unregister(struct link *link)
 {
     struct kz_sockets *sockets = link->sockets;
 
@@ -73,7 +73,7 @@ void kz_link_leave(struct link *link)
 void kz_link_drop(struct link *link)
 {
     if (link->state == LINK_CLOSED) return;
-    kz_link_leave(link);
+    kz_link_unregister(link);
     link->state = LINK_CLOSED;
     if (link->dialed != NULL) link->dialed->on_lost(link);
     uv_close((uv_handle_t *)&link->tcp, on_link_closed);

@@ -122,7 +122,7 @@ struct dialed_peer {
 
 struct kz_sockets {
     struct kz_sockets_options options;
-    struct kz_sockets_figures metrics;
+    struct kz_sockets_metrics metrics;
     struct link **slots;
     /* For each slot, the address key of its client link, or 0 if it holds no client. */
     uint64_t *origins;
@@ -161,8 +161,8 @@ uint64_t kz_remote_address_of(const struct link *link);
 bool kz_remote_address_is_local(const struct link *link);
 /* The buffer size for kz_remote_address_text(), which writes the remote address and port to OUT and
  * returns OUT. */
-#define KZ_ORIGIN_TEXT_SIZE 64
-const char *kz_remote_address_text(const struct link *link, char out[static KZ_ORIGIN_TEXT_SIZE]);
+#define KZ_REMOTE_ADDRESS_TEXT_SIZE 64
+const char *kz_remote_address_text(const struct link *link, char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE]);
 
 /* ---- link.c ---- */
 /* Creates a link in the state LINK_CONNECTING. Returns NULL if no slot is free. */
@@ -172,7 +172,7 @@ struct link *kz_link_find(struct kz_sockets *sockets, kz_link number);
 void kz_link_destroy_handshake(struct kz_handshake *handshake);
 /* Removes a connected LINK from the counts and lists when either side closes it. If the core knows
  * the link, this adds a KZ_EVENT_CLOSED to the inbox. */
-void kz_link_leave(struct link *link);
+void kz_link_unregister(struct link *link);
 /* Closes LINK immediately, and discards its queued output. */
 void kz_link_drop(struct link *link);
 /* Returns a message that names the timeout that the connected LINK has exceeded at the time NOW, or
@@ -185,7 +185,7 @@ void kz_link_drained(struct link *link, uint64_t now);
 /* ---- receive.c ---- */
 void kz_link_read_start(struct link *link);
 /* Decrypts SIZE received bytes, and adds an event to the inbox for each complete frame. */
-void kz_link_take(struct link *link, const uint8_t *bytes, size_t size);
+void kz_link_receive(struct link *link, const uint8_t *bytes, size_t size);
 
 /* ---- send.c ---- */
 /* Encrypts BYTES, and sends them. */
@@ -197,7 +197,7 @@ void kz_link_send_raw(struct link *link, uint8_t *bytes, size_t size);
 void kz_link_end(struct link *link);
 /* Sends a GOODBYE with the text MESSAGE. It is sent in plaintext if the handshake is not
  * complete. */
-void kz_link_say(struct link *link, const char *message);
+void kz_link_send_goodbye(struct link *link, const char *message);
 
 /* ---- tls_handshakes.c ---- */
 /* Adds the newly connected LINK to the connection counts, and starts its TLS handshake. */

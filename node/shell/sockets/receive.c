@@ -20,7 +20,7 @@ static void add_frame(struct link *link, const struct kz_frame *frame)
     sockets->options.inbox->frames_size += frame->body_size;
     kz_inbox_add(sockets->options.inbox, &(struct kz_event){.type = KZ_EVENT_FRAME,
                                                             .link = link->number,
-                                                            .key = kz_tls_other_key(link->tls),
+                                                            .key = kz_tls_peer_key(link->tls),
                                                             .is_local = link->is_local,
                                                             .frame = *frame});
 }
@@ -73,7 +73,7 @@ static void keep_rest(struct link *link, const uint8_t *bytes, size_t size)
     }
 }
 
-void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
+void kz_link_receive(struct link *link, const uint8_t *bytes, size_t size)
 {
     struct kz_sockets *sockets = link->sockets;
     struct kz_inbox *inbox = sockets->options.inbox;
@@ -89,7 +89,7 @@ void kz_link_take(struct link *link, const uint8_t *bytes, size_t size)
     enum kz_status status = kz_tls_read(link->tls, &input, &link->tls_control,
                                         memory + link->rest_size, capacity, &plain_size, &error);
     if (status != KZ_OK) {
-        char from[KZ_ORIGIN_TEXT_SIZE];
+        char from[KZ_REMOTE_ADDRESS_TEXT_SIZE];
         free(memory);
         kz_logger_write_untrusted("tls_broken from=%s reason=\"%s\"",
                                   kz_remote_address_text(link, from), error.text);
@@ -121,7 +121,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     struct link *link = stream->data;
 
     if (got < 0) kz_link_drop(link);
-    if (got > 0) kz_link_take(link, (const uint8_t *)buffer->base, (size_t)got);
+    if (got > 0) kz_link_receive(link, (const uint8_t *)buffer->base, (size_t)got);
 }
 
 void kz_link_read_start(struct link *link)

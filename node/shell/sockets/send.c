@@ -147,11 +147,11 @@ void kz_link_end(struct link *link)
     if (link->state != LINK_HANDSHAKE && link->state != LINK_OPEN) return;
 
     if (link->state == LINK_OPEN) {
-        kz_tls_end(link->tls, &link->sockets->encrypted);
+        kz_tls_shutdown(link->tls, &link->sockets->encrypted);
         send_encrypted(link);
         if (link->state == LINK_CLOSED) return;
     }
-    kz_link_leave(link);
+    kz_link_unregister(link);
     link->state = LINK_ENDING;
     link->state_ms = uv_now(link->sockets->options.loop);
     uv_read_stop((uv_stream_t *)&link->tcp);
@@ -161,7 +161,7 @@ void kz_link_end(struct link *link)
     }
 }
 
-void kz_link_say(struct link *link, const char *message)
+void kz_link_send_goodbye(struct link *link, const char *message)
 {
     uint8_t bytes[GOODBYE_SIZE_MAX];
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);

@@ -14,7 +14,7 @@
 
 #define FILES 32 /* Descriptors for the ledger, the loop and other files. A node uses about 19. */
 
-static_assert(KZ_DESCRIPTORS_KEPT >= PEER_SLOTS + KZ_ADMIN_CONNECTIONS_MAX + FILES,
+static_assert(KZ_DESCRIPTORS_RESERVED >= PEER_SLOTS + KZ_ADMIN_CONNECTIONS_MAX + FILES,
               "the reserved descriptors must cover everything except clients");
 
 uint32_t kz_sockets_clients_size(uint32_t connections_max)
@@ -26,8 +26,8 @@ uint32_t kz_sockets_clients_size(uint32_t connections_max)
 
 uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
 {
-    if (limit <= KZ_DESCRIPTORS_KEPT) return 0;
-    uint64_t available = limit - KZ_DESCRIPTORS_KEPT;
+    if (limit <= KZ_DESCRIPTORS_RESERVED) return 0;
+    uint64_t available = limit - KZ_DESCRIPTORS_RESERVED;
     if (available >= kz_sockets_clients_size(connections)) return connections;
 
     /* Each client needs a second descriptor for a connection that is still closing, up to
@@ -37,11 +37,11 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
                                                        : available - KZ_ENDING_CONNECTIONS_MAX);
 }
 
-enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
+enum kz_status kz_sockets_reserve_descriptors(uint32_t connections, uint32_t *out_connections,
                                 struct kz_error *error)
 {
     struct rlimit limit = {0, 0};
-    rlim_t wanted = (rlim_t)KZ_DESCRIPTORS_KEPT + kz_sockets_clients_size(connections);
+    rlim_t wanted = (rlim_t)KZ_DESCRIPTORS_RESERVED + kz_sockets_clients_size(connections);
 
     (void)getrlimit(RLIMIT_NOFILE, &limit);
     if (limit.rlim_cur < wanted) {
@@ -53,7 +53,7 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
         return kz_error_set(error, KZ_USAGE,
                             "this process may open %llu files, but a node needs more than %d: "
                             "raise LimitNOFILE (ulimit -n)",
-                            (unsigned long long)limit.rlim_cur, KZ_DESCRIPTORS_KEPT + 1);
+                            (unsigned long long)limit.rlim_cur, KZ_DESCRIPTORS_RESERVED + 1);
     }
     if (clients < connections) {
         kz_logger_write(KZ_LEVEL_WARNING,
@@ -67,7 +67,7 @@ enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
 
 /* ---- All links ---- */
 
-/* Returns true if TCP has been retransmitting to a peer for longer than KZ_PEER_UNHEARD_MS. The
+/* Returns true if TCP has been retransmitting to a peer for longer than KZ_PEER_UNACKNOWLEDGED_MS. The
  * node then reconnects, because TCP's exponential backoff recovers slowly: after an outage of 14 s,
  * the next retransmission comes 13 s later. TCP_USER_TIMEOUT is not suitable, because it would also
  * close the connection to a peer that is merely slow to read. */
@@ -81,7 +81,7 @@ static bool is_unreachable(struct link *link, uint64_t now)
     if (uv_fileno((const uv_handle_t *)&link->tcp, &file) != 0) return false;
     if (getsockopt(file, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
     if (info.tcpi_retransmits == 0) link->acknowledged_ms = now;
-    return now - link->acknowledged_ms > KZ_PEER_UNHEARD_MS;
+    return now - link->acknowledged_ms > KZ_PEER_UNACKNOWLEDGED_MS;
 }
 
 static void sweep_link(struct link *link, uint64_t now)
@@ -96,7 +96,7 @@ static void sweep_link(struct link *link, uint64_t now)
         kz_link_drop(link);
     } else if (message != NULL) {
         link->sockets->metrics.timed_out++;
-        kz_link_say(link, message);
+        kz_link_send_goodbye(link, message);
         kz_link_end(link);
     }
 }
@@ -175,7 +175,7 @@ void kz_sockets_close(struct kz_sockets *sockets, kz_link number)
     if (link != NULL) kz_link_end(link);
 }
 
-void kz_sockets_figures(const struct kz_sockets *sockets, struct kz_sockets_figures *out_metrics)
+void kz_sockets_metrics(const struct kz_sockets *sockets, struct kz_sockets_metrics *out_metrics)
 {
     *out_metrics = sockets->metrics;
 }

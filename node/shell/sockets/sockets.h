@@ -41,7 +41,7 @@ struct kz_sockets_options {
     void (*on_inbox_full)(void *context);
 };
 
-struct kz_sockets_figures {
+struct kz_sockets_metrics {
     uint32_t open[KZ_SOCKET_KINDS];
     uint64_t refused; /* The number of connections refused because of a connection limit. */
     /* The number of connections closed for a slow handshake, an incomplete frame, idleness, or
@@ -69,7 +69,7 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections);
  * a flood of clients can never keep the node from opening a file. OUT_CONNECTIONS receives the
  * number of clients that the limit allows. A warning is logged if it is less than CONNECTIONS.
  * Errors: KZ_USAGE if the limit allows no client at all. */
-enum kz_status kz_sockets_grant(uint32_t connections, uint32_t *out_connections,
+enum kz_status kz_sockets_reserve_descriptors(uint32_t connections, uint32_t *out_connections,
                                 struct kz_error *error);
 
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options);
@@ -101,6 +101,6 @@ void kz_sockets_send(struct kz_sockets *sockets, const struct kz_outgoing *outgo
 /* Closes LINK after its queued output has been sent. */
 void kz_sockets_close(struct kz_sockets *sockets, kz_link link);
 
-void kz_sockets_figures(const struct kz_sockets *sockets, struct kz_sockets_figures *out_metrics);
+void kz_sockets_metrics(const struct kz_sockets *sockets, struct kz_sockets_metrics *out_metrics);
 
 #endif

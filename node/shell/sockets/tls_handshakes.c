@@ -39,7 +39,7 @@ static void compute(void *context, struct kz_job *job)
 
 static void refuse(struct link *link, const char *reason)
 {
-    char from[KZ_ORIGIN_TEXT_SIZE];
+    char from[KZ_REMOTE_ADDRESS_TEXT_SIZE];
 
     link->sockets->metrics.bad_handshakes++;
     kz_logger_write_untrusted("tls_refused port=%s from=%s reason=\"%s\"",
@@ -62,7 +62,7 @@ static void compute_later(struct link *link, struct kz_handshake *handshake)
 {
     link->handshake = NULL;
     link->computed = handshake;
-    kz_worker_give(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
+    kz_worker_submit(&link->sockets->handshake_worker, &handshake->job, compute, on_computed);
 }
 
 /* Passes the received bytes to the handshake, and stops reading until they have been processed. */
@@ -80,7 +80,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     uv_read_stop(stream);
     if (handshake->tls == NULL && handshake->arrived[0] != TLS_HANDSHAKE) {
         refuse(link, "the other side does not use TLS");
-        kz_link_say(link, "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
+        kz_link_send_goodbye(link, "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
                           "or a later version");
         kz_link_end(link);
         return;
@@ -110,7 +110,7 @@ static void open_link(struct link *link, struct kz_tls *tls)
                  &(struct kz_event){.type = types[link->kind],
                                     .link = link->number,
                                     .peer = link->dialed == NULL ? 0 : link->dialed->id,
-                                    .key = kz_tls_other_key(tls),
+                                    .key = kz_tls_peer_key(tls),
                                     .is_local = link->is_local});
 }
 
@@ -132,7 +132,7 @@ static bool continue_handshake(struct link *link, struct kz_handshake *handshake
 
     open_link(link, handshake->tls);
     handshake->tls = NULL;
-    kz_link_take(link, handshake->input.bytes, handshake->input.size);
+    kz_link_receive(link, handshake->input.bytes, handshake->input.size);
     if (link->state == LINK_OPEN) kz_link_read_start(link);
     return false;
 }

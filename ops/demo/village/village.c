@@ -189,7 +189,7 @@ static void claim(struct village *village, uint64_t application)
         struct kz_entry entry = {.type = KZ_CLAIM, .time = now(village)};
         entry.claim.application = application;
         entry.claim.kindergarten = FIRST_GARDEN + (first + i) % GARDENS;
-        if (kz_machine_judge(village->machine, &entry) != KZ_RESULT_OK) continue;
+        if (kz_machine_validate(village->machine, &entry) != KZ_RESULT_OK) continue;
         append(village, entry);
         return;
     }

@@ -51,7 +51,7 @@ void far_end_take(struct far_end *end, const uint8_t *bytes, size_t size)
     if (!kz_tls_is_ready(end->tls))
         KZ_ASSERT(kz_tls_handshake(end->tls, &input, &end->travelling, NULL) == KZ_OK);
     while (kz_tls_is_ready(end->tls) && got == PART_SIZE) {
-        uint8_t *room = kz_buffer_room(&end->plain, PART_SIZE);
+        uint8_t *room = kz_buffer_reserve(&end->plain, PART_SIZE);
         KZ_ASSERT(room != NULL);
         KZ_ASSERT(kz_tls_read(end->tls, &input, &end->travelling, room, PART_SIZE, &got, NULL) ==
                   KZ_OK);

@@ -135,7 +135,7 @@ struct kz_frame scripted_expect(struct scripted *script, enum kz_message_type ty
     assert_int_equal(frame.type, type);
     memcpy(script->frame, kz_buffer_start(said), frame_size);
     frame.body = script->frame + KZ_FRAME_HEADER_SIZE;
-    kz_buffer_take(said, frame_size);
+    kz_buffer_consume(said, frame_size);
     return frame;
 }
 

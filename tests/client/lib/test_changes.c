@@ -238,7 +238,7 @@ static void a_malformed_answer_ends_the_connection(void **state)
     uint64_t tag = expect_change(&change);
     kz_frame_seal(bytes, KZ_MESSAGE_CHANGED, tag, 4);
     struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);
-    kz_write_room(&writer, sizeof bytes);
+    kz_write_reserve(&writer, sizeof bytes);
     scripted_say(&script, &writer);
     scripted_expect_close(&script);
     scripted_finish(&script);

@@ -42,7 +42,7 @@ static void only_types_that_clients_write_can_be_submitted(void **state)
     }
     for (uint8_t type = KZ_TERRITORY; type <= KZ_ENROL; type++) {
         struct kezek_command command = {sizeof command,
-                                        .type = kz_enum_name(&kz_entry_type_words, type)};
+                                        .type = kz_enum_name(&kz_entry_type_names, type)};
         assert_non_null(strstr(trouble_of(&command), "missing: "));
     }
 }

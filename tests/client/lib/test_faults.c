@@ -131,7 +131,7 @@ static void handle_one(void)
     } else {
         take_submit(&frame);
     }
-    kz_buffer_take(in, size);
+    kz_buffer_consume(in, size);
 }
 
 /* All that was appended so far becomes safe, and is answered. */
@@ -175,7 +175,7 @@ static void change_leader(unsigned leader)
         say_to_all(world.held[held].tag, world.held[held].count, KZ_ANSWER_UNKNOWN);
     world.held_count = 0;
     if (world.node == leader && world.refused) {
-        kz_buffer_take(&world.end.plain, kz_buffer_size(&world.end.plain));
+        kz_buffer_consume(&world.end.plain, kz_buffer_size(&world.end.plain));
         cut("leads again"); /* the case that <kezek/kezek_client.h> leaves open */
     } else if (world.node != 0 && kz_tls_is_ready(world.end.tls)) {
         say_welcome(leader);

@@ -125,7 +125,7 @@ static void answer_all(struct kezek_client *client, uint64_t now_ms)
     listen(client, now_ms);
     for (; kz_frame_parse(kz_buffer_start(&node.plain), kz_buffer_size(&node.plain),
                           KZ_CLIENT_FRAME_SIZE_MAX, &frame, &size) == KZ_OK;
-         kz_buffer_take(&node.plain, size)) {
+         kz_buffer_consume(&node.plain, size)) {
         struct kz_command_reader commands;
         struct kz_answer answers[KZ_COMMANDS_MAX];
         struct kz_writer writer = kz_writer_init(bytes, sizeof bytes);

@@ -76,7 +76,7 @@ static void assert_signed(const struct kz_entry *entry)
         kz_record_signed_text(entry->record, entry->record_size - kz_record_signature_size(entry),
                               cluster, signature->signed_at, text);
     assert_true(
-        kz_signature_is_right(signature->key, signature->key_size, text, size, signature->bytes));
+        kz_signature_verify(signature->key, signature->key_size, text, size, signature->bytes));
 }
 
 /* Who the client is, whom the command names → whom the record names, and whether it is signed. */

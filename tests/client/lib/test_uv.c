@@ -112,7 +112,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
                           &frame, &size) == KZ_OK) {
         answer(&frame);
         if (node.connection == NULL) return;
-        kz_buffer_take(plain, size);
+        kz_buffer_consume(plain, size);
     }
     send_all();
     uv_sleep(node.busy_ms);

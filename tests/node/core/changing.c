@@ -8,7 +8,7 @@
 #include <string.h>
 
 struct kz_sim sim;
-char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1];
+char sentence[KZ_CHANGE_MESSAGE_SIZE_MAX + 1];
 
 static uint64_t next_request;
 

@@ -18,7 +18,7 @@
 #define ALONE(name) cmocka_unit_test_setup_teardown(name, begin_alone, end)
 
 extern struct kz_sim sim;
-extern char sentence[KZ_CHANGE_SENTENCE_SIZE_MAX + 1]; /* of the last change that was answered */
+extern char sentence[KZ_CHANGE_MESSAGE_SIZE_MAX + 1]; /* of the last change that was answered */
 
 /* Makes a cluster in which nothing is acknowledged yet, and starts its founders. */
 void found(const struct kz_sim_options *options);

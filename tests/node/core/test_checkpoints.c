@@ -230,7 +230,7 @@ static void a_damaged_entry_is_repaired_for_them(void **state)
     for (unsigned i = 0; i < 100; i++)
         apply();
     kz_sim_rot(&sim, leader, last + 50, KZ_DAMAGE_ENTRY);
-    kz_sim_run(&sim, KZ_LOST_POINT_MS + LIMIT_MS);
+    kz_sim_run(&sim, KZ_CHECKPOINT_TIMEOUT_MS + LIMIT_MS);
     assert_false(kz_sim_is_rotten(&sim, leader));
     assert_true(kz_sim_figures(&sim, leader).digest_at > last + 50);
     check_all();

@@ -356,7 +356,7 @@ static void a_malformed_submit_ends_the_connection(void **state)
     (void)state;
     uint8_t bytes[64] = {0};
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
-    kz_write_room(&writer, KZ_FRAME_HEADER_SIZE + 4);
+    kz_write_reserve(&writer, KZ_FRAME_HEADER_SIZE + 4);
     kz_frame_seal(bytes, KZ_MESSAGE_SUBMIT, 5, 4);
     kz_sim_send(&client, &writer);
     assert_true(kz_sim_await_close(&client, 100));

@@ -244,7 +244,7 @@ static void a_ledger_near_its_end_warns_at_half_of_it_and_then_takes_nothing_mor
     struct kz_answer answer = kz_sim_ask(&client, &territory);
     uint64_t request = 100;
     for (; answer.code == KZ_ANSWER_APPLIED && request < 300; request++) {
-        struct kz_core_figures figures = kz_sim_figures(&sim, leader);
+        struct kz_core_metrics figures = kz_sim_figures(&sim, leader);
         assert_int_equal(figures.ledger_large, figures.last_index > 30);
         struct kz_entry entry = kz_sim_application(request, request);
         answer = kz_sim_ask(&client, &entry);

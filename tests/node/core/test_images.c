@@ -189,7 +189,7 @@ static void append_membership(const char *client)
         memcpy(kz_batch_add(batch, disk->vote.term, (uint32_t)size), record, size);
         uint8_t results[1] = {KZ_RESULT_OK};
         assert_int_equal(disk->applied, disk->last);
-        struct kz_write_order order = {
+        struct kz_write_request order = {
             .batch = batch, .result_first = disk->last + 1, .results = results, .result_count = 1};
         kz_sim_disk_write(disk, &order);
         kz_batch_release(batch);
@@ -316,7 +316,7 @@ static struct judged begin_judging(void)
     judged.options.allocator = &kz_allocator_system;
     judged.options.ledger.applied = disk->applied;
     struct kz_error error;
-    const struct kz_load_order order = {
+    const struct kz_load_request order = {
         .first = judged.saved->index, .count_max = 1, .size_max = KZ_RECORD_SIZE_MAX};
     assert_int_equal(kz_sim_disk_open(disk, &error), KZ_OK);
     judged.options.ledger.runs = kz_log_term_runs(disk->log, &judged.options.ledger.run_count);

@@ -153,7 +153,7 @@ static void who_was_told_nothing_can_not_end_a_node(void **state)
     struct kz_writer writer = kz_writer_init(bytes, sizeof(bytes));
     struct kz_frame frame;
     size_t size;
-    kz_peer_refused_encode(&writer, KZ_REFUSED_OLDER, "go away");
+    kz_peer_refused_encode(&writer, KZ_REFUSED_ROLLED_BACK, "go away");
     assert_int_equal(kz_frame_parse(bytes, kz_writer_size(&writer), sizeof(bytes), &frame, &size),
                      KZ_OK);
     kz_sim_start(&sim, 4);

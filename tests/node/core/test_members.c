@@ -18,7 +18,7 @@ static void a_node_joins_is_streamed_the_ledger_and_votes(void **state)
     assert_int_equal(sim.nodes[4].disk.last, 0);
 
     change(KZ_CHANGE_ADD, 4);
-    struct kz_core_figures figures = kz_sim_figures(&sim, kz_sim_leader(&sim));
+    struct kz_core_metrics figures = kz_sim_figures(&sim, kz_sim_leader(&sim));
     assert_int_equal(figures.voters, 3);
     assert_int_equal(figures.standbys, 1);
     change(KZ_CHANGE_PROMOTE, 4);
@@ -225,14 +225,14 @@ static void the_next_change_of_the_voters_waits_for_signatures(void **state)
     assert_non_null(strstr(sentence, "has yet to sign the last change, entry"));
     uint64_t asked_ms = sim.now_ms;
     change(KZ_CHANGE_REMOVE, (leader + 1) % 3 + 1);
-    assert_true(sim.now_ms < asked_ms + KZ_UNPROVEN_MS);
+    assert_true(sim.now_ms < asked_ms + KZ_CHECKPOINT_DELAY_MS);
 }
 
 /* Asks without an end, even of leaders that have no trusted clock. */
 static void press(enum kz_change_what what, uint64_t node)
 {
     struct kz_changed changed = {.code = KZ_ANSWER_UNAVAILABLE};
-    for (uint64_t end_ms = sim.now_ms + 2 * KZ_LOST_POINT_MS; sim.now_ms < end_ms;) {
+    for (uint64_t end_ms = sim.now_ms + 2 * KZ_CHECKPOINT_TIMEOUT_MS; sim.now_ms < end_ms;) {
         uint64_t leader = kz_sim_leader(&sim);
         if (leader != 0) changed = ask(leader, what, node);
         if (changed.code == KZ_ANSWER_APPLIED) return;
@@ -254,7 +254,7 @@ static void a_cluster_that_can_not_sign_is_repaired(void **state)
     press(KZ_CHANGE_ADD, 4);
     uint64_t added_ms = sim.now_ms;
     press(KZ_CHANGE_PROMOTE, 4);
-    assert_true(sim.now_ms >= added_ms + KZ_LOST_POINT_MS);
+    assert_true(sim.now_ms >= added_ms + KZ_CHECKPOINT_TIMEOUT_MS);
     fill(3);
     kz_sim_finish(&sim); /* its voters are no chain */
 }

@@ -90,7 +90,7 @@ static void a_disk_that_has_fallen_is_told_from_one_that_rose(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
-        assert_int_equal(kz_durable_has_fallen(&cases[i].now, &cases[i].earlier),
+        assert_int_equal(kz_durable_has_regressed(&cases[i].now, &cases[i].earlier),
                          cases[i].has_fallen);
 }
 

@@ -208,7 +208,7 @@ static void a_long_ledger_is_replayed_by_strides(void **state)
     uint8_t results[9000] = {0};
     for (uint64_t id = 1; id <= 3; id++) {
         kz_sim_crash(&sim, id);
-        struct kz_write_order order = {
+        struct kz_write_request order = {
             .batch = batch, .result_first = first, .results = results, .result_count = 8500};
         kz_sim_disk_write(&sim.nodes[id].disk, &order);
     }

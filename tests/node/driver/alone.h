@@ -10,7 +10,7 @@
 
 #define KZ_ALONE_WRITES_MAX 64
 #define KZ_ALONE_PEERS_MAX  6
-#define KZ_ALONE_TIME_MAX   (5000 + 2 * KZ_STEP_MS_MAX) /* of an entry from a peer */
+#define KZ_ALONE_TIME_MAX   (5000 + 2 * KZ_TIME_GAP_MS_MAX) /* of an entry from a peer */
 
 struct kz_alone_frame {
     uint8_t *bytes; /* of the last one */

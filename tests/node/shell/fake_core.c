@@ -55,9 +55,9 @@ struct kz_core {
     uint64_t stop_due_ms; /* by then it stops, drained or not */
     bool spinning;
     struct kz_vote vote;
-    struct kz_write_order write_orders[ORDERS_MAX];
+    struct kz_write_request write_orders[ORDERS_MAX];
     struct kz_outgoing outgoing[ORDERS_MAX];
-    struct kz_load_order load_orders[ORDERS_MAX];
+    struct kz_load_request load_orders[ORDERS_MAX];
     kz_link closes[ORDERS_MAX];
     struct kz_batch *batches[PENDING_SIZE];
 };
@@ -83,7 +83,7 @@ void kz_core_destroy(struct kz_core *core)
     free(core);
 }
 
-bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local)
 {
     (void)core, (void)key, (void)is_local;
@@ -138,7 +138,7 @@ static void order_write(struct kz_core *core, struct kz_update *update,
     core->writes[ticket % PENDING_SIZE] =
         (struct pending){event->link, event->frame.tag, core->last_index};
     core->write_orders[update->write_count++] =
-        (struct kz_write_order){.ticket = ticket, .batch = batch};
+        (struct kz_write_request){.ticket = ticket, .batch = batch};
     kz_batch_release(core->batches[ticket % PENDING_SIZE]);
     core->batches[ticket % PENDING_SIZE] = batch;
 }
@@ -148,7 +148,7 @@ static void order_load(struct kz_core *core, struct kz_update *update, const str
     uint64_t ticket = core->next_load++;
     core->loads[ticket % PENDING_SIZE] = (struct pending){event->link, event->frame.tag, 0};
     core->load_orders[update->load_count++] =
-        (struct kz_load_order){.ticket = ticket,
+        (struct kz_load_request){.ticket = ticket,
                                .first = kz_get_u64(event->frame.body),
                                .count_max = 1000,
                                .size_max = 1 << 20};
@@ -285,9 +285,9 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
         core->stopping && (core->stored_index == core->last_index || now_ms >= core->stop_due_ms);
 }
 
-void kz_core_figures(const struct kz_core *core, struct kz_core_figures *out_figures)
+void kz_core_metrics(const struct kz_core *core, struct kz_core_metrics *out_figures)
 {
-    *out_figures = (struct kz_core_figures){.serves = true,
+    *out_figures = (struct kz_core_metrics){.serves = true,
                                             .leader = core->heard,
                                             .last_index = core->last_index,
                                             .stored_index = core->stored_index,

@@ -119,7 +119,7 @@ static void clients_get_the_descriptors_that_the_others_leave(void **state)
         uint32_t clients = kz_sockets_clients_fitting(table[i].limit, table[i].wanted);
         assert_int_equal(clients, table[i].clients);
         if (clients == 0) continue;
-        assert_true(kz_sockets_clients_size(clients) + KZ_DESCRIPTORS_KEPT <= table[i].limit);
+        assert_true(kz_sockets_clients_size(clients) + KZ_DESCRIPTORS_RESERVED <= table[i].limit);
     }
 }
 
@@ -135,7 +135,7 @@ static void the_handshake_of_a_link_that_is_gone_is_not_computed(void **state)
     link.computed = &handshake;
     struct kz_key *key = kz_key_create();
     struct kz_tls_context *context = kz_tls_context_create(key);
-    kz_link_leave(&link);
+    kz_link_unregister(&link);
     kz_tls_handshake_compute(&handshake, context);
     assert_null(handshake.tls);
     kz_tls_context_destroy(context);

@@ -54,10 +54,10 @@ static void a_signature_is_good_for_five_minutes_around_the_clock(void **state)
         int64_t age;
         enum kz_check verdict;
     } table[] = {
-        {0, KZ_CHECK_RIGHT},
-        {300000, KZ_CHECK_RIGHT},
+        {0, KZ_CHECK_VALID},
+        {300000, KZ_CHECK_VALID},
         {300001, KZ_CHECK_STALE},
-        {-300000, KZ_CHECK_RIGHT},
+        {-300000, KZ_CHECK_VALID},
         {-300001, KZ_CHECK_STALE},
         {NOW, KZ_CHECK_STALE},
         {NOW - INT64_MAX, KZ_CHECK_STALE},
@@ -75,16 +75,16 @@ static void any_other_byte_or_cluster_makes_it_wrong(void **state)
     struct command command = sign(NOW);
     (void)state;
 
-    assert_int_equal(judge(&command, OTHER_CLUSTER), KZ_CHECK_WRONG);
+    assert_int_equal(judge(&command, OTHER_CLUSTER), KZ_CHECK_INVALID);
     for (size_t i = 0; i < command.size; i++) {
         command.bytes[i] ^= 1;
         /* The time is the leader's to set. */
         bool is_time = i >= 4 && i < 12;
-        assert_int_equal(judge(&command, CLUSTER), is_time ? KZ_CHECK_RIGHT : KZ_CHECK_WRONG);
+        assert_int_equal(judge(&command, CLUSTER), is_time ? KZ_CHECK_VALID : KZ_CHECK_INVALID);
         command.bytes[i] ^= 1;
     }
     while (command.size-- > 0)
-        assert_int_equal(judge(&command, CLUSTER), KZ_CHECK_WRONG);
+        assert_int_equal(judge(&command, CLUSTER), KZ_CHECK_INVALID);
 }
 
 static void what_is_not_signed_is_wrong(void **state)
@@ -94,7 +94,7 @@ static void what_is_not_signed_is_wrong(void **state)
     (void)state;
 
     command.size = kz_record_encode(&entry, command.bytes, sizeof command.bytes);
-    assert_int_equal(judge(&command, CLUSTER), KZ_CHECK_WRONG);
+    assert_int_equal(judge(&command, CLUSTER), KZ_CHECK_INVALID);
 }
 
 /* ---- SUBMITs ---- */
@@ -105,7 +105,7 @@ static void what_is_not_signed_is_wrong(void **state)
 #define SUBMITS 7
 
 /* Stands for the core: it knows whoever is on this machine. */
-bool kz_core_checks_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                         bool is_local)
 {
     (void)core, (void)key;
@@ -191,9 +191,9 @@ static void check_order(uint32_t threads)
     assert_int_equal(shell.inbox.count, SUBMITS);
     for (uint32_t i = 0; i < SUBMITS; i++) {
         const struct kz_event *event = &shell.inbox.events[i];
-        enum kz_check verdict = commands[i] == &right   ? KZ_CHECK_RIGHT
+        enum kz_check verdict = commands[i] == &right   ? KZ_CHECK_VALID
                                 : commands[i] == &stale ? KZ_CHECK_STALE
-                                                        : KZ_CHECK_WRONG;
+                                                        : KZ_CHECK_INVALID;
         assert_int_equal(event->type, KZ_EVENT_FRAME);
         assert_int_equal(event->link, LINK);
         assert_int_equal(event->frame.tag, i + 1);
@@ -254,7 +254,7 @@ static void a_flood_is_told_to_come_back(void **state)
     while (shell.checker.size > 0) {
         uv_run(&shell.loop, UV_RUN_ONCE);
         kz_signature_pool_take(&shell.checker, NULL);
-        kz_inbox_settle(&shell.inbox);
+        kz_inbox_clear(&shell.inbox);
     }
     assert_in_range(flood(LINK), half, half + 1);
     finish();
@@ -272,8 +272,8 @@ static void what_a_closed_link_sent_is_not_checked(void **state)
     kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.inbox.count, 1); /* the end, which the core hears of */
     await(3);
-    assert_int_equal(shell.inbox.events[1].signature_checks[0], KZ_CHECK_WRONG);
-    assert_int_equal(shell.inbox.events[2].signature_checks[0], KZ_CHECK_RIGHT);
+    assert_int_equal(shell.inbox.events[1].signature_checks[0], KZ_CHECK_INVALID);
+    assert_int_equal(shell.inbox.events[2].signature_checks[0], KZ_CHECK_VALID);
     kz_signature_pool_take(&shell.checker, NULL);
     assert_int_equal(shell.checker.size, 0);
     finish();

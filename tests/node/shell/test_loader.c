@@ -33,8 +33,8 @@ static int end(void **state)
 
 static void give(uint64_t ticket, uint64_t first)
 {
-    kz_loader_give(&loader,
-                   &(struct kz_load_order){
+    kz_loader_submit(&loader,
+                   &(struct kz_load_request){
                        .ticket = ticket, .first = first, .count_max = 3, .size_max = 65536});
 }
 
@@ -62,7 +62,7 @@ static void loads_are_told_in_the_order_of_asking(void **state)
     assert_int_equal(inbox.events[2].batch->count, 1);
     for (uint32_t i = 0; i < 3; i++)
         kz_batch_release(inbox.events[i].batch); /* as the step does that hears of them */
-    kz_inbox_settle(&inbox);
+    kz_inbox_clear(&inbox);
 }
 
 /* The sanitizer build tells of what is freed by nobody, or twice. */

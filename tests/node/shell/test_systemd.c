@@ -40,11 +40,11 @@ static void ready_is_sent_again_after_the_descriptors_ran_out(void **state)
 
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){0, limit.rlim_max}), 0);
-    kz_systemd_tell(&systemd, &health, true);
+    kz_systemd_notify(&systemd, &health, true);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
     assert_int_equal(recv(listener, message, sizeof message - 1, 0), -1);
 
-    kz_systemd_tell(&systemd, &health, true);
+    kz_systemd_notify(&systemd, &health, true);
     assert_true(recv(listener, message, sizeof message - 1, 0) > 0);
     assert_string_equal(message, "READY=1\nSTATUS=ready\n");
     assert_int_equal(close(listener), 0);

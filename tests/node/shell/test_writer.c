@@ -20,7 +20,7 @@ struct fixture {
     struct kz_log *log;
     uv_loop_t loop;
     struct kz_inbox inbox;
-    struct kz_disk_figures figures;
+    struct kz_disk_metrics figures;
     struct kz_ledger_writer writer;
     struct kz_batch *given[2048]; /* kept until the end, as the core keeps them until STORED */
     uint32_t given_count;
@@ -85,7 +85,7 @@ static void give(struct fixture *fixture, uint64_t drop_from, uint64_t first, ui
     struct kz_batch *batch = make_batch(first, count, term);
     fixture->given[fixture->given_count++] = batch;
 
-    struct kz_write_order order = {.ticket = fixture->next_ticket++,
+    struct kz_write_request order = {.ticket = fixture->next_ticket++,
                                    .drop_from = drop_from,
                                    .batch = batch,
                                    .result_first = result_first,
@@ -95,7 +95,7 @@ static void give(struct fixture *fixture, uint64_t drop_from, uint64_t first, ui
         for (uint32_t i = 0; i < result_count; i++)
             order.results[i] = (uint8_t)(result_first + i);
     }
-    kz_ledger_writer_give(&fixture->writer, &order);
+    kz_ledger_writer_submit(&fixture->writer, &order);
 }
 
 static struct kz_event last_event(const struct fixture *fixture)
@@ -193,7 +193,7 @@ static enum kz_status repair(struct fixture *fixture, uint64_t index)
 {
     uint32_t told = fixture->inbox.count;
     struct kz_batch *entry = make_batch(index, 1, 1);
-    const struct kz_repair_order order = {70 + index, {.index = index, .entry = entry}};
+    const struct kz_repair_request order = {70 + index, {.index = index, .entry = entry}};
     kz_ledger_writer_repair(&fixture->writer, &order);
     while (fixture->inbox.count == told || last_event(fixture).type != KZ_EVENT_REPAIRED)
         uv_run(&fixture->loop, UV_RUN_ONCE);
@@ -255,13 +255,13 @@ static void a_journal_that_can_not_be_settled_is_told(void **state)
     (void)state;
 
     set_up(&fixture, 0);
-    assert_int_equal(kz_log_use_journal(fixture.log, fixture.directory, &error), KZ_OK);
+    assert_int_equal(kz_log_enable_wal(fixture.log, fixture.directory, &error), KZ_OK);
     for (uint64_t i = 1; i <= 2; i++) {
         give(&fixture, 0, i, 1, 1, 0, 0);
         wait_for_ticket(&fixture, i);
     }
     calls_left = 0;
-    kz_ledger_writer_settle(&fixture.writer);
+    kz_ledger_writer_flush_wal(&fixture.writer);
     give(&fixture, 0, 3, 1, 1, 0, 0);
     wait_for_ticket(&fixture, 3);
     assert_int_equal(last_event(&fixture).status, KZ_POISONED);

@@ -24,7 +24,7 @@ static bool is_same(const struct kz_rank_key *a, const struct kz_rank_key *b)
 static void check_inner(const struct kz_ranked_pool *pool, unsigned level, uint32_t name,
                         const struct kz_rank_key *before, bool is_last)
 {
-    const struct kz_inner *node = kz_btree_node_inner(pool, name);
+    const struct kz_btree_inner *node = kz_btree_node_inner(pool, name);
 
     for (uint32_t i = 0; i < node->count; i++) {
         const struct kz_rank_key *entry = &node->entries[i];
@@ -38,7 +38,7 @@ static void check_inner(const struct kz_ranked_pool *pool, unsigned level, uint3
             check_keys(leaf, count, before);
             KZ_ASSERT(!kz_btree_node_is_before(entry, &leaf[count - 1]));
         } else {
-            const struct kz_inner *child = kz_btree_node_inner(pool, entry->slot);
+            const struct kz_btree_inner *child = kz_btree_node_inner(pool, entry->slot);
             KZ_ASSERT(kz_btree_node_sum(child->weights, count) == node->weights[i]);
             KZ_ASSERT(is_same(&child->entries[count - 1], entry));
             check_inner(pool, level - 1, entry->slot, before, is_last_child);
@@ -50,7 +50,7 @@ static void check_inner(const struct kz_ranked_pool *pool, unsigned level, uint3
 void kz_ranked_check(const struct kz_ranked_pool *pool, const struct kz_ranked *set)
 {
     if (set->height > 0) {
-        const struct kz_inner *root = kz_btree_node_inner(pool, set->root);
+        const struct kz_btree_inner *root = kz_btree_node_inner(pool, set->root);
         KZ_ASSERT(root->count > 1 && kz_btree_node_sum(root->weights, root->count) == set->count);
         check_inner(pool, set->height, set->root, NULL, true);
     } else if (set->count > 0) {

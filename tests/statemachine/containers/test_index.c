@@ -88,7 +88,7 @@ static uint32_t add(struct fixture *fixture, uint32_t key)
 static uint32_t find(const struct fixture *fixture, uint32_t key, uint32_t *out_slot)
 {
     uint32_t found = 0;
-    struct kz_index_search search = kz_index_look(&fixture->index, fixture->hash(key));
+    struct kz_index_search search = kz_index_begin_search(&fixture->index, fixture->hash(key));
     uint32_t slot;
 
     while ((slot = kz_index_next(&search)) != KZ_NO_SLOT) {
@@ -176,7 +176,7 @@ static void searches_read_one_line_or_two(void **state)
         (void)add(&fixture, key);
 
     for (uint32_t key = 0; key < 200000; key++) {
-        struct kz_index_search search = kz_index_look(&fixture.index, hash_well(key));
+        struct kz_index_search search = kz_index_begin_search(&fixture.index, hash_well(key));
         const uint64_t *home = search.line;
         while (kz_index_next(&search) != KZ_NO_SLOT)
             continue;

@@ -85,7 +85,7 @@ static enum kz_status open(struct machine *machine, uint8_t *area, size_t size)
 
 static uint32_t find(const struct machine *machine, uint32_t key)
 {
-    struct kz_index_search search = kz_index_look(&machine->index, hash_key(key));
+    struct kz_index_search search = kz_index_begin_search(&machine->index, hash_key(key));
     uint32_t slot = kz_index_next(&search);
 
     for (; slot != KZ_NO_SLOT; slot = kz_index_next(&search)) {

@@ -95,7 +95,7 @@ static void fill_field(struct random_entry *random, const struct kz_field *field
 {
     void *member = (uint8_t *)entry + field->offset;
 
-    const struct kz_field_type *form = &kz_forms[field->type];
+    const struct kz_field_type *form = &kz_field_types[field->type];
 
     switch (field->type) {
     case KZ_FIELD_TYPE_ENUM:

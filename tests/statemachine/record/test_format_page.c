@@ -19,7 +19,7 @@ static void print_field(FILE *page, const struct kz_field *field, unsigned offse
 {
     print_number(page, 6, offset);
     print_number(page, 4, kz_field_size(field));
-    (void)fprintf(page, "%-18s %s", field->name, kz_forms[field->type].name);
+    (void)fprintf(page, "%-18s %s", field->name, kz_field_types[field->type].name);
     if (field->since > 0) (void)fprintf(page, ", since version %u", field->since);
     if (field->type == KZ_FIELD_TYPE_ENUM) {
         (void)fputs(": ", page);
@@ -33,7 +33,7 @@ static void print_type(FILE *page, enum kz_entry_type type)
     const struct kz_schema *schema = kz_schema_of(type);
     unsigned offset = KZ_RECORD_HEADER_SIZE;
 
-    (void)fprintf(page, "\n%u `%s`", type, kz_enum_name(&kz_entry_type_words, type));
+    (void)fprintf(page, "\n%u `%s`", type, kz_enum_name(&kz_entry_type_names, type));
     if (schema->count == 0) {
         (void)fputs(": no fields\n", page);
         return;
@@ -58,9 +58,9 @@ static void print_tables(FILE *page)
     for (int type = KZ_TERRITORY; type < KZ_ENTRY_TYPE_END; type++)
         print_type(page, (enum kz_entry_type)type);
     (void)fputs("\nThe role of a member: ", page);
-    page_words(page, &kz_member_role_words);
+    page_words(page, &kz_member_role_names);
     (void)fputs(".\n\nThe result of an entry, which is stored beside it: ", page);
-    page_words(page, &kz_result_words);
+    page_words(page, &kz_result_names);
     (void)fprintf(page, "; %u while it is not applied.\n\n", KZ_RESULT_NONE);
 }
 

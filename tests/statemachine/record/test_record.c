@@ -200,7 +200,7 @@ static void each_rule_of_the_form_is_kept(void **state)
         enum kz_status status = kz_record_decode(record, size, &decoded);
         if (status != patches[i].status)
             fail_msg("patch %zu (%s, offset %zu): %s", i,
-                     kz_enum_name(&kz_entry_type_words, patches[i].type), patches[i].offset,
+                     kz_enum_name(&kz_entry_type_names, patches[i].type), patches[i].offset,
                      kz_status_text(status));
     }
 }

@@ -73,7 +73,7 @@ static bool waits_where_it_should(const struct kz_machine *machine, uint32_t slo
 {
     const struct kz_application *it = kz_application_at(machine, slot);
     const struct kz_queue *queue = kz_queue_at(machine, it->queue);
-    const struct kz_plan *plan = kz_plan_of(machine, slot);
+    const struct kz_preferences *plan = kz_preferences_of(machine, slot);
     bool wishes = plan->count > 0;
     unsigned set = kz_queue_set(it);
     struct kz_rank_key key = kz_queue_key(it, slot);
@@ -146,7 +146,7 @@ static const char *check_queues(const struct kz_machine *machine, struct counts 
             calls_due += bulletin->calls_due;
         }
         found->waiting += kz_waiting_count(queue);
-        calling += calls_due > 0 || kz_queue_is_seeking(machine, queue);
+        calling += calls_due > 0 || kz_queue_has_sought_places(machine, queue);
         if (calls_due != queue->calls_due) return "a queue's calls due are not its bulletins'";
         if (calls_due > 0 && kz_waiting_count(queue) == 0) return "calls due and nobody waits";
     }
@@ -192,8 +192,8 @@ static const char *check_plans(const struct kz_machine *machine)
     uint64_t wishes = 0;
     uint64_t wanted = 0;
     for (uint32_t slot = 0; slot < machine->applications.used; slot++) {
-        const struct kz_plan *plan = kz_plan_of(machine, slot);
-        if (kz_plan_find(machine, slot) == KZ_NO_SLOT) continue;
+        const struct kz_preferences *plan = kz_preferences_of(machine, slot);
+        if (kz_preferences_find(machine, slot) == KZ_NO_SLOT) continue;
         plans++;
         if (plan->count == 0 && plan->twin == 0) return "a plan says nothing";
         if (kz_application_at(machine, slot)->state == KZ_WAITING) wishes += plan->count;

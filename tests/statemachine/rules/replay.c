@@ -87,8 +87,8 @@ static int compare_views(const void *left, const void *right)
 
 static void print_positions(const struct kz_machine *machine)
 {
-    struct kz_machine_figures figures;
-    kz_machine_figures(machine, &figures);
+    struct kz_machine_metrics figures;
+    kz_machine_metrics(machine, &figures);
     struct kz_application_view *views = calloc(figures.applications + 1, sizeof *views);
     if (views == NULL) abort();
 
@@ -100,10 +100,10 @@ static void print_positions(const struct kz_machine *machine)
     puts("territory,birth_year,kind,position,application,category,state");
     for (size_t i = 0; i < count; i++)
         printf("%" PRIu32 ",%u,%s,%" PRIu32 ",%" PRIu64 ",%s,%s\n", views[i].queue.territory,
-               views[i].queue.birth_year, kz_enum_name(&kz_kind_words, views[i].queue.kind),
+               views[i].queue.birth_year, kz_enum_name(&kz_kind_names, views[i].queue.kind),
                views[i].position, views[i].number,
-               kz_enum_name(&kz_category_words, views[i].category),
-               kz_enum_name(&kz_application_state_words, views[i].state));
+               kz_enum_name(&kz_category_names, views[i].category),
+               kz_enum_name(&kz_application_state_names, views[i].state));
     puts("");
     free(views);
 }
@@ -117,7 +117,7 @@ static void print_due(const struct kz_machine *machine, int64_t time)
         if (due[i].type == KZ_GRANT)
             printf(" grant:%" PRIu64 ":%" PRIu64, due[i].grant.application, due[i].grant.bulletin);
         else
-            printf(" %s:%" PRIu32, kz_enum_name(&kz_entry_type_words, due[i].type),
+            printf(" %s:%" PRIu32, kz_enum_name(&kz_entry_type_names, due[i].type),
                    due[i].clock.territory);
     }
     puts("");
@@ -169,7 +169,7 @@ static const char *try_due(const struct kz_machine *machine)
 static void print_result(const struct kz_machine *machine, const struct options *options,
                          enum kz_result result)
 {
-    (void)fputs(kz_enum_name(&kz_result_words, result), stdout);
+    (void)fputs(kz_enum_name(&kz_result_names, result), stdout);
     if (options->digest_each) {
         uint8_t digest[KZ_ID_SIZE];
         kz_machine_digest(machine, digest);
@@ -186,9 +186,9 @@ static enum kz_result judge(const struct kz_machine *machine, const struct kz_en
 {
     struct kz_outcome repeated;
     if (kz_type_is_cluster(entry->type) || entry->time < kz_machine_time(machine) ||
-        kz_machine_repeats(machine, entry, entry->time, &repeated))
+        kz_machine_is_duplicate(machine, entry, entry->time, &repeated))
         return KZ_RESULT_NONE;
-    return kz_machine_judge(machine, entry);
+    return kz_machine_validate(machine, entry);
 }
 
 /* Returns: 0; 1 for a difference or a broken invariant; 2 for a line that is no entry. */
@@ -221,8 +221,8 @@ static int replay_line(struct kz_machine *machine, const struct options *options
     }
     bool has_result = line.result != KZ_RESULT_NONE;
     if (!options->compare || !has_result || line.result == outcome.result) return 0;
-    printf("entry %" PRIu64 ": %s, not %s\n", index, kz_enum_name(&kz_result_words, outcome.result),
-           kz_enum_name(&kz_result_words, line.result));
+    printf("entry %" PRIu64 ": %s, not %s\n", index, kz_enum_name(&kz_result_names, outcome.result),
+           kz_enum_name(&kz_result_names, line.result));
     return 1;
 }
 

@@ -58,14 +58,14 @@ static void a_repeat_names_the_entry_that_it_repeats(void **state)
     entry.application_only.application = 1;
     entry.request[0] = 1;
 
-    assert_false(kz_machine_repeats(town.machine, &entry, town.time, &outcome));
+    assert_false(kz_machine_is_duplicate(town.machine, &entry, town.time, &outcome));
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_UNKNOWN_APPLICATION);
     uint64_t first = kz_machine_applied(town.machine);
-    assert_true(kz_machine_repeats(town.machine, &entry, town.time + 400 * DAY, &outcome));
+    assert_true(kz_machine_is_duplicate(town.machine, &entry, town.time + 400 * DAY, &outcome));
     assert_int_equal(outcome.result, KZ_RESULT_REPEATED);
     assert_int_equal(outcome.first_index, first);
     assert_int_equal(outcome.first_result, KZ_RESULT_UNKNOWN_APPLICATION);
-    assert_false(kz_machine_repeats(town.machine, &entry, town.time + 400 * DAY + 1, &outcome));
+    assert_false(kz_machine_is_duplicate(town.machine, &entry, town.time + 400 * DAY + 1, &outcome));
 
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_REPEATED);
     assert_int_equal(town.outcome.first_index, first);
@@ -99,17 +99,17 @@ static void a_decoded_entry_repeats_one_made_by_hand(void **state)
     entry.time = town.time + DAY;
     size_t unsigned_size = kz_record_encode(&entry, record, sizeof record);
     entry.signature = (struct kz_signature){1, bytes, 44, bytes};
-    assert_true(kz_machine_repeats(town.machine, &entry, entry.time, &outcome));
+    assert_true(kz_machine_is_duplicate(town.machine, &entry, entry.time, &outcome));
     assert_int_equal(outcome.result, KZ_RESULT_REPEATED);
     size_t size = kz_record_add_signature(record, unsigned_size, &entry.signature);
     assert_int_equal(kz_record_decode(record, size, &entry), KZ_OK);
     assert_ptr_equal(entry.record, record);
-    assert_true(kz_machine_repeats(town.machine, &entry, entry.time, &outcome));
+    assert_true(kz_machine_is_duplicate(town.machine, &entry, entry.time, &outcome));
     assert_int_equal(outcome.result, KZ_RESULT_REPEATED);
 
     record[unsigned_size - 1] ^= 1;
     assert_int_equal(kz_record_decode(record, size, &entry), KZ_OK);
-    assert_true(kz_machine_repeats(town.machine, &entry, entry.time, &outcome));
+    assert_true(kz_machine_is_duplicate(town.machine, &entry, entry.time, &outcome));
     assert_int_equal(outcome.result, KZ_RESULT_CONFLICT);
     town_destroy(&town);
 }
@@ -133,7 +133,7 @@ static void what_is_too_old_is_forgotten_two_at_a_time(void **state)
 {
     (void)state;
     struct town town = town_create();
-    struct kz_machine_figures figures;
+    struct kz_machine_metrics figures;
     struct kz_entry entry = town_entry(KZ_WITHDRAW);
     for (uint8_t i = 1; i <= 7; i++) {
         entry.request[0] = i;
@@ -143,7 +143,7 @@ static void what_is_too_old_is_forgotten_two_at_a_time(void **state)
     static const uint64_t left[] = {5, 3, 1, 0, 0};
     for (size_t i = 0; i < sizeof left / sizeof *left; i++) {
         town_apply(&town, town_entry(KZ_BARRIER));
-        kz_machine_figures(town.machine, &figures);
+        kz_machine_metrics(town.machine, &figures);
         assert_int_equal(figures.requests, left[i]);
         assert_null(kz_check(town.machine));
     }
@@ -160,14 +160,14 @@ static void judging_changes_nothing(void **state)
     actor.time = town.time;
     actor.actor_entry = (struct kz_actor_fields){.number = 1, .role = KZ_ADMINISTRATOR};
     kz_machine_digest(town.machine, before);
-    assert_int_equal(kz_machine_judge(town.machine, &actor), KZ_RESULT_OK);
+    assert_int_equal(kz_machine_validate(town.machine, &actor), KZ_RESULT_OK);
     kz_machine_digest(town.machine, after);
     assert_memory_equal(before, after, KZ_ID_SIZE);
     assert_null(kz_check(town.machine));
 
     assert_int_equal(town_apply(&town, actor), KZ_RESULT_OK);
     actor.time = town.time;
-    assert_int_equal(kz_machine_judge(town.machine, &actor), KZ_RESULT_NOT_ALLOWED);
+    assert_int_equal(kz_machine_validate(town.machine, &actor), KZ_RESULT_NOT_ALLOWED);
     struct kz_actor_fields found;
     assert_true(kz_machine_actor(town.machine, 1, &found));
     assert_int_equal(found.role, KZ_ADMINISTRATOR);

@@ -25,7 +25,7 @@ static void apply_for(struct town *town, int i)
 
 static void check_copy(const struct town *town, const struct kz_waiting_copy *copy)
 {
-    struct kz_machine_figures figures;
+    struct kz_machine_metrics figures;
     uint64_t count = 0;
 
     for (uint32_t i = 0; i < copy->count; i++) {
@@ -39,7 +39,7 @@ static void check_copy(const struct town *town, const struct kz_waiting_copy *co
         }
         count += queue->count;
     }
-    kz_machine_figures(town->machine, &figures);
+    kz_machine_metrics(town->machine, &figures);
     assert_int_equal(count, figures.waiting);
 }
 
@@ -49,13 +49,13 @@ static void every_waiting_application_is_copied_at_its_position(void **state)
     struct kz_waiting_copy copy;
     (void)state;
 
-    kz_waiting_take(town.machine, &kz_allocator_system, &copy);
+    kz_waiting_capture(town.machine, &kz_allocator_system, &copy);
     assert_int_equal(copy.count, 0);
     kz_waiting_release(&copy, &kz_allocator_system);
 
     for (int i = 0; i < APPLICATIONS; i++)
         apply_for(&town, i);
-    kz_waiting_take(town.machine, &kz_allocator_system, &copy);
+    kz_waiting_capture(town.machine, &kz_allocator_system, &copy);
     assert_int_equal(copy.count, 6);
     for (uint32_t i = 0; i < copy.count; i++) {
         assert_int_equal(copy.queues[i].birth_year, 2019 + i / 2);

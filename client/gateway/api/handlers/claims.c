@@ -78,13 +78,13 @@ static void succeed(struct claim *claim, unsigned at, uint64_t index)
     (void)kz_machine_application(machine, claim->application, &application);
     bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
     if (is_still_referred && application.kindergarten != kindergarten) {
-        kz_write_reply_word(finish(claim), "conflict",
+        kz_write_reply_error(finish(claim), "conflict",
                             "Idempotency-Key: already used with different kindergartens");
         return;
     }
     json_t *response = json_pack(
         "{sI ss sI sI sI so}", "application", (json_int_t)claim->application, "state",
-        kz_enum_name(&kz_application_state_words, application.state), "kindergarten",
+        kz_enum_name(&kz_application_state_names, application.state), "kindergarten",
         (json_int_t)kindergarten, "wish", (json_int_t)at + 1, "referral", (json_int_t)index,
         "last_day", kz_json_date(is_still_referred ? application.last_day : 0));
     kz_write_reply(finish(claim), 200, response);
@@ -97,7 +97,7 @@ static bool reply_if_succeeded_before(struct claim *claim)
     for (unsigned i = 0; i < claim->count; i++) {
         enum kz_result result;
         uint64_t index;
-        if (kz_write_is_known(claim->write->call, claim->requests[i], &index, &result) &&
+        if (kz_write_is_in_ledger(claim->write->call, claim->requests[i], &index, &result) &&
             result == KZ_RESULT_OK) {
             succeed(claim, i, index);
             return true;
@@ -158,7 +158,7 @@ static void refuse_wish(struct claim *claim, const char *code)
 /* Responds to a claim whose entry did not reach the mirror in time. */
 static void give_up(struct claim *claim)
 {
-    kz_write_reply_word(finish(claim), "unknown",
+    kz_write_reply_error(finish(claim), "unknown",
                         "the cluster stored the entry, but the gateway has not received it yet");
 }
 
@@ -293,7 +293,7 @@ int kz_claims_read_wishes(const json_t *body, uint32_t out_wishes[static KZ_WISH
     return (int)count;
 }
 
-void kz_claims_request(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
+void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
                        uint8_t out_request[static KZ_ID_SIZE])
 {
     uint8_t text[KZ_ID_SIZE + 1];
@@ -338,7 +338,7 @@ static void on_signed(struct kz_write *write)
     (void)kz_machine_application(machine, call->numbers[0], &application);
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI si sI so}", "application", (json_int_t)application.number,
-                             "state", kz_enum_name(&kz_application_state_words, application.state),
+                             "state", kz_enum_name(&kz_application_state_names, application.state),
                              "kindergarten", (json_int_t)application.kindergarten, "wish", 1,
                              "referral", (json_int_t)write->index, "last_day",
                              kz_json_date(application.last_day)));
@@ -355,13 +355,13 @@ void kz_post_claim(struct kz_call *call)
         return;
     }
     if (!call->principal.is_family) {
-        kz_reply_word(call, "unauthorized",
+        kz_reply_error(call, "unauthorized",
                       "Authorization: Receipt followed by the family code is required");
         return;
     }
     int count = kz_claims_read_wishes(call->body, wishes);
     if (count <= 0) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "kindergartens: must be an array of 1 to 5 distinct numbers");
         return;
     }
@@ -382,7 +382,7 @@ void kz_post_claim(struct kz_call *call)
     claim->count = (unsigned)count;
     memcpy(claim->wishes, wishes, claim->count * sizeof *wishes);
     for (unsigned i = 0; i < claim->count; i++)
-        kz_claims_request(write->request, i + 1, claim->requests[i]);
+        kz_claims_request_id(write->request, i + 1, claim->requests[i]);
     if (!reply_if_succeeded_before(claim)) begin(claim);
 }
 

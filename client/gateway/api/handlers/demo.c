@@ -66,7 +66,7 @@ static bool find_same(const struct kz_gateway *gateway, const struct kezek_comma
 
     out_actor->number = 0;
     while (kz_machine_next_actor_of_key(machine, command->key_hash, out_actor->number, out_actor)) {
-        if (strcmp(kz_enum_name(&kz_role_words, out_actor->role), command->role) == 0 &&
+        if (strcmp(kz_enum_name(&kz_role_names, out_actor->role), command->role) == 0 &&
             out_actor->territory == command->territory &&
             out_actor->kindergarten == command->kindergarten)
             return true;
@@ -81,16 +81,16 @@ void kz_post_demo_staff(struct kz_call *call)
     struct kz_actor_fields actor;
 
     if (gateway->administrator == NULL) {
-        kz_reply_word(call, "not_found", "this endpoint exists only in a demonstration");
+        kz_reply_error(call, "not_found", "this endpoint exists only in a demonstration");
         return;
     }
     const char *failure = read_device(call->body, &command);
     if (failure != NULL) {
-        kz_reply_word(call, "invalid", failure);
+        kz_reply_error(call, "invalid", failure);
     } else if (find_same(gateway, &command, &actor)) {
         kz_reply(call, 201, kz_view_actor(&actor));
     } else {
-        struct kz_write *write = kz_write_draw(call, kezek_uv_client(gateway->administrator));
+        struct kz_write *write = kz_write_begin_random(call, kezek_uv_client(gateway->administrator));
         command.number = write->number = next_number(gateway);
         kz_write_submit(write, &command, on_actor_added);
     }
@@ -121,16 +121,16 @@ void kz_post_demo_clock(struct kz_call *call)
     struct kz_error error;
 
     if (gateway->demo_clock_file == NULL) {
-        kz_reply_word(call, "not_found", "this demonstration's clock cannot be moved");
+        kz_reply_error(call, "not_found", "this demonstration's clock cannot be moved");
         return;
     }
     if (to == NULL || (strcmp(to, "evening") != 0 && strcmp(to, "morning") != 0)) {
-        kz_reply_word(call, "invalid", "to: must be evening or morning");
+        kz_reply_error(call, "invalid", "to: must be evening or morning");
         return;
     }
     if (territory < 1 || territory > UINT32_MAX ||
         !kz_local_read(&view, (uint32_t)territory, &local)) {
-        kz_reply_word(call, "unknown_territory", "territory: must be a territory number");
+        kz_reply_error(call, "unknown_territory", "territory: must be a territory number");
         return;
     }
     /* The clock must not skip an evening, because that day's places would never be published
@@ -143,6 +143,6 @@ void kz_post_demo_clock(struct kz_call *call)
         kz_reply(call, 202, json_pack("{ss}", "wanted", instant));
     } else {
         kz_mirror_note_disk_error(gateway->mirror, &error);
-        kz_reply_word(call, "busy", "the demonstration's clock file cannot be written");
+        kz_reply_error(call, "busy", "the demonstration's clock file cannot be written");
     }
 }

@@ -94,7 +94,7 @@ static bool send_event(struct listener *listener, const char *name, const char *
 /* ---- Entries ---- */
 
 /* Formats the event for an entry into OUT, and returns its length. */
-static size_t write_entry(const struct kz_machine *machine, const struct kz_told *summary,
+static size_t write_entry(const struct kz_machine *machine, const struct kz_entry_summary *summary,
                           char *out, size_t capacity)
 {
     struct kz_territory_fields territory;
@@ -110,7 +110,7 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
         (void)snprintf(queue_json, sizeof queue_json,
                        ",\"territory\":%" PRIu32 ",\"birth_year\":%u,\"kind\":\"%s\"",
                        queue->territory, queue->birth_year,
-                       kz_enum_name(&kz_kind_words, queue->kind));
+                       kz_enum_name(&kz_kind_names, queue->kind));
     } else if (queue->territory != 0) {
         (void)snprintf(queue_json, sizeof queue_json, ",\"territory\":%" PRIu32, queue->territory);
     }
@@ -121,9 +121,9 @@ static size_t write_entry(const struct kz_machine *machine, const struct kz_told
         out, capacity,
         "event: entry\nid: %" PRIu64 "\ndata: {\"index\":%" PRIu64
         ",\"type\":\"%s\",\"time\":\"%s\",\"result\":\"%s\"%s%s}\n\n",
-        summary->index, summary->index, kz_enum_name(&kz_entry_type_words, summary->type),
+        summary->index, summary->index, kz_enum_name(&kz_entry_type_names, summary->type),
         kz_instant_write(summary->time, is_local ? territory.utc_offset_minutes : 0, time),
-        summary->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_words, summary->result),
+        summary->result == KZ_RESULT_NONE ? "ok" : kz_enum_name(&kz_result_names, summary->result),
         queue_json, application_json);
 }
 
@@ -133,7 +133,7 @@ static bool send_entries(struct listener *listener)
 {
     struct kz_mirror *mirror = listener->events->gateway->mirror;
     const struct kz_machine *machine = kz_mirror_machine(mirror);
-    struct kz_told summary[BATCH_MAX];
+    struct kz_entry_summary summary[BATCH_MAX];
     char text[BATCH_MAX * 400];
     size_t size = 0;
     uint32_t count =
@@ -219,7 +219,7 @@ static bool send_position(struct listener *listener)
  * wrong. */
 static void report_divergence(struct kz_events *events)
 {
-    bool has_diverged = kz_mirror_apart(events->gateway->mirror, NULL) != KZ_OK;
+    bool has_diverged = kz_mirror_cluster_mismatch(events->gateway->mirror, NULL) != KZ_OK;
     struct listener *next;
 
     if (has_diverged == events->has_diverged) return;
@@ -235,7 +235,7 @@ static void on_timer(uv_timer_t *timer)
     struct kz_events *events = timer->data;
     uint64_t now = uv_now(timer->loop);
     struct kz_load *load = &events->gateway->load;
-    uint32_t pause_ms = kz_load_is_over(load, BUSY_MS) ? BUSY_STATE_MS : STATE_MS;
+    uint32_t pause_ms = kz_load_exceeds(load, BUSY_MS) ? BUSY_STATE_MS : STATE_MS;
     bool are_states_due = now - events->states_ms >= pause_ms;
     struct listener *next;
 
@@ -255,12 +255,12 @@ static void on_timer(uv_timer_t *timer)
     }
 }
 
-void kz_events_take(struct kz_events *events, const struct kz_mirror_entry *entry)
+void kz_events_add(struct kz_events *events, const struct kz_mirror_entry *entry)
 {
-    kz_recent_take(events->recent, kz_mirror_machine(events->gateway->mirror), entry);
+    kz_recent_add(events->recent, kz_mirror_machine(events->gateway->mirror), entry);
 }
 
-bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_told *out_summary)
+bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_entry_summary *out_summary)
 {
     return kz_recent_read(events->recent, events->gateway->mirror, index, out_summary, 1) == 1;
 }
@@ -282,21 +282,21 @@ void kz_get_events(struct kz_call *call)
     struct kz_exchange *exchange = call->exchange;
     const char *last = kz_http_request_header(call->request, "Last-Event-ID");
     uint64_t from = read_number(call, "from");
-    const struct kz_http_answer head = {
+    const struct kz_http_response head = {
         .status = 200,
         .type = "text/event-stream",
         .headers = "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n",
     };
 
     if (events->count == KZ_HTTP_LISTENERS_MAX) {
-        kz_reply_word(call, "busy",
+        kz_reply_error(call, "busy",
                       "too many event streams are open; poll every 10 to 20 seconds instead");
         return;
     }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
         if (from > kz_mirror_applied(gateway->mirror) + 1) {
-            kz_reply_word(call, "not_found",
+            kz_reply_error(call, "not_found",
                           "Last-Event-ID: the ledger ends before this entry, because it was "
                           "restored from a backup; discard your data and start again");
             return;

@@ -23,7 +23,7 @@ static void refund_search(const struct kz_write *write)
     const struct kz_call *call = write->call;
 
     if (call->principal.is_staff && !write->is_repeated)
-        kz_rate_limit_forgive(call->gateway->limits, KZ_LIMIT_MISSES, call->principal.key_hash,
+        kz_rate_limit_refund(call->gateway->limits, KZ_LIMIT_MISSES, call->principal.key_hash,
                               KZ_HASH_SIZE, uv_now(call->gateway->loop));
 }
 
@@ -35,7 +35,7 @@ static void on_created(struct kz_write *write)
 
     if (!kz_machine_application(view.machine, write->index, &application) ||
         !kz_local_read(&view, application.queue.territory, &local)) {
-        kz_write_reply_word(write, "unknown_application", NULL);
+        kz_write_reply_error(write, "unknown_application", NULL);
         return;
     }
     refund_search(write);
@@ -48,7 +48,7 @@ static void on_created(struct kz_write *write)
                    json_pack("{sI sI si ss so sI}", "application", (json_int_t)write->index,
                              "territory", (json_int_t)application.queue.territory, "birth_year",
                              (int)application.queue.birth_year, "kind",
-                             kz_enum_name(&kz_kind_words, application.queue.kind), "applied_at",
+                             kz_enum_name(&kz_kind_names, application.queue.kind), "applied_at",
                              kz_json_instant(&local, application.applied_at), "position",
                              (json_int_t)position));
 }
@@ -88,8 +88,8 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
     const struct kz_problem problem = {.code = "too_many", .detail = detail, .retry_ms = wait_ms};
 
     (void)snprintf(detail, sizeof detail, "the limit is %u %s",
-                   kz_rate_limit_most(gateway->limits, limit), unit);
-    if (wait_ms == 0 || kz_write_is_known(write->call, write->request, NULL, NULL)) return false;
+                   kz_rate_limit_max(gateway->limits, limit), unit);
+    if (wait_ms == 0 || kz_write_is_in_ledger(write->call, write->request, NULL, NULL)) return false;
     kz_write_reply_problem(write, &problem);
     return true;
 }
@@ -99,7 +99,7 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
  * responded with `too_many`. */
 static bool refuse_if_sender_limited(struct kz_write *write)
 {
-    const struct kz_caller *principal = &write->call->principal;
+    const struct kz_api_principal *principal = &write->call->principal;
     const char *address = kz_exchange_address(write->call->exchange);
 
     if (principal->is_partner)
@@ -113,7 +113,7 @@ static bool refuse_if_sender_limited(struct kz_write *write)
 static void count_application(struct kz_write *write)
 {
     const struct kz_gateway *gateway = write->call->gateway;
-    const struct kz_caller *principal = &write->call->principal;
+    const struct kz_api_principal *principal = &write->call->principal;
     const char *address = kz_exchange_address(write->call->exchange);
     uint64_t now_ms = uv_now(gateway->loop);
 
@@ -134,7 +134,7 @@ static void submit_application(struct kz_write *write)
     const char *failure = read_application(write->call->body, &command);
 
     if (failure != NULL) {
-        kz_write_reply_word(write, "invalid", failure);
+        kz_write_reply_error(write, "invalid", failure);
         return;
     }
     if (refuse_if_limited(write, KZ_LIMIT_APPLICATIONS_OF_CHILD, write->child, sizeof write->child,
@@ -146,16 +146,16 @@ static void submit_application(struct kz_write *write)
 }
 
 /* Sends the error response for a write that could not get the child's pseudonym. */
-static void reply_pseudonym_error(struct kz_write *write, enum kz_pseudonym_answer answer)
+static void reply_pseudonym_error(struct kz_write *write, enum kz_pseudonym_result answer)
 {
     if (answer == KZ_PSEUDONYM_NONE) {
-        kz_write_reply_word(write, "invalid", "iin: is not a valid identity number");
+        kz_write_reply_error(write, "invalid", "iin: is not a valid identity number");
     } else {
-        kz_write_reply_word(write, "busy", "the pseudonym server is busy or unavailable");
+        kz_write_reply_error(write, "busy", "the pseudonym server is busy or unavailable");
     }
 }
 
-static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
+static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
                          const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_write *write = data;
@@ -180,11 +180,11 @@ void kz_post_application(struct kz_call *call)
     struct kz_write *write = kz_write_begin(call);
     if (write == NULL) return;
     if (iin == NULL) {
-        kz_write_reply_word(write, "invalid", "iin: must be a string of 12 digits");
+        kz_write_reply_error(write, "invalid", "iin: must be a string of 12 digits");
     } else if (gateway->pseudonyms == NULL) {
-        kz_write_reply_word(write, "busy", "this gateway has no pseudonym server");
+        kz_write_reply_error(write, "busy", "this gateway has no pseudonym server");
     } else if (!refuse_if_sender_limited(write)) {
-        kz_pseudonyms_ask(gateway->pseudonyms, iin, on_pseudonym, write);
+        kz_pseudonyms_request(gateway->pseudonyms, iin, on_pseudonym, write);
     }
 }
 
@@ -197,12 +197,12 @@ void kz_post_find(struct kz_call *call)
     uint8_t hash[KZ_HASH_SIZE];
 
     if (text == NULL || !kz_hex_read(text, hash, sizeof hash)) {
-        kz_reply_word(call, "invalid", "secret_hash: must be 64 hexadecimal digits");
+        kz_reply_error(call, "invalid", "secret_hash: must be 64 hexadecimal digits");
         return;
     }
-    uint64_t number = kz_codes_find(gateway->codes, kz_mirror_machine(gateway->mirror), hash);
+    uint64_t number = kz_code_index_find(gateway->codes, kz_mirror_machine(gateway->mirror), hash);
     if (number == 0) {
-        kz_reply_word(call, "unknown_application", "no application has this code");
+        kz_reply_error(call, "unknown_application", "no application has this code");
     } else {
         kz_reply(call, 200, json_pack("{sI}", "application", (json_int_t)number));
     }
@@ -216,12 +216,12 @@ static void on_changed(struct kz_write *write)
     struct kz_application_view application;
 
     if (!kz_machine_application(machine, write->call->numbers[0], &application)) {
-        kz_write_reply_word(write, "unknown_application", NULL);
+        kz_write_reply_error(write, "unknown_application", NULL);
         return;
     }
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI sI}", "application", (json_int_t)application.number,
-                             "state", kz_enum_name(&kz_application_state_words, application.state),
+                             "state", kz_enum_name(&kz_application_state_names, application.state),
                              "position", (json_int_t)application.position, "index",
                              (json_int_t)write->index));
 }
@@ -233,13 +233,13 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
                          struct kezek_command *command)
 {
     command->size = sizeof *command;
-    command->type = kz_enum_name(&kz_entry_type_words, type);
+    command->type = kz_enum_name(&kz_entry_type_names, type);
     command->application = call->numbers[0];
     command->code = call->principal.code;
     if (json_object_get(call->body, "record") != NULL) {
         kz_signed_submit(call, type, on_changed);
     } else if (!call->principal.is_family) {
-        kz_reply_word(call, "unauthorized",
+        kz_reply_error(call, "unauthorized",
                       "Authorization: Receipt followed by the family code is required");
     } else {
         struct kz_write *write = kz_write_begin(call);
@@ -290,7 +290,7 @@ void kz_post_wish(struct kz_call *call)
         return;
     }
     if (!is_signed && kz_claims_read_wishes(call->body, wishes) < 0) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "kindergartens: must be an array of up to 5 distinct numbers in order of "
                       "preference, or [] for none");
         return;

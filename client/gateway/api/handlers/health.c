@@ -12,7 +12,7 @@
 static void reply_text(struct kz_call *call, unsigned status, const char *text)
 {
     kz_reply_bytes(call,
-                   &(struct kz_http_answer){.status = status,
+                   &(struct kz_http_response){.status = status,
                                             .type = "text/plain; version=0.0.4; charset=utf-8",
                                             .headers = "Cache-Control: no-store\r\n",
                                             .body = text,
@@ -32,7 +32,7 @@ void kz_get_readyz(struct kz_call *call)
     if (gateway->is_stopping) {
         reply_text(call, 503, "stopping\n");
     } else if (kz_mirror_stopped(gateway->mirror, &reason) != KZ_OK ||
-               kz_mirror_apart(gateway->mirror, &reason) != KZ_OK) {
+               kz_mirror_cluster_mismatch(gateway->mirror, &reason) != KZ_OK) {
         reply_text(call, 503, reason);
     } else if (!kz_mirror_is_current(gateway->mirror)) {
         reply_text(
@@ -55,7 +55,7 @@ static void write_metric(FILE *out, const char *name, const char *type, const ch
 void kz_get_metrics(struct kz_call *call)
 {
     const struct kz_gateway *gateway = call->gateway;
-    const struct kz_http_figures *http = kz_http_server_figures(gateway->server);
+    const struct kz_http_metrics *http = kz_http_server_metrics(gateway->server);
     const char *name = "kezek_gateway_answers_total";
     char *text = NULL;
     size_t size = 0;

@@ -55,7 +55,7 @@ static void serve_file(struct kz_call *call, const struct kz_file *file, unsigne
                    "Cache-Control: %s\r\nETag: %s\r\nVary: Accept-Encoding\r\n%s", age, tag,
                    encoding);
     bool is_unmodified = status == 200 && client_tags != NULL && strstr(client_tags, tag) != NULL;
-    const struct kz_http_answer response = {
+    const struct kz_http_response response = {
         .status = is_unmodified ? 304 : status,
         .type = file->type,
         .headers = headers,
@@ -148,7 +148,7 @@ static void serve_page(struct kz_call *call, const struct kz_file *file, unsigne
     char department[DEPARTMENT_SIZE];
     const char *digit = strpbrk(call->request->path, "123456789");
 
-    if (strncmp(file->type, "text/html", 9) != 0 || !kz_call_is_informed(call)) {
+    if (strncmp(file->type, "text/html", 9) != 0 || !kz_call_is_mirror_ready(call)) {
         serve_file(call, file, status);
         return;
     }
@@ -214,7 +214,7 @@ static void serve_position_page(struct kz_call *call, const struct kz_file *file
     } else {
         territory = (uint32_t)json_integer_value(json_object_get(application, "territory"));
         (void)snprintf(number_text, sizeof number_text, "%" PRIu64, number);
-        kz_application_say(call, application, position, next);
+        kz_application_describe(call, application, position, next);
         write_large(position, large);
         (void)json_object_set_new(data, "changes", kz_application_changes(call, number, DATA_DAYS));
         (void)json_object_set_new(data, "territory", kz_view_territory(&view, territory));
@@ -264,11 +264,11 @@ static void serve_not_found(struct kz_call *call)
     if (file != NULL) {
         serve_page(call, file, 404);
     } else {
-        kz_reply_word(call, "not_found", NULL);
+        kz_reply_error(call, "not_found", NULL);
     }
 }
 
-void kz_pages_answer(struct kz_call *call)
+void kz_pages_serve(struct kz_call *call)
 {
     const char *path = call->request->path;
     uint64_t number = 0;
@@ -277,14 +277,14 @@ void kz_pages_answer(struct kz_call *call)
         char headers[64];
         (void)snprintf(headers, sizeof headers, "Location: /%s/\r\nVary: Accept-Language\r\n",
                        kz_languages[call->language]);
-        kz_reply_bytes(call, &(struct kz_http_answer){.status = 302, .headers = headers});
+        kz_reply_bytes(call, &(struct kz_http_response){.status = 302, .headers = headers});
         return;
     }
     read_language(call);
     const struct kz_file *file = kz_files_find(call->gateway->pages, path);
     if (file == NULL) {
         serve_not_found(call);
-    } else if (is_number(path, &number) && !kz_call_is_informed(call)) {
+    } else if (is_number(path, &number) && !kz_call_is_mirror_ready(call)) {
         serve_file(call, file, 503); /* The page's script will retry. */
     } else if (is_number(path, &number)) {
         serve_position_page(call, file, number);

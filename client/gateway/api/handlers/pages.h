@@ -9,6 +9,6 @@
 /* Responds with the file that CALL's path names. If there is no such file, responds with status 404
  * and the page 404.html in the client's language. The path "/" redirects to the home page in that
  * language. */
-void kz_pages_answer(struct kz_call *call);
+void kz_pages_serve(struct kz_call *call);
 
 #endif

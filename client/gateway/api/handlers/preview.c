@@ -58,16 +58,16 @@ void kz_get_joining(struct kz_call *call)
     if (read_number(call, "application", &application) &&
         (!kz_machine_application(view.machine, (uint64_t)application, &joining.moving) ||
          joining.moving.queue.territory != joining.queue.territory)) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
     } else if (!read_number(call, "birth_year", &birth_year) || birth_year < KZ_BIRTH_YEAR_MIN ||
                birth_year > KZ_BIRTH_YEAR_MAX) {
-        kz_reply_word(call, "invalid", "birth_year: must be between 2000 and 2199");
-    } else if (!read_enum(call, "kind", &kz_kind_words, &joining.queue.kind)) {
-        kz_reply_word(call, "invalid", "kind: must be ordinary or correctional");
-    } else if (!read_enum(call, "category", &kz_category_words, &joining.category)) {
-        kz_reply_word(call, "invalid", "category: must be out_of_turn, first_priority or general");
+        kz_reply_error(call, "invalid", "birth_year: must be between 2000 and 2199");
+    } else if (!read_enum(call, "kind", &kz_kind_names, &joining.queue.kind)) {
+        kz_reply_error(call, "invalid", "kind: must be ordinary or correctional");
+    } else if (!read_enum(call, "category", &kz_category_names, &joining.category)) {
+        kz_reply_error(call, "invalid", "category: must be out_of_turn, first_priority or general");
     } else if (!read_time(call, &view, &joining)) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "date: must be a date such as 2020-05-05; or give applied_ms in milliseconds "
                       "since 1970 UTC");
     } else {

@@ -40,11 +40,11 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
     return gateway->proven_time;
 }
 
-uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_application_view *view,
+uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
                              int64_t *out_time)
 {
-    const struct kz_vouched *verified = view->state == KZ_WAITING
-                                            ? kz_mirror_placed(gateway->mirror)
+    const struct kz_verified_checkpoint *verified = view->state == KZ_WAITING
+                                            ? kz_mirror_positions_checkpoint(gateway->mirror)
                                             : kz_mirror_checkpoint(gateway->mirror);
     uint64_t at = verified->checkpoint.at;
 
@@ -55,15 +55,15 @@ uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_applica
 
 void kz_get_checkpoint(struct kz_call *call)
 {
-    const struct kz_vouched *verified = kz_mirror_checkpoint(call->gateway->mirror);
+    const struct kz_verified_checkpoint *verified = kz_mirror_checkpoint(call->gateway->mirror);
     char text[KZ_SIGNED_CHECKPOINT_SIZE];
 
     if (verified->entry == 0) {
-        kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
+        kz_reply_error(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
     size_t size = kz_signed_checkpoint_format(verified->cluster, &verified->checkpoint, text);
-    kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
                                                   .type = "text/plain; charset=utf-8",
                                                   .headers = "Cache-Control: max-age=1\r\n",
                                                   .body = text,
@@ -75,17 +75,17 @@ void kz_get_checkpoint(struct kz_call *call)
 /* Returns true if CALL may read complete entries, which contain children's pseudonyms. */
 static bool may_read_entries(const struct kz_call *call)
 {
-    return call->gateway->has_public_entries || kz_access_has_role(call, KZ_AUDITOR, 0, 0);
+    return call->gateway->has_public_entries || kz_auth_has_role(call, KZ_AUDITOR, 0, 0);
 }
 
 static void reply_tile(struct kz_call *call, enum kz_status status, const void *bytes, size_t size)
 {
     if (status == KZ_NOT_FOUND) {
-        kz_reply_word(call, "not_found", "the ledger has no such tile yet");
+        kz_reply_error(call, "not_found", "the ledger has no such tile yet");
     } else if (status != KZ_OK) {
-        kz_reply_word(call, "busy", "cannot read the gateway's mirror of the ledger");
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
-        kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+        kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
                                                       .type = "application/octet-stream",
                                                       .headers = CACHE_FOREVER,
                                                       .body = bytes,
@@ -111,13 +111,13 @@ void kz_get_tile(struct kz_call *call)
     struct kz_tile tile;
 
     if (!kz_tile_parse(call->texts[0], strlen(call->texts[0]), &tile)) {
-        kz_reply_word(call, "not_found",
+        kz_reply_error(call, "not_found",
                       "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
     } else if (!tile.is_bundle) {
         enum kz_status status = kz_tiles_read(kz_mirror_tiles(mirror), &tile, hashes);
         reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
     } else if (!may_read_entries(call)) {
-        kz_reply_word(
+        kz_reply_error(
             call, call->principal.is_staff ? "not_allowed" : "unauthorized",
             "only auditors may read complete entries; send Authorization: Staff followed by a JWS");
     } else {
@@ -180,12 +180,12 @@ static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t t
 static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
 {
     struct kz_gateway *gateway = call->gateway;
-    const struct kz_vouched *last = view->state == KZ_CALLED
+    const struct kz_verified_checkpoint *last = view->state == KZ_CALLED
                                         ? kz_mirror_checkpoint(gateway->mirror)
-                                        : kz_mirror_placed(gateway->mirror);
+                                        : kz_mirror_positions_checkpoint(gateway->mirror);
 
     if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
-        kz_reply_word(call, "wrong_state",
+        kz_reply_error(call, "wrong_state",
                       "the application was not waiting when the last checkpoint was signed");
         return;
     }
@@ -207,11 +207,11 @@ void kz_get_proof(struct kz_call *call)
     uint64_t at = 0;
 
     if (!kz_machine_application(machine, number, &view)) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
         return;
     }
     if (kz_mirror_checkpoint(gateway->mirror)->entry == 0) {
-        kz_reply_word(call, "busy", "the nodes have not signed a checkpoint yet");
+        kz_reply_error(call, "busy", "the nodes have not signed a checkpoint yet");
         return;
     }
     if (prove(gateway->mirror, &view, text) != KZ_OK || !read_proof(text, &position, &at)) {
@@ -222,7 +222,7 @@ void kz_get_proof(struct kz_call *call)
     json_t *response =
         json_pack("{sI sI sI so ss}", "application", (json_int_t)number, "position",
                   (json_int_t)position, "at", (json_int_t)at, "time", time, "proof", text);
-    if (!kz_access_sees_family(call, number)) {
+    if (!kz_auth_may_see_private(call, number)) {
         kz_reply_public(call, response);
         return;
     }

@@ -10,7 +10,7 @@
  * entry's time to OUT_TIME. For a waiting application, only checkpoints that include positions
  * count. Returns 0 if the application VIEW is newer than the checkpoint, or if the time cannot be
  * read. */
-uint64_t kz_published_proven(struct kz_gateway *gateway, const struct kz_application_view *view,
+uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
                              int64_t *out_time);
 
 #endif

@@ -45,7 +45,7 @@ static void reply(struct batch *batch)
     }
     if (batch->is_busy) {
         json_decref(children);
-        kz_reply_word(call, "busy", "the pseudonym server is busy or unavailable");
+        kz_reply_error(call, "busy", "the pseudonym server is busy or unavailable");
     } else {
         kz_reply(call, 200, json_pack("{so}", "child", children));
     }
@@ -53,7 +53,7 @@ static void reply(struct batch *batch)
 }
 
 /* Stores one result. If the number yielded no pseudonym, it is refunded to the rate limit. */
-static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
+static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
                          const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct item *item = data;
@@ -64,7 +64,7 @@ static void on_pseudonym(void *data, enum kz_pseudonym_answer answer,
     memcpy(item->child, child, sizeof item->child);
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
     if (!item->has_pseudonym)
-        kz_rate_limit_forgive(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->subject, KZ_HASH_SIZE,
+        kz_rate_limit_refund(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->subject, KZ_HASH_SIZE,
                               uv_now(gateway->loop));
     if (--batch->waiting == 0) reply(batch);
 }
@@ -79,7 +79,7 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers, cons
     batch->count = batch->waiting = count;
     for (size_t i = 0; i < count; i++) { /* The last result frees the batch. */
         batch->items[i].batch = batch;
-        kz_pseudonyms_ask(call->gateway->pseudonyms, json_string_value(json_array_get(numbers, i)),
+        kz_pseudonyms_request(call->gateway->pseudonyms, json_string_value(json_array_get(numbers, i)),
                           on_pseudonym, &batch->items[i]);
     }
 }
@@ -100,7 +100,7 @@ static bool charge_rate_limit(struct kz_call *call, const uint8_t *subject, size
     if (problem.retry_ms == 0) return true;
     (void)snprintf(detail, sizeof detail,
                    "the limit is %u identity numbers per day; the operator can raise it",
-                   kz_rate_limit_most(gateway->limits, KZ_LIMIT_PSEUDONYMS));
+                   kz_rate_limit_max(gateway->limits, KZ_LIMIT_PSEUDONYMS));
     kz_reply_problem(call, &problem);
     return false;
 }
@@ -117,20 +117,20 @@ static bool is_string_list(const json_t *numbers)
 void kz_post_pseudonyms(struct kz_call *call)
 {
     const json_t *numbers = json_object_get(call->body, "iin");
-    const struct kz_caller *principal = &call->principal;
+    const struct kz_api_principal *principal = &call->principal;
     const uint8_t *subject = principal->is_partner ? principal->partner : principal->key_hash;
 
     if (!principal->is_partner && !principal->is_staff) {
-        kz_reply_word(
+        kz_reply_error(
             call, "unauthorized",
             "either Authorization: Staff followed by a JWS, or Kezek-Partner is required");
-    } else if (!principal->is_partner && !kz_access_is_known(call, subject, KZ_ADMINISTRATOR)) {
-        kz_reply_word(call, "not_allowed",
+    } else if (!principal->is_partner && !kz_auth_key_has_role(call, subject, KZ_ADMINISTRATOR)) {
+        kz_reply_error(call, "not_allowed",
                       "only administrators and partners may use this endpoint");
     } else if (!is_string_list(numbers)) {
-        kz_reply_word(call, "invalid", "iin: must be an array of 1 to 100 strings of 12 digits");
+        kz_reply_error(call, "invalid", "iin: must be an array of 1 to 100 strings of 12 digits");
     } else if (call->gateway->pseudonyms == NULL) {
-        kz_reply_word(call, "busy", "this gateway has no pseudonym server");
+        kz_reply_error(call, "busy", "this gateway has no pseudonym server");
     } else if (charge_rate_limit(call, subject, json_array_size(numbers))) {
         request_pseudonyms(call, numbers, subject);
     }
@@ -174,8 +174,8 @@ static json_t *describe(const struct kz_machine *machine,
     (void)kz_machine_secret(machine, application->number, secret);
     return json_pack("{sI ss ss ss sI ss}", "application", (json_int_t)application->number, "child",
                      kz_hex_write(application->child, KZ_ID_SIZE, child), "kind",
-                     kz_enum_name(&kz_kind_words, application->queue.kind), "state",
-                     kz_enum_name(&kz_application_state_words, application->state), "applied_ms",
+                     kz_enum_name(&kz_kind_names, application->queue.kind), "state",
+                     kz_enum_name(&kz_application_state_names, application->state), "applied_ms",
                      (json_int_t)application->applied_at, "secret",
                      kz_hex_write(secret, sizeof secret, code));
 }
@@ -187,14 +187,14 @@ void kz_post_known(struct kz_call *call)
     size_t count = 0;
     uint64_t number = 0;
 
-    if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_word(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
+    if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
+        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
                       "only administrators of this territory may use this endpoint");
         return;
     }
     uint8_t *children = read_children(call, &count);
     if (children == NULL) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }

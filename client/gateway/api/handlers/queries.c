@@ -29,13 +29,13 @@ void kz_get_cluster(struct kz_call *call)
     if (cluster != NULL) {
         kz_reply_public(call, cluster);
     } else {
-        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
+        kz_reply_error(call, "busy", "the gateway has not reached any node yet");
     }
 }
 
 void kz_get_openapi(struct kz_call *call)
 {
-    kz_reply_bytes(call, &(struct kz_http_answer){.status = 200,
+    kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
                                                   .type = "application/json",
                                                   .headers = "Cache-Control: max-age=3600\r\n",
                                                   .body = (const char *)openapi,
@@ -49,7 +49,7 @@ void kz_get_config(struct kz_call *call)
     uint8_t cluster[KZ_ID_SIZE];
 
     if (!kz_cluster_id(gateway, cluster)) {
-        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
+        kz_reply_error(call, "busy", "the gateway has not reached any node yet");
         return;
     }
     kz_reply(call, 200,
@@ -82,7 +82,7 @@ static bool find_request(const struct kz_view *view, const uint8_t key[static KZ
     bool is_found = false;
 
     for (unsigned wish = 1; wish <= KZ_WISHES_MAX; wish++) {
-        kz_claims_request(key, wish, request);
+        kz_claims_request_id(key, wish, request);
         is_found = kz_machine_request(view->machine, request, view->now, out_index, out_result) ||
                    is_found;
     }
@@ -95,24 +95,24 @@ void kz_get_request(struct kz_call *call)
     uint8_t key[KZ_ID_SIZE];
     char hex[2 * KZ_ID_SIZE + 1];
     enum kz_result result;
-    struct kz_told summary;
+    struct kz_entry_summary summary;
     uint64_t index;
 
     if (!kz_write_read_id(call->texts[0], key)) {
-        kz_reply_word(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
+        kz_reply_error(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
     } else if (!find_request(&view, key, &index, &result)) {
-        kz_reply_word(call, "not_found",
+        kz_reply_error(call, "not_found",
                       "no entry has this key; it is safe to send the request again");
     } else if (!kz_events_find(call->gateway->events, index, &summary)) {
-        kz_reply_word(call, "busy", "cannot read the gateway's mirror of the ledger");
+        kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         json_t *application =
             summary.application == 0 ? json_null() : json_integer((json_int_t)summary.application);
         kz_reply(call, 200,
                  json_pack(
                      "{ss ss sI ss so}", "request", kz_hex_write(key, sizeof key, hex), "result",
-                     kz_enum_name(&kz_result_words, result), "index", (json_int_t)index, "type",
-                     kz_enum_name(&kz_entry_type_words, summary.type), "application", application));
+                     kz_enum_name(&kz_result_names, result), "index", (json_int_t)index, "type",
+                     kz_enum_name(&kz_entry_type_names, summary.type), "application", application));
     }
 }
 
@@ -146,18 +146,18 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
     char name[60];
     size_t size = 0;
 
-    if (kz_load_is_over(&gateway->load, EXPORT_BUDGET_MS)) {
-        kz_reply_word(call, "busy", "the gateway is too busy to export a whole queue; retry later");
+    if (kz_load_exceeds(&gateway->load, EXPORT_BUDGET_MS)) {
+        kz_reply_error(call, "busy", "the gateway is too busy to export a whole queue; retry later");
         return;
     }
     char *text = kz_view_order_csv(&view, queue, catalogue, &size);
 
     if (text == NULL) {
-        kz_reply_word(call, "unknown_territory", NULL);
+        kz_reply_error(call, "unknown_territory", NULL);
         return;
     }
     (void)snprintf(name, sizeof name, "queue-%u-%u-%s.csv", queue.territory, queue.birth_year,
-                   kz_enum_name(&kz_kind_words, queue.kind));
+                   kz_enum_name(&kz_kind_names, queue.kind));
     kz_reply_file(call, "text/csv; charset=utf-8", name, text, size);
 }
 
@@ -171,16 +171,16 @@ void kz_get_order(struct kz_call *call)
 
     bool is_queue =
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
-        kz_enum_name_find(&kz_kind_words, call->texts[2], strlen(call->texts[2]), &queue.kind);
+        kz_enum_name_find(&kz_kind_names, call->texts[2], strlen(call->texts[2]), &queue.kind);
     if (!is_queue) {
-        kz_reply_word(call, "not_found", "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
+        kz_reply_error(call, "not_found", "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
         return;
     }
     queue.birth_year = (uint16_t)call->numbers[1];
     if (kz_http_request_field(call->request, "first", text, sizeof text))
         first = strtoull(text, NULL, 10);
     if (first == 0 || first > UINT32_MAX - KZ_ORDER_PAGE) {
-        kz_reply_word(call, "invalid", "first: must be a position, counted from 1");
+        kz_reply_error(call, "invalid", "first: must be a position, counted from 1");
         return;
     }
     bool is_csv = accepted != NULL && strncmp(accepted, "text/csv", 8) == 0;
@@ -203,7 +203,7 @@ void kz_get_bulletins(struct kz_call *call)
     char text[16];
 
     if (!kz_http_request_field(call->request, "territory", text, sizeof text)) {
-        kz_reply_word(call, "invalid", "territory: must be a territory number");
+        kz_reply_error(call, "invalid", "territory: must be a territory number");
         return;
     }
     kz_reply_public(call, kz_view_bulletins(&view, (uint32_t)strtoul(text, NULL, 10)));
@@ -217,10 +217,10 @@ void kz_get_application(struct kz_call *call)
     bool is_anonymous = !call->principal.is_family && !call->principal.is_staff;
     char text[KZ_APPLICATION_TEXT_SIZE];
     size_t size = kz_application_write(call, number,
-                                       !is_anonymous && kz_access_sees_family(call, number), text);
+                                       !is_anonymous && kz_auth_may_see_private(call, number), text);
 
     if (size == 0) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
     } else {
         kz_reply_text(call, text, size, is_anonymous);
     }
@@ -234,9 +234,9 @@ void kz_get_forecast(struct kz_call *call)
     uint32_t count = 0;
 
     if (!kz_machine_application(view.machine, call->numbers[0], &application)) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
     } else if (application.state != KZ_WAITING) {
-        kz_reply_word(call, "wrong_state", "only a waiting application has a forecast");
+        kz_reply_error(call, "wrong_state", "only a waiting application has a forecast");
     } else {
         (void)kz_mirror_steps(call->gateway->mirror, application.queue, &steps, &count);
         kz_reply_public(call, kz_view_forecast(&view, &application, steps, count));
@@ -248,11 +248,11 @@ void kz_get_reminder(struct kz_call *call)
     const struct kz_view view = kz_call_view(call);
     uint64_t number = call->numbers[0];
     size_t size = 0;
-    char *text = kz_view_reminder(&view, number, kz_access_sees_family(call, number),
+    char *text = kz_view_reminder(&view, number, kz_auth_may_see_private(call, number),
                                   call->gateway->catalogues[call->language], &size);
 
     if (text == NULL) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
         return;
     }
     kz_reply_file(call, "text/calendar; charset=utf-8", "kezek.ics", text, size);

@@ -20,7 +20,7 @@
 static bool require_staff(struct kz_call *call)
 {
     if (!call->principal.is_staff)
-        kz_reply_word(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
+        kz_reply_error(call, "unauthorized", "Authorization: Staff followed by a JWS is required");
     return call->principal.is_staff;
 }
 
@@ -37,7 +37,7 @@ void kz_get_staff(struct kz_call *call)
 
     if (!require_staff(call)) return;
     if (!kz_cluster_id(call->gateway, cluster)) {
-        kz_reply_word(call, "busy", "the gateway has not reached any node yet");
+        kz_reply_error(call, "busy", "the gateway has not reached any node yet");
         return;
     }
     json_t *actors = json_array();
@@ -93,7 +93,7 @@ static void reply_actors(struct kz_call *call)
         json_int_t number = json_integer_value(json_object_get(actor, "number"));
         int64_t since = 0;
         int64_t last = 0;
-        kz_devices_tell(call->gateway->devices, (uint32_t)number, &since, &last);
+        kz_device_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
         if (since == 0) since = view.now; /* The actor's entry is not on disk yet. */
         (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
         (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
@@ -105,16 +105,16 @@ void kz_get_actors(struct kz_call *call)
 {
     if (!require_staff(call)) return;
     if (territory_of_administrator(call) == UINT32_MAX) {
-        kz_reply_word(call, "not_allowed", "only administrators may use this endpoint");
+        kz_reply_error(call, "not_allowed", "only administrators may use this endpoint");
     } else {
-        kz_devices_read(call, reply_actors);
+        kz_device_activity_scan(call, reply_actors);
     }
 }
 
 static void on_actor(struct kz_write *write)
 {
     const struct kz_machine *machine = kz_mirror_machine(write->call->gateway->mirror);
-    struct kz_signed command;
+    struct kz_signed_command command;
     struct kz_actor_fields actor;
 
     bool has_actor = kz_signed_read(write->call, KZ_ACTOR, &command) == NULL &&
@@ -149,10 +149,10 @@ void kz_get_own_kindergarten(struct kz_call *call)
 
     if (!require_staff(call)) return;
     if (!kz_find_kindergarten(view.machine, number, &kindergarten)) {
-        kz_reply_word(call, "unknown_kindergarten", NULL);
-    } else if (!kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
-               !kz_access_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
-        kz_reply_word(call, "not_allowed",
+        kz_reply_error(call, "unknown_kindergarten", NULL);
+    } else if (!kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
+               !kz_auth_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
+        kz_reply_error(call, "not_allowed",
                       "only this kindergarten's staff and its department may use this endpoint");
     } else {
         kz_reply(call, 200, kz_view_own_kindergarten(&view, number));
@@ -162,7 +162,7 @@ void kz_get_own_kindergarten(struct kz_call *call)
 static void reply_places(struct kz_write *write, enum kz_entry_type type)
 {
     const struct kz_view view = kz_call_view(write->call);
-    struct kz_signed command;
+    struct kz_signed_command command;
     bool is_valid = kz_signed_read(write->call, type, &command) == NULL;
 
     kz_write_reply(write, 200,
@@ -200,7 +200,7 @@ static bool may_guess(struct kz_call *call, const void *subject, size_t size)
     struct kz_gateway *gateway = call->gateway;
 
     if (gateway->pseudonyms == NULL) {
-        kz_reply_word(call, "busy", "this gateway has no pseudonym server");
+        kz_reply_error(call, "busy", "this gateway has no pseudonym server");
         return false;
     }
     uint32_t wait_ms = kz_rate_limit_wait_ms(gateway->limits, KZ_LIMIT_MISSES, subject, size,
@@ -226,19 +226,19 @@ static void request_pseudonym(struct kz_call *call, kz_pseudonym_callback callba
     const char *iin = json_string_value(json_object_get(call->body, "iin"));
 
     if (iin == NULL) {
-        kz_reply_word(call, "invalid", "iin: must be a string of 12 digits");
+        kz_reply_error(call, "invalid", "iin: must be a string of 12 digits");
     } else {
-        kz_pseudonyms_ask(call->gateway->pseudonyms, iin, callback, call);
+        kz_pseudonyms_request(call->gateway->pseudonyms, iin, callback, call);
     }
 }
 
 /* Returns true if the pseudonym server returned a pseudonym. Otherwise sends an error response. */
-static bool require_pseudonym(struct kz_call *call, enum kz_pseudonym_answer answer)
+static bool require_pseudonym(struct kz_call *call, enum kz_pseudonym_result answer)
 {
     if (answer == KZ_PSEUDONYM_NONE) {
-        kz_reply_word(call, "invalid", "iin: is not a valid identity number");
+        kz_reply_error(call, "invalid", "iin: is not a valid identity number");
     } else if (answer == KZ_PSEUDONYM_BUSY) {
-        kz_reply_word(call, "busy", "the pseudonym server is busy or unavailable");
+        kz_reply_error(call, "busy", "the pseudonym server is busy or unavailable");
     }
     return answer == KZ_PSEUDONYM_OK;
 }
@@ -254,7 +254,7 @@ static bool is_child(const struct kz_call *call, uint64_t application, const uin
 
 /* Responds with all applications of CHILD. For an application in another territory, the clerk sees
  * only the public details. */
-static void on_searched(void *data, enum kz_pseudonym_answer answer,
+static void on_searched(void *data, enum kz_pseudonym_result answer,
                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
@@ -269,7 +269,7 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
     while ((number = kz_machine_next_application(machine, number)) != 0) {
         if (!kz_machine_application(machine, number, &view)) continue;
         if (memcmp(view.child, child, sizeof view.child) != 0) continue;
-        bool is_own = kz_access_has_role(call, KZ_CLERK, view.queue.territory, 0);
+        bool is_own = kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0);
         (void)json_array_append_new(list, kz_application_read(call, number, is_own));
         is_found = is_found || is_own;
     }
@@ -282,21 +282,21 @@ static void on_searched(void *data, enum kz_pseudonym_answer answer,
 /* Returns true if the principal is a clerk or an administrator, in any territory. */
 static bool is_clerk(const struct kz_call *call)
 {
-    return kz_access_is_known(call, call->principal.key_hash, KZ_CLERK) ||
-           kz_access_is_known(call, call->principal.key_hash, KZ_ADMINISTRATOR);
+    return kz_auth_key_has_role(call, call->principal.key_hash, KZ_CLERK) ||
+           kz_auth_key_has_role(call, call->principal.key_hash, KZ_ADMINISTRATOR);
 }
 
 void kz_post_search(struct kz_call *call)
 {
     if (!require_staff(call)) return;
     if (!is_clerk(call)) {
-        kz_reply_word(call, "not_allowed", "only clerks may use this endpoint");
+        kz_reply_error(call, "not_allowed", "only clerks may use this endpoint");
     } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_searched);
     }
 }
 
-static void on_compared(void *data, enum kz_pseudonym_answer answer,
+static void on_compared(void *data, enum kz_pseudonym_result answer,
                         const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
@@ -310,10 +310,10 @@ static void on_compared(void *data, enum kz_pseudonym_answer answer,
 void kz_post_compare(struct kz_call *call)
 {
     if (!call->principal.is_family && !call->principal.is_staff) {
-        kz_reply_word(call, "unauthorized",
+        kz_reply_error(call, "unauthorized",
                       "Authorization: a family code or a staff JWS is required");
-    } else if (!kz_access_sees_family(call, call->numbers[0])) {
-        kz_reply_word(call, "not_allowed", NULL);
+    } else if (!kz_auth_may_see_private(call, call->numbers[0])) {
+        kz_reply_error(call, "not_allowed", NULL);
     } else if (may_guess(call, &call->numbers[0], sizeof call->numbers[0])) {
         request_pseudonym(call, on_compared);
     }
@@ -325,11 +325,11 @@ static void on_enrolled(struct kz_write *write)
 {
     kz_write_reply(write, 200,
                    json_pack("{sI ss sI sI}", "application", (json_int_t)write->call->numbers[0],
-                             "state", kz_enum_name(&kz_application_state_words, KZ_ENROLLED),
+                             "state", kz_enum_name(&kz_application_state_names, KZ_ENROLLED),
                              "position", (json_int_t)0, "index", (json_int_t)write->index));
 }
 
-static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
+static void on_enrol_compared(void *data, enum kz_pseudonym_result answer,
                               const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
     struct kz_call *call = data;
@@ -340,34 +340,34 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_answer answer,
         return;
     }
     count_miss(call, call->principal.key_hash, KZ_HASH_SIZE);
-    kz_reply_word(call, "other_child", NULL);
+    kz_reply_error(call, "other_child", NULL);
 }
 
 /* The signature is verified before the identity number is compared. Otherwise the response would
  * reveal to anyone whether a number belongs to this application. */
 void kz_post_enrol(struct kz_call *call)
 {
-    struct kz_signed command;
+    struct kz_signed_command command;
     const char *failure = kz_signed_read(call, KZ_ENROL, &command);
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_application_view view;
 
     if (failure != NULL) {
-        kz_reply_word(call, "invalid", failure);
+        kz_reply_error(call, "invalid", failure);
         return;
     }
     if (!kz_machine_application(machine, call->numbers[0], &view)) {
-        kz_reply_word(call, "unknown_application", NULL);
+        kz_reply_error(call, "unknown_application", NULL);
         return;
     }
-    if (!kz_signed_is_right(call, &command)) {
-        kz_reply_word(call, "unauthorized", "signature: does not match this record and key");
+    if (!kz_signed_verify(call, &command)) {
+        kz_reply_error(call, "unauthorized", "signature: does not match this record and key");
         return;
     }
-    bool may_enrol = kz_access_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten) ||
-                     kz_access_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
+    bool may_enrol = kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten) ||
+                     kz_auth_has_role(call, KZ_ADMINISTRATOR, view.queue.territory, 0);
     if (!may_enrol && view.state == KZ_REFERRED) {
-        kz_reply_word(call, "not_allowed", "the child is referred to another kindergarten");
+        kz_reply_error(call, "not_allowed", "the child is referred to another kindergarten");
     } else if (may_guess(call, call->principal.key_hash, KZ_HASH_SIZE)) {
         request_pseudonym(call, on_enrol_compared);
     }

@@ -14,9 +14,9 @@ static void on_response(void *data, const char *line)
     const char *code = json_string_value(json_object_get(response, "problem"));
 
     if (response == NULL) {
-        kz_reply_word(call, "busy", "the notifier does not respond");
+        kz_reply_error(call, "busy", "the notifier does not respond");
     } else if (code != NULL) {
-        kz_reply_word(call, code, json_string_value(json_object_get(response, "detail")));
+        kz_reply_error(call, code, json_string_value(json_object_get(response, "detail")));
         json_decref(response);
     } else {
         kz_reply(call, 200, response);
@@ -35,9 +35,9 @@ static void forward(struct kz_call *call, const char *action)
     char *line = json_dumps(request, JSON_COMPACT);
     json_decref(request);
     if (notifier == NULL) {
-        kz_reply_word(call, "not_found", "this gateway has no notifier");
+        kz_reply_error(call, "not_found", "this gateway has no notifier");
     } else if (line == NULL || strlen(line) > KZ_IPC_LINE_MAX) {
-        kz_reply_word(call, "invalid", "the request body is too long for a notification address");
+        kz_reply_error(call, "invalid", "the request body is too long for a notification address");
     } else {
         kz_ipc_client_send(notifier, line, on_response, call);
     }
@@ -49,7 +49,7 @@ static void forward_for_family(struct kz_call *call, const char *action)
     if (call->principal.is_family) {
         forward(call, action);
     } else {
-        kz_reply_word(call, "unauthorized",
+        kz_reply_error(call, "unauthorized",
                       "Authorization: Receipt followed by the family code is required");
     }
 }

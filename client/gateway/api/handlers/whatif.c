@@ -19,10 +19,10 @@ static void on_simulated(void *data, int code, char *text, size_t size)
     } else if (code == KZ_WHATIF_SHORT) {
         kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
     } else if (code == KZ_WHATIF_REFUSED) {
-        kz_reply_word(call, "invalid",
+        kz_reply_error(call, "invalid",
                       "the rules refuse these settings (docs/reference/rules.md, R11)");
     } else {
-        kz_reply_word(call, "busy",
+        kz_reply_error(call, "busy",
                       "the what-if simulation could not finish; see the gateway's log");
     }
 }
@@ -41,7 +41,7 @@ static char *make_line(struct kz_call *call)
         kz_line_parse(text, strlen(text), KZ_LINE_COMMAND, &line, &error) == KZ_OK &&
         kz_entry_in_range(&line.entry))
         return text;
-    kz_reply_word(call, "invalid", error.text);
+    kz_reply_error(call, "invalid", error.text);
     free(text);
     return NULL;
 }
@@ -51,16 +51,16 @@ void kz_post_trial(struct kz_call *call)
     const struct kz_view view = kz_call_view(call);
     struct kz_local local;
 
-    if (!kz_access_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
-        kz_reply_word(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
+    if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
+        kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
                       "only administrators of this territory may use this endpoint");
     } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
-        kz_reply_word(call, "unknown_territory", NULL);
+        kz_reply_error(call, "unknown_territory", NULL);
     } else {
         char *line = make_line(call);
         if (line != NULL && !kz_whatif_launcher_begin(call->gateway->whatif, line, strlen(line),
                                                       on_simulated, call))
-            kz_reply_word(call, "busy", "another what-if simulation is running; retry later");
+            kz_reply_error(call, "busy", "another what-if simulation is running; retry later");
         free(line);
     }
 }

@@ -113,7 +113,7 @@ static void a_key_of_openssl_is_read_and_signs(void **state)
     assert_string_equal(kz_hex_write(kz_key_public(key), KZ_KEY_SIZE, hex), PUBLIC_KEY);
     kz_key_spki(kz_key_public(key), spki);
     assert_true(kz_key_sign(key, "", 0, signature));
-    assert_true(kz_signature_is_right(spki, sizeof spki, "", 0, signature));
+    assert_true(kz_signature_verify(spki, sizeof spki, "", 0, signature));
     assert_true(kz_hex_read("e5564300c360ac729086e2cc806e828a84877f1eb8e5d974d873e06522490155"
                             "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b",
                             expected, sizeof expected));

@@ -54,7 +54,7 @@ static void the_key_stays_the_same_and_signs(void **state)
     key = open_key();
     for (int i = 0; i < 300; i++) { /* now and then a number is shorter than 32 bytes */
         assert_true(kz_push_key_sign(key, &i, sizeof i, signature));
-        assert_true(kz_signature_is_right(spki, sizeof spki, &i, sizeof i, signature));
+        assert_true(kz_signature_verify(spki, sizeof spki, &i, sizeof i, signature));
     }
     kz_push_key_destroy(key);
 }

@@ -57,7 +57,7 @@ static struct signed_text read_case(size_t number)
 
 static bool is_right(const struct signed_text *text)
 {
-    return kz_signature_is_right(text->key, text->key_size, text->text, text->text_size,
+    return kz_signature_verify(text->key, text->key_size, text->text, text->text_size,
                                  text->signature);
 }
 

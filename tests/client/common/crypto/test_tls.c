@@ -31,9 +31,9 @@ static void each_side_learns_the_other_ones_key(void **state)
     struct pair *pair = *state;
 
     pair_connect(pair);
-    assert_memory_equal(kz_tls_other_key(pair->server.tls), kz_key_public(pair->client.key),
+    assert_memory_equal(kz_tls_peer_key(pair->server.tls), kz_key_public(pair->client.key),
                         KZ_KEY_SIZE);
-    assert_memory_equal(kz_tls_other_key(pair->client.tls), kz_key_public(pair->server.key),
+    assert_memory_equal(kz_tls_peer_key(pair->client.tls), kz_key_public(pair->server.key),
                         KZ_KEY_SIZE);
 }
 
@@ -140,7 +140,7 @@ static void nothing_comes_after_an_end(void **state)
 
     pair_connect(pair);
     assert_true(kz_tls_write(pair->client.tls, (const uint8_t *)"last", 4, &pair->client.output));
-    kz_tls_end(pair->client.tls, &pair->client.output);
+    kz_tls_shutdown(pair->client.tls, &pair->client.output);
     size_t size = pair->client.output.size;
     assert_int_equal(pair_read(&pair->client, &pair->server, size, plain, sizeof plain), 4);
     assert_int_equal(pair->client.output.size, 0);

@@ -11,14 +11,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct kz_filling ratio[] = {{"new", "1:1"}, {"unused", "?"}, {"old", "1:3"}};
+static const struct kz_placeholder ratio[] = {{"new", "1:1"}, {"unused", "?"}, {"old", "1:3"}};
 
 static void braces_are_filled(void **state)
 {
     (void)state;
     struct kz_catalogue *catalogue = kz_catalogue_open("en");
     char text[100];
-    kz_catalogue_say(catalogue, "cause", "ratio", ratio, 3, text, sizeof text);
+    kz_catalogue_format(catalogue, "cause", "ratio", ratio, 3, text, sizeof text);
     assert_string_equal(text, "The order of calling changed: 1:3 → 1:1");
     kz_catalogue_close(catalogue);
 }
@@ -28,11 +28,11 @@ static void a_long_sentence_is_cut_between_two_characters(void **state)
     (void)state;
     struct kz_catalogue *catalogue = kz_catalogue_open("kk");
     char whole[100];
-    kz_catalogue_say(catalogue, "cause", "ratio", ratio, 3, whole, sizeof whole);
+    kz_catalogue_format(catalogue, "cause", "ratio", ratio, 3, whole, sizeof whole);
     size_t size = strlen(whole);
     for (size_t capacity = 1; capacity <= size + 1; capacity++) {
         char *text = malloc(capacity); /* of that size, for the sanitizers */
-        kz_catalogue_say(catalogue, "cause", "ratio", ratio, 3, text, capacity);
+        kz_catalogue_format(catalogue, "cause", "ratio", ratio, 3, text, capacity);
         size_t kept = strlen(text);
         assert_memory_equal(text, whole, kept);
         assert_true(((unsigned char)whole[kept] & 0xc0) != 0x80);

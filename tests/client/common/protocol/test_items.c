@@ -21,7 +21,7 @@ static void fill(enum kz_item item, unsigned seed, union kz_item_view *view)
     for (unsigned i = 0; i < table->count; i++) {
         const struct kz_field *field = &table->fields[i].field;
         uint8_t *at = (uint8_t *)view + field->offset;
-        const struct kz_field_type *form = &kz_forms[field->type];
+        const struct kz_field_type *form = &kz_field_types[field->type];
         seed = seed * 1103515245 + 12345;
         if (field->type == KZ_FIELD_TYPE_ENUM)
             *at = (uint8_t)(seed / 65536 % field->names->count);
@@ -263,7 +263,7 @@ static void libkezeks_members_have_the_sizes_of_their_forms(void **state)
     for (enum kz_item item = 0; item < KZ_ITEM_END; item++) {
         for (unsigned i = 0; i < kz_items[item].count; i++) {
             const struct kz_item_field *it = &kz_items[item].fields[i];
-            const struct kz_field_type *form = &kz_forms[it->field.type];
+            const struct kz_field_type *form = &kz_field_types[it->field.type];
             if (it->size == 0) continue;
             if (it->field.type == KZ_FIELD_TYPE_ENUM)
                 assert_int_equal(it->size, sizeof(const char *));

@@ -6,7 +6,7 @@
 
 static void print_field(FILE *page, const struct kz_item_field *it)
 {
-    const struct kz_field_type *form = &kz_forms[it->field.type];
+    const struct kz_field_type *form = &kz_field_types[it->field.type];
     if (form->is_number && it->size > form->size) (void)fprintf(page, "%u ", it->size / form->size);
     (void)fprintf(page, "`%s` %s", form->name, it->field.name);
     if (it->field.type != KZ_FIELD_TYPE_ENUM) return;

@@ -68,7 +68,7 @@ static struct kz_subscription_store *open_book(void)
 }
 
 static struct kz_subscription *add(struct kz_subscription_store *book, uint64_t application,
-                                   enum kz_way way, const char *text)
+                                   enum kz_channel way, const char *text)
 {
     struct kz_subscription *address = kz_subscription_store_add(book, application);
     struct kz_error error;
@@ -95,12 +95,12 @@ static void an_address_is_these_bytes(void **state)
     struct kz_subscription read;
     struct kz_subscription address = {.number = 7,
                                       .application = 97188,
-                                      .channel = KZ_WAY_MAIL,
+                                      .channel = KZ_CHANNEL_MAIL,
                                       .language = 1,
                                       .is_confirmed = true,
                                       .notified = {.turn = 258, .last_day = 20780, .year = true},
                                       .notification = KZ_NOTIFICATION_TURN,
-                                      .outcome = KZ_OUTCOME_TOLD,
+                                      .outcome = KZ_OUTCOME_SENT,
                                       .sent_at = 1796101200000,
                                       .address = text};
     (void)state;
@@ -130,16 +130,16 @@ static void all_comes_back_but_what_was_erased(void **state)
 {
     struct kz_subscription_store *book = open_book();
     struct kz_error error;
-    struct kz_subscription *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     (void)state;
-    (void)add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
-    struct kz_subscription *erased = add(book, 5, KZ_WAY_PROGRAM, "+77010000001");
-    struct kz_subscription *push = add(book, 6, KZ_WAY_PUSH, "https://push.example/1");
+    (void)add(book, 5, KZ_CHANNEL_MAIL, "ana@example.kz");
+    struct kz_subscription *erased = add(book, 5, KZ_CHANNEL_PROGRAM, "+77010000001");
+    struct kz_subscription *push = add(book, 6, KZ_CHANNEL_PUSH, "https://push.example/1");
     memset(push->push_key, 4, sizeof push->push_key);
-    assert_int_equal(kz_subscription_store_note(book, push, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_put_unsynced(book, push, &error), KZ_OK);
     assert_int_equal(kz_subscription_store_erase(book, erased, &error), KZ_OK);
     assert_true(file_has("+77010000001"));
-    assert_int_equal(kz_subscription_store_tidy(book, &error), KZ_OK);
+    assert_int_equal(kz_subscription_store_compact(book, &error), KZ_OK);
     assert_false(file_has("+77010000001"));
     kz_subscription_store_close(book);
 
@@ -148,7 +148,7 @@ static void all_comes_back_but_what_was_erased(void **state)
     assert_string_equal(found[0]->address, "ana@example.kz");
     assert_int_equal(kz_subscription_store_list(book, 6, found), 1);
     assert_int_equal(found[0]->push_key[64], 4);
-    assert_int_equal(add(book, 7, KZ_WAY_MAIL, "b@example.kz")->number, 4);
+    assert_int_equal(add(book, 7, KZ_CHANNEL_MAIL, "b@example.kz")->number, 4);
     kz_subscription_store_close(book);
 }
 
@@ -156,12 +156,12 @@ static void a_record_that_was_cut_off_is_dropped(void **state)
 {
     struct stat before;
     struct stat after;
-    struct kz_subscription *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     (void)state;
     struct kz_subscription_store *book = open_book();
-    (void)add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    (void)add(book, 5, KZ_CHANNEL_MAIL, "ana@example.kz");
     assert_int_equal(stat(path, &before), 0);
-    (void)add(book, 5, KZ_WAY_MAIL, "apa@example.kz");
+    (void)add(book, 5, KZ_CHANNEL_MAIL, "apa@example.kz");
     assert_int_equal(stat(path, &after), 0);
     kz_subscription_store_close(book);
     for (off_t size = after.st_size - 1; size >= before.st_size; size -= 7) {
@@ -180,7 +180,7 @@ static void damage_is_told_and_nothing_is_written_over(void **state)
     struct stat after;
     (void)state;
     for (uint64_t application = 1; application <= 40; application++)
-        (void)add(book, application, KZ_WAY_MAIL, "somebody.with.a.long.name@example.kz");
+        (void)add(book, application, KZ_CHANNEL_MAIL, "somebody.with.a.long.name@example.kz");
     kz_subscription_store_close(book);
     assert_int_equal(stat(path, &before), 0);
     FILE *file = fopen(path, "r+e");
@@ -195,21 +195,21 @@ static void damage_is_told_and_nothing_is_written_over(void **state)
 
 static void what_a_full_disk_did_not_take_is_written_later(void **state)
 {
-    struct kz_subscription *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_error error;
     struct rlimit before;
     struct stat facts;
     (void)state;
     struct kz_subscription_store *book = open_book();
-    struct kz_subscription *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    struct kz_subscription *address = add(book, 5, KZ_CHANNEL_MAIL, "ana@example.kz");
     assert_int_equal(stat(path, &facts), 0);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);
     (void)signal(SIGXFSZ, SIG_IGN);
     const struct rlimit full = {(rlim_t)facts.st_size + 20, before.rlim_max};
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &full), 0);
     address->notified.turn = 7;
-    assert_int_equal(kz_subscription_store_note(book, address, &error), KZ_NO_SPACE);
-    assert_int_equal(kz_subscription_store_tidy(book, &error),
+    assert_int_equal(kz_subscription_store_put_unsynced(book, address, &error), KZ_NO_SPACE);
+    assert_int_equal(kz_subscription_store_compact(book, &error),
                      KZ_OK); /* one record is no longer than before */
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
     kz_subscription_store_close(book);
@@ -222,8 +222,8 @@ static void what_a_full_disk_did_not_take_is_written_later(void **state)
 /* Adds an address to BOOK, closes it, and checks that the address is there after a restart. */
 static void check_that_the_next_address_is_kept(struct kz_subscription_store *book)
 {
-    struct kz_subscription *found[KZ_ADDRESSES_MAX];
-    (void)add(book, 9, KZ_WAY_MAIL, "next@example.kz");
+    struct kz_subscription *found[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
+    (void)add(book, 9, KZ_CHANNEL_MAIL, "next@example.kz");
     kz_subscription_store_close(book);
     book = open_book();
     assert_int_equal(kz_subscription_store_list(book, 9, found), 1);
@@ -235,10 +235,10 @@ static void an_address_is_kept_after_a_failed_sync_of_the_directory(void **state
     struct kz_subscription_store *book = open_book();
     (void)state;
     assert_int_equal(
-        kz_subscription_store_erase(book, add(book, 5, KZ_WAY_MAIL, "ana@example.kz"), NULL),
+        kz_subscription_store_erase(book, add(book, 5, KZ_CHANNEL_MAIL, "ana@example.kz"), NULL),
         KZ_OK);
     directory_sync_fails = true;
-    enum kz_status status = kz_subscription_store_tidy(book, NULL);
+    enum kz_status status = kz_subscription_store_compact(book, NULL);
     directory_sync_fails = false;
     assert_int_equal(status, KZ_IO);
     check_that_the_next_address_is_kept(book);
@@ -247,7 +247,7 @@ static void an_address_is_kept_after_a_failed_sync_of_the_directory(void **state
 static void an_address_is_kept_after_a_failed_sync_of_the_file(void **state)
 {
     struct kz_subscription_store *book = open_book();
-    struct kz_subscription *address = add(book, 5, KZ_WAY_MAIL, "ana@example.kz");
+    struct kz_subscription *address = add(book, 5, KZ_CHANNEL_MAIL, "ana@example.kz");
     (void)state;
     data_sync_fails = true;
     enum kz_status status = kz_subscription_store_put(book, address, NULL);
@@ -259,39 +259,39 @@ static void an_address_is_kept_after_a_failed_sync_of_the_file(void **state)
 static void only_addresses_are_addresses(void **state)
 {
     static const struct {
-        enum kz_way way;
+        enum kz_channel way;
         bool is_right;
         const char *text;
     } table[] = {
-        {KZ_WAY_MAIL, true, "ana@example.kz"},
-        {KZ_WAY_MAIL, true, "a.b+kezek_1@mail.example.kz"},
-        {KZ_WAY_MAIL, false, ""},
-        {KZ_WAY_MAIL, false, "ana"},
-        {KZ_WAY_MAIL, false, "ana@example"},
-        {KZ_WAY_MAIL, false, "@example.kz"},
-        {KZ_WAY_MAIL, false, "ana@example.kz\r\nBcc: all@example.kz"},
-        {KZ_WAY_MAIL, false, "ana@example.kz\n"},
-        {KZ_WAY_MAIL, false, "ana@example.kz,apa@example.kz"},
-        {KZ_WAY_MAIL, false, "Ana <ana@example.kz>"},
-        {KZ_WAY_MAIL, false, "ana@a@example.kz"},
-        {KZ_WAY_MAIL, false, "ana@[127.0.0.1]"},
-        {KZ_WAY_MAIL, false, "ana..b@example.kz"},
-        {KZ_WAY_MAIL, false, "ана@example.kz"},
-        {KZ_WAY_MAIL, false, "-ana@example.kz"},
-        {KZ_WAY_PROGRAM, true, "+77010000000"},
-        {KZ_WAY_PROGRAM, true, "@ana_kz"},
-        {KZ_WAY_PROGRAM, false, "+7"},
-        {KZ_WAY_PROGRAM, false, "+7701 000 00 00"},
-        {KZ_WAY_PROGRAM, false, "$(reboot)"},
-        {KZ_WAY_PROGRAM, false, "+77010000000\n"},
+        {KZ_CHANNEL_MAIL, true, "ana@example.kz"},
+        {KZ_CHANNEL_MAIL, true, "a.b+kezek_1@mail.example.kz"},
+        {KZ_CHANNEL_MAIL, false, ""},
+        {KZ_CHANNEL_MAIL, false, "ana"},
+        {KZ_CHANNEL_MAIL, false, "ana@example"},
+        {KZ_CHANNEL_MAIL, false, "@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "ana@example.kz\r\nBcc: all@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "ana@example.kz\n"},
+        {KZ_CHANNEL_MAIL, false, "ana@example.kz,apa@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "Ana <ana@example.kz>"},
+        {KZ_CHANNEL_MAIL, false, "ana@a@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "ana@[127.0.0.1]"},
+        {KZ_CHANNEL_MAIL, false, "ana..b@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "ана@example.kz"},
+        {KZ_CHANNEL_MAIL, false, "-ana@example.kz"},
+        {KZ_CHANNEL_PROGRAM, true, "+77010000000"},
+        {KZ_CHANNEL_PROGRAM, true, "@ana_kz"},
+        {KZ_CHANNEL_PROGRAM, false, "+7"},
+        {KZ_CHANNEL_PROGRAM, false, "+7701 000 00 00"},
+        {KZ_CHANNEL_PROGRAM, false, "$(reboot)"},
+        {KZ_CHANNEL_PROGRAM, false, "+77010000000\n"},
     };
     char longest[300];
     (void)state;
     for (size_t i = 0; i < COUNT_OF(table); i++)
-        if (kz_subscription_is_right(table[i].way, table[i].text) != table[i].is_right)
+        if (kz_subscription_address_is_valid(table[i].way, table[i].text) != table[i].is_right)
             fail_msg("%s", table[i].text);
     (void)snprintf(longest, sizeof longest, "ana@%0250d.kz", 1);
-    assert_false(kz_subscription_is_right(KZ_WAY_MAIL, longest));
+    assert_false(kz_subscription_address_is_valid(KZ_CHANNEL_MAIL, longest));
 }
 
 int main(void)

@@ -17,7 +17,7 @@ static struct kz_dispatcher *teller;
 static struct kz_subscription *address;
 static uint64_t family;
 static char told[4096]; /* the letters, one after the other */
-static enum kz_answered answered;
+static enum kz_delivery_result answered;
 static bool is_behind;
 
 static const struct kz_machine *look(void *context, int64_t *out_now)
@@ -27,11 +27,11 @@ static const struct kz_machine *look(void *context, int64_t *out_now)
     return is_behind ? NULL : town.machine;
 }
 
-static void take_letter(void *context, const struct kz_notification_text *letter, kz_sent sent,
+static void take_letter(void *context, const struct kz_notification_text *letter, kz_delivery_callback sent,
                         void *data)
 {
     (void)context;
-    if (answered == KZ_ANSWERED_YES)
+    if (answered == KZ_DELIVERY_ACCEPTED)
         (void)strncat(told, letter->long_text, sizeof told - strlen(told) - 1);
     sent(data, answered);
 }
@@ -41,7 +41,7 @@ static int begin(void **state)
     struct kz_error error;
     const struct kz_dispatcher_options options = {
         .loop = &loop,
-        .senders = {[KZ_WAY_MAIL] = {.send = take_letter, .in_flight_max = 4}},
+        .senders = {[KZ_CHANNEL_MAIL] = {.send = take_letter, .in_flight_max = 4}},
         .portal = "https://kezek.example.kz",
         .current_state = look,
     };
@@ -55,12 +55,12 @@ static int begin(void **state)
     family = town_application(&town, KZ_GENERAL);
     (void)uv_loop_init(&loop);
     teller = kz_dispatcher_create(&own);
-    answered = KZ_ANSWERED_YES;
+    answered = KZ_DELIVERY_ACCEPTED;
     is_behind = false;
     told[0] = '\0';
 
     address = kz_subscription_store_add(book, family);
-    address->channel = KZ_WAY_MAIL;
+    address->channel = KZ_CHANNEL_MAIL;
     address->language = 2;
     address->is_confirmed = true;
     address->address = strdup("ana@example.kz");
@@ -87,7 +87,7 @@ static int end(void **state)
 static const char *notice(void)
 {
     told[0] = '\0';
-    kz_dispatcher_notice(teller, family, town.time);
+    kz_dispatcher_application_changed(teller, family, town.time);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     return told;
@@ -97,7 +97,7 @@ static const char *notice(void)
 static const char *look_at_all(void)
 {
     told[0] = '\0';
-    kz_dispatcher_look_at_all(teller);
+    kz_dispatcher_check_all(teller);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     return told;
@@ -191,7 +191,7 @@ static void what_is_older_than_a_day_is_not_told(void **state)
 {
     (void)state;
     call(0);
-    kz_dispatcher_notice(teller, family, town.time - DAY - 1);
+    kz_dispatcher_application_changed(teller, family, town.time - DAY - 1);
     for (int i = 0; i < 5; i++)
         (void)uv_run(&loop, UV_RUN_NOWAIT);
     assert_string_equal(told, "");
@@ -224,18 +224,18 @@ static void it_is_tried_again(void **state)
 {
     (void)state;
     call(0);
-    answered = KZ_ANSWERED_LATER;
+    answered = KZ_DELIVERY_RETRY;
     assert_string_equal(notice(), "");
     assert_int_equal(address->outcome, KZ_OUTCOME_TRYING);
-    answered = KZ_ANSWERED_YES;
+    answered = KZ_DELIVERY_ACCEPTED;
     while (told[0] == '\0')
         (void)uv_run(&loop, UV_RUN_ONCE);
-    assert_int_equal(address->outcome, KZ_OUTCOME_TOLD);
+    assert_int_equal(address->outcome, KZ_OUTCOME_SENT);
 }
 
 static void with_a_new_code_or_at_the_end_it_is_erased(void **state)
 {
-    struct kz_subscription *found[KZ_ADDRESSES_MAX];
+    struct kz_subscription *found[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_entry entry = town_entry(KZ_WITHDRAW);
     (void)state;
     entry.application_only.application = family;
@@ -245,7 +245,7 @@ static void with_a_new_code_or_at_the_end_it_is_erased(void **state)
 
     family = town_application(&town, KZ_GENERAL);
     address = kz_subscription_store_add(book, family);
-    address->channel = KZ_WAY_MAIL;
+    address->channel = KZ_CHANNEL_MAIL;
     address->code[0] = 1; /* another code than the application has */
     assert_string_equal(notice(), "");
     assert_int_equal(kz_subscription_store_list(book, family, found), 0);

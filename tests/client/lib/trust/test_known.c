@@ -26,7 +26,7 @@ static enum kz_status meet(struct kz_trust_store *known, const char *address, ui
 
     memset(cluster_id, cluster, sizeof cluster_id);
     memset(node_key, key, sizeof node_key);
-    const struct kz_met_node node = {cluster_id, id, address, node_key};
+    const struct kz_node_identity node = {cluster_id, id, address, node_key};
     return kz_trust_store_check(known, &node, error);
 }
 

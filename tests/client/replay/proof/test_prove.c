@@ -60,7 +60,7 @@ static void check(uint64_t application, uint32_t queue, uint32_t position)
     assert_int_equal(proof.position.position, position);
     assert_int_equal(proof.position.queue, queue);
     assert_true(
-        kz_position_proof_is_right(&proof.position, checkpoint.queues, checkpoint.positions));
+        kz_position_proof_is_valid(&proof.position, checkpoint.queues, checkpoint.positions));
 }
 
 /* Of a long queue the places beside each border are enough: between them only leaves differ. */
