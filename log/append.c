@@ -43,7 +43,8 @@ static void update_term_index(struct kz_log *log, const struct kz_log_write *wri
 static void update_high_water_mark(struct kz_log *log)
 {
     const struct kz_high_water_mark mark = {log->transaction, log->wal.count};
-    if (kz_high_water_mark_write(&log->mark_file, mark, &log->warnings.last) != KZ_OK) log->warnings.count++;
+    if (kz_high_water_mark_write(&log->mark_file, mark, &log->warnings.last) != KZ_OK)
+        log->warnings.count++;
 }
 
 void kz_log_take_warnings(struct kz_log *log, struct kz_log_warnings *out_warnings)
@@ -117,7 +118,8 @@ static enum kz_status apply_write(struct kz_log_change *change, const struct kz_
     KZ_ASSERT(write->drop_from == 0 || write->drop_from > head->applied_index);
     KZ_ASSERT(write->result_count == 0 || write->result_first == head->applied_index + 1);
     if (write->drop_from != 0 && write->drop_from <= head->last_index)
-        status = kz_entries_drop_from(transaction, head, &change->log->term_index, write->drop_from);
+        status =
+            kz_entries_drop_from(transaction, head, &change->log->term_index, write->drop_from);
     for (uint32_t i = 0; i < write->batch_count && status == KZ_OK; i++)
         status = kz_entries_append(transaction, head, write->batches[i]);
     if (status != KZ_OK) return status;

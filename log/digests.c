@@ -61,7 +61,7 @@ static void resize(struct kz_digests *digests, size_t count)
 }
 
 void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
-                     enum kz_result result)
+                       enum kz_result result)
 {
     KZ_ASSERT(index == digests->noted + 1);
     size_t count = result_count(digests);
@@ -103,7 +103,7 @@ static void drop_points(struct kz_digests *digests, uint32_t count)
 }
 
 void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
-                           const uint8_t state[static KZ_ID_SIZE])
+                             const uint8_t state[static KZ_ID_SIZE])
 {
     KZ_ASSERT(digests->count == 0 ||
               kz_get_u64(point_at(digests, digests->count - 1)) < digests->noted);
@@ -168,17 +168,17 @@ enum kz_digest_outcome kz_digests_check(struct kz_digests *digests,
     uint64_t at = claimed->at;
     if (at <= digests->last || at > digests->noted) return KZ_DIGEST_UNKNOWN;
 
-    enum kz_digest_outcome verdict = KZ_DIGEST_UNKNOWN;
+    enum kz_digest_outcome outcome = KZ_DIGEST_UNKNOWN;
     for (uint32_t i = 0; i < digests->count; i++) {
         if (kz_get_u64(point_at(digests, i)) != at) continue;
         *out_own = value_of(digests, point_at(digests, i));
         bool is_right = claimed->version == out_own->version &&
                         memcmp(claimed->state, out_own->state, KZ_ID_SIZE) == 0 &&
                         memcmp(claimed->results, out_own->results, KZ_HASH_SIZE) == 0;
-        verdict = is_right ? KZ_DIGEST_RIGHT : KZ_DIGEST_WRONG;
+        outcome = is_right ? KZ_DIGEST_MATCH : KZ_DIGEST_MISMATCH;
     }
     move_to(digests, at);
-    return verdict;
+    return outcome;
 }
 
 bool kz_digest_values_match(const struct kz_digest_value *a, const struct kz_digest_value *b)

@@ -55,8 +55,8 @@ struct kz_digest_value {
 };
 
 enum kz_digest_outcome {
-    KZ_DIGEST_RIGHT,
-    KZ_DIGEST_WRONG, /* The replay computed a different value. */
+    KZ_DIGEST_MATCH,
+    KZ_DIGEST_MISMATCH, /* The replay computed a different value. */
     /* The claimed index is not a point, is too old, or is not after the previous digest's point. */
     KZ_DIGEST_UNKNOWN,
 };
@@ -66,7 +66,7 @@ void kz_digests_destroy(struct kz_digests *digests);     /* DIGESTS may be NULL.
 
 /* Records that entry INDEX, which must be the next one, has TYPE and RESULT. O(1). */
 void kz_digests_record(struct kz_digests *digests, uint64_t index, enum kz_entry_type type,
-                     enum kz_result result);
+                       enum kz_result result);
 
 /* Returns true if the last recorded entry is a point. RULES is the version of the rules in force
  * after that entry. */
@@ -87,7 +87,7 @@ bool kz_digests_has_positions(const struct kz_digests *digests, uint64_t waiting
 /* Marks the last recorded entry as a point. VERSION is the version of the rules, and STATE the hash
  * of the state, after that entry. */
 void kz_digests_record_point(struct kz_digests *digests, uint32_t version,
-                           const uint8_t state[static KZ_ID_SIZE]);
+                             const uint8_t state[static KZ_ID_SIZE]);
 
 /* Computes the value of the newest point, which the next checkpoint refers to. Returns false if
  * there is no point after the last digest's. O(entries since the last digest's point). */

@@ -139,8 +139,7 @@ static enum kz_status recover(struct kz_log *log, const char *directory, struct 
 
     enum kz_status status = kz_high_water_mark_read(directory, &mark, error);
     uint64_t records = mark.transaction == log->transaction ? mark.records : 0;
-    if (status == KZ_OK && log->head.has_wal)
-        status = read_wal(log, directory, records, error);
+    if (status == KZ_OK && log->head.has_wal) status = read_wal(log, directory, records, error);
     kz_wal_close(&log->wal);
     if (status != KZ_OK) return status == KZ_IO ? refuse_unreadable(error) : status;
     if (log->read_only || mark.transaction <= log->transaction) return KZ_OK;

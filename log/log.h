@@ -98,12 +98,10 @@ enum kz_status kz_log_append(struct kz_log *log, const struct kz_log_write *writ
                              struct kz_error *error);
 
 /* Enables the write-ahead log in DIRECTORY (log/ledger/wal.h), so that a small write needs only one
- * sync. The WAL's records move to LMDB with the next large write, in kz_log_flush_wal(), and when the
- * log is closed. ERROR must not be NULL, because a warning is copied from it.
- * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. The log then counts a warning and continues without a
- * WAL. */
-enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory,
-                                  struct kz_error *error);
+ * sync. The WAL's records move to LMDB with the next large write, in kz_log_flush_wal(), and when
+ * the log is closed. ERROR must not be NULL, because a warning is copied from it. Errors: KZ_IO,
+ * KZ_NO_SPACE, KZ_NO_MEMORY. The log then counts a warning and continues without a WAL. */
+enum kz_status kz_log_enable_wal(struct kz_log *log, const char *directory, struct kz_error *error);
 
 /* Moves the WAL's records to LMDB. Errors: the same as for kz_log_append(). The records remain
  * durable after an error. */

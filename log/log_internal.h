@@ -18,7 +18,8 @@ struct kz_log {
     /* The terms and memberships of all entries, both in LMDB and in the WAL cache. */
     struct kz_term_index term_index;
     struct kz_wal wal;
-    struct kz_wal_cache wal_cache; /* The entries and results that are in the WAL and not yet in LMDB. */
+    struct kz_wal_cache
+        wal_cache; /* The entries and results that are in the WAL and not yet in LMDB. */
     struct kz_append_file mark_file;
     /* The warnings since the last call of kz_log_take_warnings(). */
     struct kz_log_warnings warnings;

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 kz_program(kezek-audit
     author_counts.c change_index.c checkpoint_checks.c errors.c line_reader.c main.c open_ledger.c options.c passed_by.c
-    read_ahead.c replay.c saved_proof.c signatures.c verification_statement.c when_option.c
+    read_ahead.c replay.c saved_proof.c signature_verification.c verification_statement.c when_to_index.c
     commands/application_table.c commands/bootstrap.c commands/check_proof.c commands/compare.c commands/digest.c
     commands/entry_listing.c commands/explain.c commands/export.c commands/findings.c commands/follow.c
     commands/import.c commands/merkle_root.c commands/positions.c commands/proof.c commands/query.c commands/report.c

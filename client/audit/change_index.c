@@ -76,7 +76,8 @@ static enum kz_status extend_by_replay(struct kz_change_index *changes, struct k
 }
 
 enum kz_status kz_audit_open_change_index(const char *data, struct kz_log *log, uint64_t to,
-                                   struct kz_change_index *out_changes, struct kz_error *error)
+                                          struct kz_change_index *out_changes,
+                                          struct kz_error *error)
 {
     struct kz_change_index changes;
     enum kz_status status = kz_change_index_open(data, log, &changes, error);

@@ -14,6 +14,7 @@
  * Errors: those of kz_replay_run() for an entry up to TO, and those of kz_change_index_open().
  */
 enum kz_status kz_audit_open_change_index(const char *data, struct kz_log *log, uint64_t to,
-                                   struct kz_change_index *out_changes, struct kz_error *error);
+                                          struct kz_change_index *out_changes,
+                                          struct kz_error *error);
 
 #endif

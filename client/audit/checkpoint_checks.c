@@ -18,7 +18,7 @@
 
 /* The applications that were waiting at a `barrier`, and the root of their positions according to
  * the matching checkpoint. */
-struct point {
+struct positions_point {
     uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     struct kz_waiting_copy waiting;
     uint64_t entry; /* The checkpoint's index, or 0 until it arrives. */
@@ -32,7 +32,8 @@ struct point {
 struct kz_checkpoint_checks {
     struct kz_checkpoint_verifier *verifier;
     unsigned next;
-    struct point points[POINTS_MAX]; /* A ring buffer, in which slot `next` is the oldest. */
+    struct positions_point
+        points[POINTS_MAX]; /* A ring buffer, in which slot `next` is the oldest. */
 };
 
 struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known)
@@ -63,14 +64,14 @@ static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
 /* Hashes the queues that no other thread has started on. */
 static void *hash(void *argument)
 {
-    struct point *point = argument;
+    struct positions_point *point = argument;
     unsigned next = atomic_fetch_add(&point->next, 1);
     for (; next < point->waiting.count; next = atomic_fetch_add(&point->next, 1))
         kz_positions_hash(&point->waiting.queues[next], point->hashes[next]);
     return NULL;
 }
 
-static void start_hashing(struct point *point)
+static void start_hashing(struct positions_point *point)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
     point->hashes =
@@ -79,7 +80,7 @@ static void start_hashing(struct point *point)
 }
 
 /* Hashes the remaining queues, and returns true if their root matches the checkpoint. */
-static bool positions_match(struct point *point)
+static bool positions_match(struct positions_point *point)
 {
     struct kz_tree tree = {0};
     uint8_t root[KZ_HASH_SIZE];
@@ -94,14 +95,14 @@ static bool positions_match(struct point *point)
 }
 
 /* Completes the comparison for POINT, and resets its slot. */
-static enum kz_status finish_point(struct point *point, struct kz_error *error)
+static enum kz_status finish_point(struct positions_point *point, struct kz_error *error)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;
     enum kz_status status = positions_match(point) ? KZ_OK : fail_positions(point->entry, error);
     allocator->release(allocator->context, point->hashes,
                        point->waiting.count * sizeof *point->hashes);
     kz_waiting_release(&point->waiting, allocator);
-    *point = (struct point){.at = 0};
+    *point = (struct positions_point){.at = 0};
     return status;
 }
 
@@ -110,7 +111,7 @@ static enum kz_status finish_point(struct point *point, struct kz_error *error)
 static enum kz_status note_point(struct kz_checkpoint_checks *checks,
                                  const struct kz_replay_step *step, struct kz_error *error)
 {
-    struct point *point = &checks->points[checks->next];
+    struct positions_point *point = &checks->points[checks->next];
     if (!kz_checkpoint_verifier_wants_positions(checks->verifier, step->machine)) return KZ_OK;
     enum kz_status status = finish_point(point, error);
     if (status != KZ_OK) return status;
@@ -124,7 +125,7 @@ static enum kz_status note_point(struct kz_checkpoint_checks *checks,
 static enum kz_status compare(struct kz_checkpoint_checks *checks, uint64_t entry,
                               const struct kz_checkpoint_fields *checkpoint, struct kz_error *error)
 {
-    struct point *point = NULL;
+    struct positions_point *point = NULL;
     for (unsigned i = 0; i < POINTS_MAX; i++) {
         if (checks->points[i].at == checkpoint->at) point = &checks->points[i];
     }
@@ -142,10 +143,10 @@ enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error)
 {
     const struct kz_verifier_entry examined = {.index = step->index,
-                                         .entry = step->entry,
-                                         .result = step->result,
-                                         .machine = step->machine,
-                                         .root = step->root};
+                                               .entry = step->entry,
+                                               .result = step->result,
+                                               .machine = step->machine,
+                                               .root = step->root};
     enum kz_status status = kz_checkpoint_verifier_take(checks->verifier, &examined, error);
     if (status != KZ_OK) return status;
     if (step->entry->type == KZ_BARRIER) return note_point(checks, step, error);
@@ -158,7 +159,7 @@ enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
 {
     enum kz_status status = KZ_OK;
     for (unsigned i = 0; i < POINTS_MAX; i++) {
-        struct point *point = &checks->points[(checks->next + i) % POINTS_MAX];
+        struct positions_point *point = &checks->points[(checks->next + i) % POINTS_MAX];
         struct kz_error later;
         enum kz_status of_point = finish_point(point, status == KZ_OK ? error : &later);
         if (status == KZ_OK) status = of_point;

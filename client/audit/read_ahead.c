@@ -238,7 +238,7 @@ void kz_read_ahead_stop(struct kz_read_ahead *reader)
 }
 
 enum kz_status kz_read_ahead_decode(const struct kz_batch *batch, uint32_t offset,
-                             struct kz_entry *out_entry, struct kz_error *error)
+                                    struct kz_entry *out_entry, struct kz_error *error)
 {
     uint32_t size = 0;
     const uint8_t *record = kz_batch_record(batch, offset, &size);

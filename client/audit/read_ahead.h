@@ -27,8 +27,8 @@ enum kz_read_ahead_kind {
 struct kz_read_ahead_chunk {
     struct kz_batch *batch;
     uint8_t *results;
-    /* The Merkle roots, indexed like the entries and set only where KZ_READ_AHEAD_HASHED requires one.
-     * NULL if the chunk has no such entry. */
+    /* The Merkle roots, indexed like the entries and set only where KZ_READ_AHEAD_HASHED requires
+     * one. NULL if the chunk has no such entry. */
     uint8_t (*roots)[KZ_HASH_SIZE];
 };
 
@@ -57,7 +57,7 @@ void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk);
  * a newer format.
  */
 enum kz_status kz_read_ahead_decode(const struct kz_batch *batch, uint32_t offset,
-                             struct kz_entry *out_entry, struct kz_error *error);
+                                    struct kz_entry *out_entry, struct kz_error *error);
 
 /* Stops the thread, even if it has not finished, and frees the reader. */
 void kz_read_ahead_stop(struct kz_read_ahead *reader);

@@ -119,9 +119,9 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
                              struct kz_error *error)
 {
     struct kz_read_ahead *reader = NULL;
-    enum kz_status status =
-        kz_read_ahead_start(replay->log, 1, replay->to,
-                            replay->hash ? KZ_READ_AHEAD_HASHED : KZ_READ_AHEAD_RESULTS, &reader, error);
+    enum kz_status status = kz_read_ahead_start(
+        replay->log, 1, replay->to, replay->hash ? KZ_READ_AHEAD_HASHED : KZ_READ_AHEAD_RESULTS,
+        &reader, error);
     if (status != KZ_OK) return status;
 
     struct kz_machine *machine = kz_replay_machine();

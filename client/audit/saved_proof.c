@@ -103,7 +103,8 @@ void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_st
 }
 
 enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
-                                    const struct kz_verified_checkpoint *vouched, struct kz_error *error)
+                                       const struct kz_verified_checkpoint *vouched,
+                                       struct kz_error *error)
 {
     if (saved->path == NULL) return KZ_OK;
     uint64_t at = saved->proof->checkpoint.fields.at;

@@ -46,6 +46,7 @@ void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_st
  * entries, or if the nodes signed two histories.
  */
 enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
-                                    const struct kz_verified_checkpoint *vouched, struct kz_error *error);
+                                       const struct kz_verified_checkpoint *vouched,
+                                       struct kz_error *error);
 
 #endif

@@ -202,8 +202,9 @@ int kz_cli_fail_answer(const struct kezek_answer *answer);
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
 /* kz_cli_explain() returns an explanation of the rules' RESULT for an entry of the given TYPE.
- * kz_cli_explain_outcome() does the same for an OUTCOME, and can be more specific: it may say why the principal
- * was refused, or which field is out of range. The text is valid until the next call. */
+ * kz_cli_explain_outcome() does the same for an OUTCOME, and can be more specific: it may say why
+ * the principal was refused, or which field is out of range. The text is valid until the next call.
+ */
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type);
 
@@ -212,14 +213,14 @@ const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const ch
 /* Queries the current state of a territory. Returns the libkezek code, and fills ERROR unless that
  * is KEZEK_OK. */
 enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, const struct cli *cli,
-                                     uint32_t number, struct kezek_territory *out_territory,
-                                     struct kezek_error *error);
+                                       uint32_t number, struct kezek_territory *out_territory,
+                                       struct kezek_error *error);
 
 /* Prints a warning if the accepted COMMAND changed a territory's UTC offset between the morning and
  * the evening. TERRITORY is the state before the command. TIME is the entry's time, or 0 if it is
  * unknown. */
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
-                          const struct kezek_territory *territory, int64_t time);
+                                  const struct kezek_territory *territory, int64_t time);
 
 /* ---- commands/application.c ---- */
 
@@ -232,8 +233,8 @@ void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek
 /* Searches all territories for a kindergarten, and fetches its current state. Returns the libkezek
  * code, and fills ERROR unless that is KEZEK_OK or KEZEK_NOT_FOUND. */
 enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, uint32_t number,
-                                        struct kezek_kindergarten *out_kindergarten,
-                                        struct kezek_error *error);
+                                          struct kezek_kindergarten *out_kindergarten,
+                                          struct kezek_error *error);
 
 /* ---- commands/actor.c ---- */
 
@@ -242,7 +243,7 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
  * reports that the number is in use and returns EXIT_CONFLICT. */
 int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_command *command);
 
-/* ---- commands/last_administrator.c ---- */
+/* ---- commands/single_administrator_warning.c ---- */
 
 /* Prints a warning if there is only one key among all the administrators of all territories. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
@@ -253,14 +254,14 @@ void kz_cli_warn_of_one_administrator(const struct cli *cli);
  * terminal. Returns EXIT_OK to proceed. Otherwise, reports that nothing was changed and returns the
  * exit code. */
 int kz_cli_confirm_closing(const struct kezek_command *command,
-                              const struct kezek_territory *territory);
+                           const struct kezek_territory *territory);
 
 /* Prints a note if the accepted COMMAND closed the register. TERRITORY is the state before the
  * command. */
 void kz_cli_print_register_closed(const struct kezek_command *command,
-                        const struct kezek_territory *territory);
+                                  const struct kezek_territory *territory);
 
-/* ---- refusal.c ---- */
+/* ---- refusal_explanation.c ---- */
 
 #define REFUSAL_TEXT_SIZE 160
 
@@ -298,7 +299,7 @@ bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
 /* Queries the index of the last applied entry, which also shows that a node is reachable. Reports
  * any error, and returns an exit code. */
 int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *connection,
-                    uint64_t *out_index);
+                               uint64_t *out_index);
 
 /* ---- output.c ---- */
 
@@ -361,15 +362,15 @@ struct row_builder {
  * added to BUILDER. WHAT names the object in a "not found" error, for example "territory 9".
  * Returns the exit code. */
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
-               void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
-               struct row_builder *builder, bool one, const char *what);
+                 void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
+                 struct row_builder *builder, bool one, const char *what);
 
 /* Runs kz_cli_query() for a query about the territory that the command line names. */
 int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *self,
-                            enum kezek_question_what what,
-                            void (*add)(struct row_builder *builder,
-                                        const struct kezek_answer *answer),
-                            struct row_builder *builder, bool one);
+                              enum kezek_question_what what,
+                              void (*add)(struct row_builder *builder,
+                                          const struct kezek_answer *answer),
+                              struct row_builder *builder, bool one);
 
 /* ---- commands/snapshot.c ---- */
 

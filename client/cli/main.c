@@ -37,7 +37,8 @@ static int run(int argc, char **argv)
         kz_cli_print_help(stderr);
         return EXIT_USAGE;
     }
-    if (strcmp(cli.arguments[0], "help") == 0) return help(cli.arguments + 1, cli.argument_count - 1);
+    if (strcmp(cli.arguments[0], "help") == 0)
+        return help(cli.arguments + 1, cli.argument_count - 1);
     if (strcmp(cli.arguments[0], "complete") == 0) {
         return kz_cli_complete(cli.arguments + 1, cli.argument_count - 1);
     }

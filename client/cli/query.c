@@ -46,8 +46,8 @@ static int print(struct row_builder *builder, bool one)
 }
 
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
-               void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
-               struct row_builder *builder, bool one, const char *what)
+                 void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
+                 struct row_builder *builder, bool one, const char *what)
 {
     struct kezek_connection *connection = kz_cli_connect(cli, cli->local, TIMEOUT_MS);
     if (connection == NULL) return EXIT_USAGE;
@@ -77,10 +77,10 @@ int kz_cli_query(const struct cli *cli, struct kezek_question *question,
 }
 
 int kz_cli_query_in_territory(const struct cli *cli, const struct subcommand *self,
-                            enum kezek_question_what what,
-                            void (*add)(struct row_builder *builder,
-                                        const struct kezek_answer *answer),
-                            struct row_builder *builder, bool one)
+                              enum kezek_question_what what,
+                              void (*add)(struct row_builder *builder,
+                                          const struct kezek_answer *answer),
+                              struct row_builder *builder, bool one)
 {
     struct kezek_question question = {sizeof question, .what = what, .first = 1,
                                       .count = KZ_CLI_PAGE};

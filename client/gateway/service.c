@@ -260,9 +260,10 @@ int kz_serve(const struct kz_gateway_options *options)
     gateway->cache = kz_cache_create();
     gateway->past_positions = kz_past_positions_create();
     gateway->limits = kz_rate_limit_create();
-    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS, (uint32_t)options->pseudonyms_a_day);
+    kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_PSEUDONYMS,
+                          (uint32_t)options->pseudonyms_a_day);
     kz_rate_limit_set_max(gateway->limits, KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
-                        (uint32_t)options->applications_an_hour);
+                          (uint32_t)options->applications_an_hour);
     for (unsigned i = 0; i < KZ_LANGUAGE_END; i++)
         gateway->catalogues[i] = kz_catalogue_open(kz_languages[i]);
     if (kz_event_loop_init(&service.loop, &error) != KZ_OK) {

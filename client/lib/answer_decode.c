@@ -50,7 +50,7 @@ static void convert_item(enum kz_item item, const void *view, void *out)
         const struct kz_item_field *item_field = &table->fields[i];
         if (item_field->size > 0)
             kz_copy_public_field(&item_field->field, view, (uint8_t *)out + item_field->offset,
-                             item_field->size);
+                                 item_field->size);
     }
 }
 
@@ -185,8 +185,9 @@ static uint32_t read_count(struct decoder *decoder, const struct content *conten
 }
 
 enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
-                                 struct kz_reader *reader, struct kz_answer_storage *contents,
-                                 struct kezek_answer *out_answer)
+                                         struct kz_reader *reader,
+                                         struct kz_answer_storage *contents,
+                                         struct kezek_answer *out_answer)
 {
     const struct content *content = &table[what];
     struct decoder decoder = {reader, version, asked, contents};

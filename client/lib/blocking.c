@@ -31,7 +31,8 @@ struct kezek_connection {
     uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
     struct kezek_changed changed;
-    kz_local_query_handler local_handler; /* The local query handler, or NULL if queries go to the nodes. */
+    kz_local_query_handler
+        local_handler; /* The local query handler, or NULL if queries go to the nodes. */
     void *local_handler_data;
     uint8_t input[READ_SIZE];
 };

@@ -66,7 +66,7 @@ static void report_state(struct kezek_client *client)
     }
     if (!should_report(client, &state)) return;
     client->reported = (struct reported_state){state.ready, state.node,       state.leader,
-                                           state.actor, client->failures, client->was_refused};
+                                               state.actor, client->failures, client->was_refused};
     client->options.on_state(client->options.data, &state);
 }
 
@@ -114,7 +114,7 @@ void kezek_client_on_closed(struct kezek_client *client, uint64_t now_ms, const 
 
 static void on_frame(struct kezek_client *client, const struct kz_frame *frame)
 {
-    if (client->phase == PHASE_GREETING && frame->type != KZ_MESSAGE_WELCOME &&
+    if (client->phase == PHASE_HANDSHAKE && frame->type != KZ_MESSAGE_WELCOME &&
         frame->type != KZ_MESSAGE_GOODBYE) {
         kz_link_close(client, "this is not a node's client port");
         return;
@@ -183,7 +183,7 @@ void kezek_client_on_bytes(struct kezek_client *client, uint64_t now_ms, const u
         kz_link_close(client, error.text);
         return;
     }
-    while (client->phase == PHASE_GREETING || client->phase == PHASE_READY) {
+    while (client->phase == PHASE_HANDSHAKE || client->phase == PHASE_READY) {
         struct kz_frame frame;
         size_t frame_size;
         enum kz_status status =

@@ -34,7 +34,7 @@
 enum phase {
     PHASE_IDLE,       /* There is no connection. The next attempt starts at `until_ms`. */
     PHASE_CONNECTING, /* The adapter has been asked to connect. */
-    PHASE_GREETING,   /* The TLS handshake is in progress, or HELLO has been sent. */
+    PHASE_HANDSHAKE,  /* The TLS handshake is in progress, or HELLO has been sent. */
     PHASE_READY,      /* WELCOME has been received. */
     PHASE_CLOSING,    /* The adapter has yet to be asked to close the connection. */
     PHASE_CLOSED,     /* The adapter has been asked to close the connection. */
@@ -44,15 +44,15 @@ enum phase {
  * member of the struct for each kind of request. */
 struct pending_request {
     struct pending_request *next;
-    uint8_t message;  /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
-    bool sent;        /* True if it was sent on the current connection and is unanswered. */
-    bool uncertain;   /* True if an earlier attempt may have been executed. */
-    bool busy;        /* True if the node was busy. Later requests may then overtake it. */
-    bool cancelled;   /* True if the callback must not be called. */
-    bool is_unsupported;  /* True if the node's message version is older than `version`. */
-    uint32_t version; /* The minimum message version for this request, or 0 for any. */
-    const char *failure_text;  /* The reason why the last attempt failed, or NULL if unknown. */
-    uint64_t tag;     /* The tag of the frame that carries the request. */
+    uint8_t message;          /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
+    bool sent;                /* True if it was sent on the current connection and is unanswered. */
+    bool uncertain;           /* True if an earlier attempt may have been executed. */
+    bool busy;                /* True if the node was busy. Later requests may then overtake it. */
+    bool cancelled;           /* True if the callback must not be called. */
+    bool is_unsupported;      /* True if the node's message version is older than `version`. */
+    uint32_t version;         /* The minimum message version for this request, or 0 for any. */
+    const char *failure_text; /* The reason why the last attempt failed, or NULL if unknown. */
+    uint64_t tag;             /* The tag of the frame that carries the request. */
     uint32_t timeout_ms;
     uint64_t deadline_ms;
     uint64_t not_before_ms; /* The earliest time at which the request may be sent. */
@@ -119,8 +119,8 @@ struct kezek_client {
     struct kz_welcome welcome;
     /* The deadline of the current phase, for the phases before PHASE_READY. */
     uint64_t until_ms;
-    unsigned connect_timeouts;        /* The number of consecutive connection attempts that timed out. */
-    uint32_t distance_ms; /* The time that it took to establish the current connection. */
+    unsigned connect_timeouts; /* The number of consecutive connection attempts that timed out. */
+    uint32_t distance_ms;      /* The time that it took to establish the current connection. */
     /* The time that it took to connect to the leader after the last redirect. */
     uint32_t leader_distance_ms;
     /* The time of the next search for a nearer node, or UINT64_MAX for never. */
@@ -161,7 +161,7 @@ struct kezek_client {
     uint64_t next_tag;
     struct kz_tls *tls;              /* The TLS session of the current connection. */
     struct kz_tls_output ciphertext; /* The encrypted bytes to send. */
-    size_t ciphertext_sent;                /* The number of those encrypted bytes that have been sent. */
+    size_t ciphertext_sent;          /* The number of those encrypted bytes that have been sent. */
     struct kz_buffer input;          /* The received plaintext, and the plaintext to send. */
     struct kz_buffer output;
 

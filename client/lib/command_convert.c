@@ -22,7 +22,7 @@
             sizeof(((const struct kezek_command *)0)->name) \
     }
 
-static const struct member {
+static const struct struct_member {
     const char *name;
     size_t offset;
     size_t size;
@@ -44,7 +44,7 @@ static const struct member {
 
 #define MEMBER_COUNT (sizeof members / sizeof members[0])
 
-static const struct member *member_of(const struct kz_field *field)
+static const struct struct_member *member_of(const struct kz_field *field)
 {
     unsigned i = 0;
     while (strcmp(members[i].name, field->name) != 0) {
@@ -54,7 +54,7 @@ static const struct member *member_of(const struct kz_field *field)
     return &members[i];
 }
 
-static bool is_zero(const struct kezek_command *command, const struct member *member)
+static bool is_zero(const struct kezek_command *command, const struct struct_member *member)
 {
     static const uint8_t zeros[sizeof command->name]; /* `name` is the largest member. */
 
@@ -64,7 +64,7 @@ static bool is_zero(const struct kezek_command *command, const struct member *me
 
 /* Copies FIELD from MEMBER of the command to the entry. Returns false if the entry cannot represent
  * the value. */
-static bool copy_to_entry(const struct kz_field *field, const struct member *member,
+static bool copy_to_entry(const struct kz_field *field, const struct struct_member *member,
                           const struct kezek_command *command, struct kz_entry *entry)
 {
     const uint8_t *from = (const uint8_t *)command + member->offset;
@@ -95,7 +95,7 @@ static bool copy_to_entry(const struct kz_field *field, const struct member *mem
 static void copy_to_command(const struct kz_field *field, const struct kz_entry *entry,
                             struct kezek_command *command)
 {
-    const struct member *member = member_of(field);
+    const struct struct_member *member = member_of(field);
     kz_copy_public_field(field, entry, (uint8_t *)command + member->offset, member->size);
 }
 
@@ -171,12 +171,12 @@ enum kezek_code kezek_command_set(struct kezek_command *command, const char *nam
 /* ---- Converting a command to an entry ---- */
 
 /* A comma-separated list of field names for an error message. It is truncated when it is full. */
-struct list {
+struct field_list {
     char text[LIST_SIZE];
     size_t size;
 };
 
-static void add(struct list *list, const char *name, const char *allowed)
+static void add(struct field_list *list, const char *name, const char *allowed)
 {
     size_t capacity = LIST_SIZE - list->size;
     int size = snprintf(list->text + list->size, capacity, "%s%s%s%s", list->size == 0 ? "" : ", ",
@@ -189,15 +189,16 @@ static void add(struct list *list, const char *name, const char *allowed)
 static enum kezek_code fill(const struct kezek_command *command, struct kz_entry *out,
                             struct kezek_error *error)
 {
-    struct list missing = {.size = 0};
-    struct list wrong = {.size = 0};  /* Fields that are out of range. */
-    struct list others = {.size = 0}; /* Members that are set but do not belong to the type. */
+    struct field_list missing = {.size = 0};
+    struct field_list wrong = {.size = 0}; /* Fields that are out of range. */
+    struct field_list others = {.size =
+                                    0}; /* Members that are set but do not belong to the type. */
     const struct kz_schema *schema = kz_schema_of(out->type);
     uint64_t fields = 0; /* Bit N is set if members[N] is a field of the type. */
 
     for (unsigned i = 0; i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
-        const struct member *member = member_of(field);
+        const struct struct_member *member = member_of(field);
         char allowed[KZ_ALLOWED_SIZE];
         fields |= UINT64_C(1) << (member - members);
         if ((command->given & 1u << i) == 0 && is_zero(command, member)) {

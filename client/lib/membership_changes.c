@@ -113,8 +113,8 @@ void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *f
     struct change *change = (struct change *)*at;
     const char *why = kz_reason_text_or_null(response.reason);
     if (response.message.size > 0) { /* The message is more specific than the reason code. */
-        (void)snprintf(change->message, sizeof change->message, "%.*s",
-                       (int)response.message.size, response.message.bytes);
+        (void)snprintf(change->message, sizeof change->message, "%.*s", (int)response.message.size,
+                       response.message.bytes);
         why = change->message;
     }
     struct kezek_changed changed = {

@@ -28,7 +28,7 @@ void kz_link_open(struct kezek_client *client)
     uint8_t frame[SMALL_FRAME_SIZE];
     struct kz_writer writer = kz_writer_init(frame, sizeof frame);
 
-    client->phase = PHASE_GREETING;
+    client->phase = PHASE_HANDSHAKE;
     client->quiet_since_ms = client->now_ms;
     client->distance_ms = (uint32_t)(client->now_ms - client->dialed_ms);
     if (client->was_redirected) client->leader_distance_ms = client->distance_ms;
@@ -53,7 +53,8 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason)
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    if (client->phase == PHASE_READY) client->search_interval_ms = 0; /* The node may return soon. */
+    if (client->phase == PHASE_READY)
+        client->search_interval_ms = 0; /* The node may return soon. */
     kz_endpoints_failed(client);
 }
 
@@ -101,7 +102,7 @@ static bool send_query(struct kezek_client *client, const struct kz_query *query
 static bool is_trusted(struct kezek_client *client, const struct kz_welcome *welcome)
 {
     const struct kz_node_identity node = {welcome->cluster, welcome->node, client->address,
-                                     kz_tls_peer_key(client->tls)};
+                                          kz_tls_peer_key(client->tls)};
     struct kz_error error;
 
     if (kz_trust_store_check(&client->trust_store, &node, &error) == KZ_OK) {
@@ -151,10 +152,11 @@ static void schedule_search(struct kezek_client *client)
     if (!client->options.any_node || !client->races || client->endpoint_count == 1 ||
         client->distance_ms <= NEAR_MS)
         return;
-    uint32_t after = client->search_interval_ms == 0 ? SEARCH_FIRST_MS : 2 * client->search_interval_ms;
+    uint32_t after =
+        client->search_interval_ms == 0 ? SEARCH_FIRST_MS : 2 * client->search_interval_ms;
     client->search_interval_ms = after < SEARCH_MAX_MS ? after : SEARCH_MAX_MS;
-    client->search_at_ms =
-        client->now_ms + client->search_interval_ms + client->search_interval_ms / 256 * client->key_hash[0];
+    client->search_at_ms = client->now_ms + client->search_interval_ms +
+                           client->search_interval_ms / 256 * client->key_hash[0];
 }
 
 /* Closes the connection so that all nodes are tried again. The current node is tried first, so it
@@ -178,7 +180,7 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
         kz_link_close(client, "the node belongs to another cluster");
         return;
     }
-    bool is_first = client->phase == PHASE_GREETING;
+    bool is_first = client->phase == PHASE_HANDSHAKE;
     if (is_first && !is_trusted(client, &welcome)) return;
     if (welcome.is_behind && client->options.any_node && !client->accepts_lagging &&
         client->endpoint_count > 1) {
@@ -279,7 +281,7 @@ static uint64_t ping_at(const struct kezek_client *client)
 
 void kz_link_check(struct kezek_client *client)
 {
-    if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_GREETING) &&
+    if ((client->phase == PHASE_CONNECTING || client->phase == PHASE_HANDSHAKE) &&
         client->now_ms >= client->until_ms) {
         client->connect_timeouts++;
         if (client->phase == PHASE_CONNECTING) client->failed_endpoints |= client->tried_endpoints;

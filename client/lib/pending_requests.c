@@ -121,9 +121,9 @@ static void expire(const struct kezek_client *client, struct pending_request *pe
 {
     bool may_be_done =
         pending->message != KZ_MESSAGE_QUERY && (pending->sent || pending->uncertain);
-    const char *why = pending->failure_text != NULL         ? pending->failure_text
+    const char *why = pending->failure_text != NULL     ? pending->failure_text
                       : client->last_failure[0] != '\0' ? client->last_failure
-                                                   : "no leader was found";
+                                                        : "no leader was found";
     char text[TROUBLE_SIZE + 32];
 
     if (pending->is_unsupported) {

@@ -144,7 +144,7 @@ static void handle_answer(struct kezek_client *client, struct question *question
     }
     enum kezek_code code =
         kz_answer_storage_decode(question->what, question->count, client->welcome.version, reader,
-                         &client->contents, &answer);
+                                 &client->contents, &answer);
     if (code == KEZEK_OK) {
         complete(question, &answer);
     } else if (code == KEZEK_NO_MEMORY) {
@@ -172,6 +172,7 @@ void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *fr
     } else if (header.code == KZ_ANSWER_REFUSED) {
         fail(kz_pending_take(client, at), KEZEK_REFUSED, kz_reason_text(header.reason));
     } else {
-        kz_pending_retry(client, *at, header.code, kz_reason_text_or_null(header.reason), header.retry_ms);
+        kz_pending_retry(client, *at, header.code, kz_reason_text_or_null(header.reason),
+                         header.retry_ms);
     }
 }

@@ -37,14 +37,15 @@ struct kz_answer_storage {
  * answer, which is freed. Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the content is
  * malformed or has the wrong number of items. */
 enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
-                                 struct kz_reader *reader, struct kz_answer_storage *contents,
-                                 struct kezek_answer *out_answer);
+                                         struct kz_reader *reader,
+                                         struct kz_answer_storage *contents,
+                                         struct kezek_answer *out_answer);
 void kz_answer_storage_finish(struct kz_answer_storage *contents);
 
 /* A function that answers QUESTION locally. It never returns NULL, and its result is valid until
  * the next call. */
 typedef const struct kezek_answer *(*kz_local_query_handler)(void *data,
-                                                   const struct kezek_question *question);
+                                                             const struct kezek_question *question);
 
 /* Creates a local connection, on which kezek_ask() calls ANSWERING with DATA. Commands and cluster
  * changes are rejected. Returns NULL if memory runs out. */

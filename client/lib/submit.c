@@ -11,7 +11,7 @@
 
 #define OUTPUT_SIZE_MAX (4u * 1024 * 1024) /* No commands are added to a larger output. */
 
-struct command {
+struct pending_command {
     struct pending_request pending;
     kezek_outcome_callback callback;
     bool independent;
@@ -20,9 +20,9 @@ struct command {
     /* True if the command was already rejected once as unsigned. This happens if the ledger got its
      * first actor before the client learned of it. */
     bool unsigned_once;
-    uint16_t frame_index;     /* The command's index in its SUBMIT frame, from 0. */
-    uint16_t count;     /* The number of commands in that frame. */
-    uint16_t sent_size; /* The size of the record in `sent`, or 0 if it was never sent. */
+    uint16_t frame_index; /* The command's index in its SUBMIT frame, from 0. */
+    uint16_t count;       /* The number of commands in that frame. */
+    uint16_t sent_size;   /* The size of the record in `sent`, or 0 if it was never sent. */
     const uint8_t *sent;
     uint8_t record[]; /* The record, followed by space for a signed copy. */
 };
@@ -30,7 +30,7 @@ struct command {
 /* ---- Completing a command ---- */
 
 /* Passes the outcome to the callback and frees COMMAND, which must already be out of the list. */
-static void complete(struct command *command, struct kezek_outcome *outcome)
+static void complete(struct pending_command *command, struct kezek_outcome *outcome)
 {
     const struct pending_request *pending = &command->pending;
 
@@ -46,22 +46,22 @@ static void fail(struct pending_request *pending, enum kezek_code code, const ch
 {
     struct kezek_outcome outcome = {.code = code};
     (void)snprintf(outcome.text, sizeof outcome.text, "%s", text);
-    complete((struct command *)pending, &outcome);
+    complete((struct pending_command *)pending, &outcome);
 }
 
 /* ---- Submitting ---- */
 
 /* Allocates a pending command with a copy of RECORD. Returns NULL if memory runs out. */
-static struct command *create_command(const uint8_t *record, size_t size,
-                                      kezek_outcome_callback callback, void *data,
-                                      struct kezek_error *error)
+static struct pending_command *create_command(const uint8_t *record, size_t size,
+                                              kezek_outcome_callback callback, void *data,
+                                              struct kezek_error *error)
 {
-    struct command *command = malloc(sizeof *command + 2 * size + KZ_TRAILER_SIZE_MAX);
+    struct pending_command *command = malloc(sizeof *command + 2 * size + KZ_TRAILER_SIZE_MAX);
     if (command == NULL) {
         (void)kz_fail(error, KEZEK_NO_MEMORY, "out of memory for a command");
         return NULL;
     }
-    *command = (struct command){
+    *command = (struct pending_command){
         .pending = {.message = KZ_MESSAGE_SUBMIT,
                     .bytes = command->record,
                     .size = size,
@@ -89,7 +89,7 @@ enum kezek_code kezek_client_submit_record(struct kezek_client *client, const ui
                        "the record has no request id, so it could be executed twice; generate one "
                        "with kezek_draw_request()");
     }
-    struct command *command = create_command(record, size, callback, data, error);
+    struct pending_command *command = create_command(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
     kz_pending_add(client, &command->pending);
     return KEZEK_OK;
@@ -113,7 +113,7 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     if (code != KEZEK_OK) return code;
     size_t size = kz_record_encode(&entry, record, sizeof record);
     KZ_ASSERT(size > 0);
-    struct command *command = create_command(record, size, callback, data, error);
+    struct pending_command *command = create_command(record, size, callback, data, error);
     if (command == NULL) return KEZEK_NO_MEMORY;
     command->independent = wanted.independent;
     command->has_code = wanted.code != NULL;
@@ -157,8 +157,8 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
         .key_size = sizeof key,
         .bytes = bytes,
     };
-    size_t text_size = kz_record_signed_text(sent->record, sent->size, client->trust_store.cluster.id,
-                                             signature.signed_at, text);
+    size_t text_size = kz_record_signed_text(
+        sent->record, sent->size, client->trust_store.cluster.id, signature.signed_at, text);
     kz_key_spki(kz_key_public(client->key), key);
     if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* The node will reject it. */
     memcpy(buffer, sent->record, sent->size);
@@ -169,7 +169,7 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
 /* Adds COMMAND to the SUBMIT frame. A command without an actor is permanently assigned the client's
  * actor. Returns false if the frame is full. */
 static bool add(const struct kezek_client *client, struct kz_message_writer *submit,
-                struct command *command)
+                struct pending_command *command)
 {
     uint8_t *record = command->record;
     struct kz_command sent = {
@@ -205,14 +205,15 @@ static bool send_frame(struct kezek_client *client)
             if (pending->busy) continue;
             break;
         }
-        if (!add(client, &submit, (struct command *)pending)) break;
+        if (!add(client, &submit, (struct pending_command *)pending)) break;
         pending->tag = client->next_tag;
         pending->sent = true;
     }
     if (submit.count == 0) return false;
 
     for (struct pending_request *each = first; each != pending; each = each->next)
-        if (each->tag == client->next_tag) ((struct command *)each)->count = (uint16_t)submit.count;
+        if (each->tag == client->next_tag)
+            ((struct pending_command *)each)->count = (uint16_t)submit.count;
     kz_message_finish(&submit, client->next_tag++);
     kz_buffer_added(&client->output, kz_writer_size(&writer));
     kz_link_sent(client);
@@ -251,7 +252,7 @@ static bool is_final_busy(const struct kezek_client *client, const struct pendin
 
 /* Returns true if the command must be resent with a signature. This happens when the ledger got its
  * first actor while the command was in flight. */
-static bool must_resend_signed(struct kezek_client *client, struct command *command,
+static bool must_resend_signed(struct kezek_client *client, struct pending_command *command,
                                const struct kz_answer *answer)
 {
     if (answer->reason != KZ_REASON_NOT_SIGNED || command->unsigned_once) return false;
@@ -304,7 +305,8 @@ static bool is_final(const struct kezek_client *client, const struct pending_req
 /* Returns a message that says why ANSWER requires a retry, or NULL if the node gave no reason. */
 static const char *retry_reason(struct kezek_client *client, const struct kz_answer *answer)
 {
-    if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0) return kz_reason_text_or_null(answer->reason);
+    if (answer->code != KZ_ANSWER_UNAVAILABLE || answer->index == 0)
+        return kz_reason_text_or_null(answer->reason);
     kz_reason_write(answer->reason, answer->index, client->unavailable_text);
     return client->unavailable_text;
 }
@@ -316,13 +318,14 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
     struct pending_request *pending = *at;
     struct kezek_outcome outcome;
 
-    client->may_pipeline = answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
-                      (answer->code != KZ_ANSWER_NOT_LEADER &&
-                       answer->code != KZ_ANSWER_UNAVAILABLE && answer->code != KZ_ANSWER_UNKNOWN);
+    client->may_pipeline =
+        answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
+        (answer->code != KZ_ANSWER_NOT_LEADER && answer->code != KZ_ANSWER_UNAVAILABLE &&
+         answer->code != KZ_ANSWER_UNKNOWN);
     pending->sent = false;
-    if (!must_resend_signed(client, (struct command *)pending, answer) &&
+    if (!must_resend_signed(client, (struct pending_command *)pending, answer) &&
         is_final(client, pending, answer, &outcome)) {
-        complete((struct command *)kz_pending_take(client, at), &outcome);
+        complete((struct pending_command *)kz_pending_take(client, at), &outcome);
     } else {
         kz_pending_retry(client, pending, answer->code, retry_reason(client, answer),
                          answer->retry_ms);
@@ -339,12 +342,12 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
         kz_link_close(client, "the node's results are malformed");
         return;
     }
-    if (at != NULL && ((struct command *)*at)->count != count) {
+    if (at != NULL && ((struct pending_command *)*at)->count != count) {
         kz_link_close(client, "the node returned the wrong number of results");
         return;
     }
     while (at != NULL) { /* Some commands of the frame may have timed out. */
-        uint16_t place = ((struct command *)*at)->frame_index;
+        uint16_t place = ((struct pending_command *)*at)->frame_index;
         handle_answer(client, at, &answers[place]);
         at = place + 1 < count ? kz_pending_find(at, KZ_MESSAGE_SUBMIT, frame->tag) : NULL;
     }

@@ -218,7 +218,7 @@ enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstra
 }
 
 enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,
-                                         const char *directory, struct kz_error *error)
+                                                   const char *directory, struct kz_error *error)
 {
     struct kz_vote vote = {.term = bootstrap->term, .voted_for = 0};
     struct kz_identity identity = {.id = 0};

@@ -52,6 +52,6 @@ enum kz_status kz_cluster_bootstrap_run(struct kz_cluster_bootstrap *bootstrap,
 enum kz_status kz_cluster_bootstrap_append(struct kz_cluster_bootstrap *bootstrap,
                                            struct kz_log *log, struct kz_error *error);
 enum kz_status kz_cluster_bootstrap_write_identity(const struct kz_cluster_bootstrap *bootstrap,
-                                         const char *directory, struct kz_error *error);
+                                                   const char *directory, struct kz_error *error);
 
 #endif

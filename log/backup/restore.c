@@ -162,7 +162,8 @@ static enum kz_status bootstrap_in_place(struct kz_restore *restore, struct kz_s
     if (status != KZ_OK) return status;
 
     status = kz_cluster_bootstrap_append(&restore->bootstrap, source->log, error);
-    if (status == KZ_OK) return kz_cluster_bootstrap_write_identity(&restore->bootstrap, data, error);
+    if (status == KZ_OK)
+        return kz_cluster_bootstrap_write_identity(&restore->bootstrap, data, error);
     if (has_identity) (void)kz_identity_write(data, &identity, &vote, NULL);
     return status;
 }
@@ -286,7 +287,8 @@ static enum kz_status build_and_install(struct kz_restore *restore, const struct
     kz_ledger_copy_destroy(copy);
     if (status == KZ_OK) status = kz_move_aside(draft->path, restore->moved_to, error);
     if (status == KZ_OK) status = kz_staging_commit(draft, error);
-    if (status == KZ_OK) status = kz_cluster_bootstrap_write_identity(bootstrap, draft->path, error);
+    if (status == KZ_OK)
+        status = kz_cluster_bootstrap_write_identity(bootstrap, draft->path, error);
     return status;
 }
 

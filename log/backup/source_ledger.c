@@ -42,7 +42,7 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
 }
 
 enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
-                                      struct kz_error *error)
+                                   struct kz_error *error)
 {
     char name[KZ_PATH_SIZE];
     struct kz_source source = {.path = path, .lock = -1};

@@ -21,7 +21,7 @@ enum kz_status kz_source_open(const char *path, enum kz_log_mode mode, struct kz
  * appends to it. The getters describe the ledger as it was at opening.
  * Errors: KZ_LOCKED (this user may not write to LMDB's lock file), and those of kz_log_open(). */
 enum kz_status kz_source_open_live(const char *path, struct kz_source *out_source,
-                                      struct kz_error *error);
+                                   struct kz_error *error);
 void kz_source_close(struct kz_source *source);
 
 #endif

@@ -91,7 +91,7 @@ enum kz_status kz_wal_file_read(const struct kz_append_file *file, size_t offset
 /* ---- The high-water mark ---- */
 
 enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_water_mark *out_mark,
-                               struct kz_error *error)
+                                       struct kz_error *error)
 {
     uint8_t content[KZ_CONTENT_SIZE] = {0};
     struct kz_error reason;
@@ -103,7 +103,7 @@ enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_wat
 }
 
 enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
-                               struct kz_error *error)
+                                       struct kz_error *error)
 {
     return open_file(file, directory, MARK_FILE_NAME, O_WRONLY | O_CREAT, error);
 }
@@ -116,8 +116,8 @@ enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error 
     return kz_file_fail("remove", path, error);
 }
 
-enum kz_status kz_high_water_mark_write(const struct kz_append_file *file, struct kz_high_water_mark mark,
-                               struct kz_error *error)
+enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
+                                        struct kz_high_water_mark mark, struct kz_error *error)
 {
     uint8_t copy[KZ_COPY_SIZE];
     uint8_t content[KZ_CONTENT_SIZE] = {0};

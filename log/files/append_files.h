@@ -54,19 +54,19 @@ struct kz_high_water_mark {
  * because a power cut can cause either.
  * Errors: KZ_IO (the file exists and cannot be read), KZ_NEWER. */
 enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_water_mark *out_mark,
-                               struct kz_error *error);
+                                       struct kz_error *error);
 
 /* Opens DIRECTORY/reached for writing, and creates it if necessary. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
-                               struct kz_error *error);
+                                       struct kz_error *error);
 
 /* Removes DIRECTORY/reached. Call this before a new ledger is created in DIRECTORY. */
 enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error *error);
 
 /* Writes a new high-water mark, without a sync. Errors: KZ_IO, KZ_NO_SPACE. After an error, the
  * file lags behind the ledger. */
-enum kz_status kz_high_water_mark_write(const struct kz_append_file *file, struct kz_high_water_mark mark,
-                               struct kz_error *error);
+enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
+                                        struct kz_high_water_mark mark, struct kz_error *error);
 
 void kz_append_close(struct kz_append_file *file); /* FILE may already be closed. */
 

@@ -134,7 +134,7 @@ enum kz_status kz_image_files_create(const char *directory, int *out_file, struc
 }
 
 enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint64_t *out_bytes,
-                                   struct kz_error *error)
+                                     struct kz_error *error)
 {
     char state[KZ_PATH_SIZE];
     char from[KZ_PATH_SIZE];

@@ -48,7 +48,7 @@ enum kz_status kz_image_files_create(const char *directory, int *out_file, struc
 /* Renames DIR/state/new, which must be complete and synced, to the image of entry INDEX. OUT_BYTES
  * receives its size. Errors: KZ_IO, KZ_NO_SPACE. */
 enum kz_status kz_image_files_commit(const char *directory, uint64_t index, uint64_t *out_bytes,
-                                   struct kz_error *error);
+                                     struct kz_error *error);
 
 /* These remove the image of entry INDEX and DIR/state/new, respectively. Errors are ignored. */
 void kz_image_files_remove(const char *directory, uint64_t index);

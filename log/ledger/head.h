@@ -25,9 +25,9 @@
 
 #include <stdint.h>
 
-#define KZ_LEDGER_VERSION    2
+#define KZ_LEDGER_VERSION          2
 #define KZ_LEDGER_VERSION_WITH_WAL 3
-#define KZ_RESULTS_PER_BLOCK 1024
+#define KZ_RESULTS_PER_BLOCK       1024
 
 struct kz_head {
     uint64_t last_index;

@@ -69,7 +69,7 @@ static bool is_next_run(const struct kz_term_index *term_index, const struct kz_
 }
 
 enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
-                                      struct kz_term_index *term_index)
+                                         struct kz_term_index *term_index)
 {
     struct kz_row row;
     enum kz_status status = kz_store_table_first(transaction, KZ_STORE_TABLE_RUNS, &row);

@@ -25,7 +25,7 @@
 
 /* Reads the tables `runs` and `memberships` into TERM_INDEX, which must be zero-initialized. */
 enum kz_status kz_tables_read_term_index(struct kz_transaction *transaction,
-                                      struct kz_term_index *term_index);
+                                         struct kz_term_index *term_index);
 
 /* Checks that the tables end where HEAD says they do. TERM_INDEX must have been read from the same
  * tables. */

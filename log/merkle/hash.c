@@ -43,7 +43,8 @@ void kz_hash_group(enum kz_hash_prefix prefix, const struct kz_hash_input *input
                    uint8_t (*out_hashes)[KZ_LEAF_HASH_SIZE])
 {
     uint8_t hashes[KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE];
-    bool has_short = count == KZ_HASH_GROUP && kz_sha256_avx512_hash((uint8_t)prefix, inputs, hashes);
+    bool has_short =
+        count == KZ_HASH_GROUP && kz_sha256_avx512_hash((uint8_t)prefix, inputs, hashes);
     for (uint32_t i = 0; i < count; i++) {
         if (!has_short || inputs[i].size > KZ_SHA256_AVX512_SIZE_MAX)
             hash_one((uint8_t)prefix, inputs[i].bytes, inputs[i].size, hashes[i]);

@@ -74,7 +74,7 @@ void kz_positions_root(const struct kz_positions_queue *queues, uint32_t count,
 
 /* ---- Building proofs ---- */
 
-struct list {
+struct leaf_list {
     const struct kz_positions_queue *queue;
     struct kz_cached_tree chunks;
     uint8_t leaf[KZ_POSITIONS_LEAF_SIZE];
@@ -83,13 +83,13 @@ struct list {
 struct kz_position_tree {
     struct kz_cached_tree queues;
     uint32_t count;
-    struct list lists[];
+    struct leaf_list lists[];
 };
 
 static enum kz_status read_list(void *data, unsigned level, uint64_t number,
                                 uint8_t out_hash[static KZ_LEAF_HASH_SIZE])
 {
-    const struct list *list = data;
+    const struct leaf_list *list = data;
 
     if (level >= CHUNK_LEVEL)
         memcpy(out_hash, kz_cached_tree_at(&list->chunks, level - CHUNK_LEVEL, number),
@@ -106,7 +106,7 @@ static enum kz_status read_queues(void *data, unsigned level, uint64_t number,
     return KZ_OK;
 }
 
-static void cache_list(struct kz_position_tree *kept, struct list *list)
+static void cache_list(struct kz_position_tree *kept, struct leaf_list *list)
 {
     const struct kz_positions_queue *queue = list->queue;
     const struct kz_subtrees subtrees = {read_list, list};
@@ -123,7 +123,7 @@ static void cache_list(struct kz_position_tree *kept, struct list *list)
 }
 
 struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
-                                                   uint32_t count)
+                                                 uint32_t count)
 {
     struct kz_position_tree *kept = kz_memory_zeroed(sizeof *kept + count * sizeof kept->lists[0]);
 
@@ -145,7 +145,7 @@ void kz_position_tree_destroy(struct kz_position_tree *kept)
 }
 
 void kz_position_tree_root(struct kz_position_tree *kept,
-                            uint8_t out_root[static KZ_LEAF_HASH_SIZE])
+                           uint8_t out_root[static KZ_LEAF_HASH_SIZE])
 {
     const struct kz_subtrees subtrees = {read_queues, &kept->queues};
     enum kz_status status = kz_proof_root(&subtrees, kept->count, out_root);
@@ -153,10 +153,10 @@ void kz_position_tree_root(struct kz_position_tree *kept,
 }
 
 void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
-                             struct kz_position_proof *out_proof)
+                            struct kz_position_proof *out_proof)
 {
     KZ_ASSERT(number < kept->count);
-    struct list *list = &kept->lists[number];
+    struct leaf_list *list = &kept->lists[number];
     const struct kz_subtrees of_list = {read_list, list};
     const struct kz_subtrees of_queues = {read_queues, &kept->queues};
 

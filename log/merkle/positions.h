@@ -67,17 +67,17 @@ struct kz_position_tree;
 /* Builds the cached tree for COUNT > 0 QUEUES, sorted as for kz_positions_root(). QUEUES must
  * outlive the tree. The cost is the same as that of kz_positions_root(). */
 struct kz_position_tree *kz_position_tree_create(const struct kz_positions_queue *queues,
-                                                   uint32_t count);
+                                                 uint32_t count);
 void kz_position_tree_destroy(struct kz_position_tree *kept); /* KEPT may be NULL. */
 
 /* Computes the same root as kz_positions_root(). O(log COUNT). */
 void kz_position_tree_root(struct kz_position_tree *kept,
-                            uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
+                           uint8_t out_root[static KZ_LEAF_HASH_SIZE]);
 
 /* Builds the proof for the application at POSITION (starting at 1) in the queue NUMBER (starting at
  * 0). Costs up to 500 hashes. */
 void kz_position_tree_prove(struct kz_position_tree *kept, uint32_t number, uint64_t position,
-                             struct kz_position_proof *out_proof);
+                            struct kz_position_proof *out_proof);
 
 /* Returns true if PROOF is valid for a position tree with COUNT queues and this ROOT. */
 bool kz_position_proof_is_valid(const struct kz_position_proof *proof, uint64_t count,

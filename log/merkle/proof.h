@@ -76,6 +76,7 @@ void kz_cached_tree_add(struct kz_cached_tree *tree, const uint8_t leaf[static K
 
 /* Returns the root of the complete subtree NUMBER of 2^LEVEL leaves. TREE must have all of these
  * leaves. The pointer is valid until the next leaf is added. */
-const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level, uint64_t number);
+const uint8_t *kz_cached_tree_at(const struct kz_cached_tree *tree, unsigned level,
+                                 uint64_t number);
 
 #endif

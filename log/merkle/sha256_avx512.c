@@ -72,7 +72,7 @@ static unsigned pad(uint8_t prefix, const struct kz_hash_input *input, unsigned 
 }
 
 bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
-                   uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE])
+                           uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE])
 {
     words blocks[32], states[2][8];
     unsigned last[KZ_HASH_GROUP];

@@ -14,8 +14,9 @@
 #define KZ_SHA256_AVX512_SIZE_MAX 118
 
 /* Hashes PREFIX followed by the bytes of each of INPUTS. The output for an input longer than
- * KZ_SHA256_AVX512_SIZE_MAX is meaningless. Returns false if the processor does not support AVX-512. */
+ * KZ_SHA256_AVX512_SIZE_MAX is meaningless. Returns false if the processor does not support
+ * AVX-512. */
 bool kz_sha256_avx512_hash(uint8_t prefix, const struct kz_hash_input inputs[static KZ_HASH_GROUP],
-                   uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE]);
+                           uint8_t out_hashes[static KZ_HASH_GROUP][KZ_LEAF_HASH_SIZE]);
 
 #endif

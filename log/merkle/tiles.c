@@ -14,8 +14,9 @@
 struct kz_tiles {
     kz_tiles_read_leaves *read_leaves;
     void *data;
-    struct kz_cached_tree full; /* The tree whose leaves are the roots of all full tiles of leaves. */
-    struct kz_tree last;      /* The leaves after the last full tile. */
+    struct kz_cached_tree
+        full;            /* The tree whose leaves are the roots of all full tiles of leaves. */
+    struct kz_tree last; /* The leaves after the last full tile. */
 };
 
 struct kz_tiles *kz_tiles_create(kz_tiles_read_leaves *read_leaves, void *data)

@@ -127,7 +127,7 @@ static struct oldest oldest_reader(const struct kz_store *store)
 }
 
 enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out_readers,
-                               struct kz_error *error)
+                                  struct kz_error *error)
 {
     int dead_count = 0;
     uint64_t count = 0;

@@ -27,7 +27,7 @@ struct kz_readers {
 /* Releases the reader slots of processes that have exited, and finds the oldest reader. Any thread
  * may call this. Errors: KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_readers_inspect(struct kz_store *store, struct kz_readers *out_readers,
-                               struct kz_error *error);
+                                  struct kz_error *error);
 
 /* ---- Internal functions for store.c ---- */
 

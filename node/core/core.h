@@ -306,8 +306,8 @@ void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
 /* Returns true if the host must verify the signatures of commands from the client with KEY. Only a
  * leader verifies them, and only for clients that may submit commands, so an unknown client cannot
  * cause any verification work. */
-bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
-                        bool is_local);
+bool kz_core_verifies_signatures_for(const struct kz_core *core,
+                                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE], bool is_local);
 
 /* The typical round-trip time to another member (see peers/round_trip.h). */
 struct kz_trip {

@@ -144,7 +144,8 @@ struct kz_core {
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
     /* The value of `actors_index` when clients were last notified of their identities. */
     uint64_t notified_actors_index;
-    uint64_t notified_members_index; /* The index of the membership of which clients were last notified. */
+    uint64_t notified_members_index; /* The index of the membership of which clients were last
+                                        notified. */
     /* True if clients were notified that this node lags far behind the leader. */
     bool notified_behind;
     struct kz_inflight inflight;

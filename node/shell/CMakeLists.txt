@@ -9,7 +9,7 @@ kz_library(kz_shell
     disk/data_directory.c disk/failure_marker.c disk/ledger_loader.c disk/ledger_probe.c disk/ledger_writer.c
     disk/metrics.c
     options/demo_clock.c options/options.c options/validation.c
-    sockets/accept.c sockets/address_limits.c sockets/dial.c sockets/link.c sockets/receive.c sockets/send.c
+    sockets/accept.c sockets/dial.c sockets/link.c sockets/receive.c sockets/remote_address.c sockets/send.c
     sockets/sockets.c sockets/tls_handshakes.c
     LINKS kz_process kz_log kz_crypto kz_protocol kz_replacement_hint kz_hashing kz_record PkgConfig::libuv kz_llhttp
           Threads::Threads)

@@ -22,14 +22,14 @@
 
 #define CLOCK_PERIOD_MS 1000
 
-enum phase {
+enum loop_phase {
     PHASE_RUNNING,
     PHASE_STOPPING, /* The core transfers its leadership and completes the pending requests. */
     PHASE_EXITING,  /* The core runs no more steps, and the connections are being closed. */
 };
 
 struct node {
-    const struct kz_options *options;
+    const struct kz_node_options *options;
     struct kz_directory *directory;
     uv_loop_t loop; /* The libuv loop. Its `data` points to this node. */
     struct kz_core *core;
@@ -53,7 +53,7 @@ struct node {
     bool was_ready;
     struct kz_systemd systemd;
     bool is_stepping;
-    enum phase phase;
+    enum loop_phase phase;
     enum kz_status status;
     struct kz_error error;
     uint64_t clock_due_ms; /* The monotonic time at which run_periodic_tasks() is next due. */
@@ -290,7 +290,7 @@ static bool verify_signature(const uint8_t key[static KZ_PUBLIC_KEY_SIZE], const
 
 static enum kz_status create_core(struct node *node)
 {
-    const struct kz_options *options = node->options;
+    const struct kz_node_options *options = node->options;
     const struct kz_directory *directory = node->directory;
     struct kz_core_options core = {
         .id = directory->identity.id,
@@ -352,7 +352,7 @@ static void start_workers(struct node *node)
  * allows. */
 static enum kz_status start(struct node *node, uint32_t connections)
 {
-    const struct kz_options *options = node->options;
+    const struct kz_node_options *options = node->options;
     struct kz_error *error = &node->error;
 
     uv_timer_init(&node->loop, &node->wake);
@@ -439,7 +439,7 @@ static void *allocate_zeroed(size_t count, size_t size)
     return kz_memory_zeroed(count * size);
 }
 
-enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory *directory,
+enum kz_status kz_loop_run(const struct kz_node_options *options, struct kz_directory *directory,
                            struct kz_error *error)
 {
     struct node node = {.options = options, .directory = directory};
@@ -448,7 +448,8 @@ enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory
     node.metrics.disk.election_timeout_ms = options->election_timeout_ms;
     node.systemd.is_new = kz_log_last_index(directory->log) == 0;
     node.metrics.start_time_seconds = (double)kz_system_real_us() / 1e6;
-    enum kz_status status = kz_sockets_reserve_descriptors((uint32_t)options->connections, &connections, error);
+    enum kz_status status =
+        kz_sockets_reserve_descriptors((uint32_t)options->connections, &connections, error);
     if (status != KZ_OK) return status;
     (void)uv_replace_allocator(allocate, kz_memory_resize, allocate_zeroed, free);
     int failed = uv_loop_init(&node.loop);

@@ -17,7 +17,7 @@
 /* Runs the node until it receives SIGTERM or SIGINT, or until it halts. The caller closes
  * DIRECTORY. Returns KZ_OK after a clean shutdown. Otherwise, the status and ERROR describe why the
  * node could not start or continue. */
-enum kz_status kz_loop_run(const struct kz_options *options, struct kz_directory *directory,
+enum kz_status kz_loop_run(const struct kz_node_options *options, struct kz_directory *directory,
                            struct kz_error *error);
 
 #endif

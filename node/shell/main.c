@@ -10,7 +10,7 @@
 #include <signal.h>
 #include <stdio.h>
 
-enum exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_REFUSED = 3 };
+enum node_exit_code { EXIT_OK = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_REFUSED = 3 };
 
 /* Chooses the exit code. systemd restarts a node after EXIT_FAILED, but not after a failure that
  * only an operator can fix, for example with another version, another directory or a new node. */
@@ -34,7 +34,7 @@ static int refuse(const struct kz_error *error, int code)
     return code;
 }
 
-static int run(const struct kz_options *options)
+static int run(const struct kz_node_options *options)
 {
     struct kz_directory directory;
     struct kz_error error = {.text = ""};
@@ -52,7 +52,7 @@ static int run(const struct kz_options *options)
     return exit_code_of(status, true);
 }
 
-static int print_key(const struct kz_options *options)
+static int print_key(const struct kz_node_options *options)
 {
     char hex[2 * KZ_KEY_SIZE + 1];
     struct kz_error error;
@@ -78,18 +78,18 @@ static void ignore_signals(void)
 
 int main(int argc, char **argv)
 {
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     int code = EXIT_OK;
 
     kz_streams_ensure_open();
     kz_crypto_heap_install();
     ignore_signals();
-    enum kz_status status = kz_options_read(argc, argv, &options, &error);
+    enum kz_status status = kz_node_options_read(argc, argv, &options, &error);
     if (status != KZ_OK) {
         code = refuse(&error, status == KZ_IO ? EXIT_FAILED : EXIT_USAGE);
     } else if (options.help) {
-        kz_options_print_help(stdout);
+        kz_node_options_print_help(stdout);
     } else if (options.version) {
         puts("kezekd " KZ_VERSION);
     } else if (options.key) {

@@ -9,11 +9,11 @@
 #include "statemachine/base/memory.h"
 
 /* A verification job. One allocation holds this struct, the results and a copy of the SUBMIT. */
-struct check {
+struct signature_job {
     struct kz_job job;
     kz_link link;
     struct kz_frame frame; /* The SUBMIT message. Its body is stored after the results. */
-    STAILQ_ENTRY(check) queue_entry;
+    STAILQ_ENTRY(signature_job) queue_entry;
     bool is_done;
     uint8_t verdicts[]; /* The verification results: one enum kz_check for each command. */
 };
@@ -25,7 +25,7 @@ static uint16_t count_of(const struct kz_frame *frame)
 
 static uint32_t size_of(const struct kz_frame *frame)
 {
-    return (uint32_t)(sizeof(struct check) + count_of(frame) + frame->body_size);
+    return (uint32_t)(sizeof(struct signature_job) + count_of(frame) + frame->body_size);
 }
 
 static uint32_t *link_size_of(struct kz_signature_pool *pool, kz_link link)
@@ -47,7 +47,7 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
     size_t text_size = kz_record_signed_text(record, size - kz_record_signature_size(&entry),
                                              cluster, signature->signed_at, text);
     if (!kz_signature_verify(signature->key, signature->key_size, text, text_size,
-                               signature->bytes)) {
+                             signature->bytes)) {
         return KZ_CHECK_INVALID;
     }
     bool is_fresh = signature->signed_at >= now_ms - KZ_SIGNED_MS &&
@@ -60,7 +60,7 @@ enum kz_check kz_signature_pool_verify(const uint8_t *record, size_t size,
 static void verify_commands(void *context, struct kz_job *job)
 {
     const struct kz_signature_pool *pool = context;
-    struct check *check = (struct check *)job;
+    struct signature_job *check = (struct signature_job *)job;
     const _Atomic kz_link *closed = &pool->closed[check->link % KZ_SIGNATURE_LINK_SLOTS];
     struct kz_command_reader commands;
     struct kz_command command;
@@ -82,7 +82,7 @@ static void verify_commands(void *context, struct kz_job *job)
 static void on_done(void *context, struct kz_job *job)
 {
     struct kz_signature_pool *pool = context;
-    struct check *check = (struct check *)job;
+    struct signature_job *check = (struct signature_job *)job;
 
     check->is_done = true;
     while ((check = STAILQ_FIRST(&pool->pending)) != NULL && check->is_done) {
@@ -108,10 +108,10 @@ static bool has_signature(struct kz_command_reader commands)
 static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event)
 {
     const struct kz_frame *frame = &event->frame;
-    struct check *check = kz_memory_resize(NULL, size_of(frame));
+    struct signature_job *check = kz_memory_resize(NULL, size_of(frame));
     uint8_t *body = check->verdicts + count_of(frame);
 
-    *check = (struct check){.link = event->link, .frame = *frame};
+    *check = (struct signature_job){.link = event->link, .frame = *frame};
     check->frame.body = memcpy(body, frame->body, frame->body_size);
     pool->size += size_of(frame);
     *link_size_of(pool, event->link) += size_of(frame);
@@ -137,8 +137,8 @@ static bool take_event(struct kz_signature_pool *pool, const struct kz_core *cor
         return false;
     }
     if (kz_submit_decode(&event->frame, &commands) != KZ_OK) return false;
-    if (*size == 0 &&
-        !(has_signature(commands) && kz_core_verifies_signatures_for(core, event->key, event->is_local)))
+    if (*size == 0 && !(has_signature(commands) &&
+                        kz_core_verifies_signatures_for(core, event->key, event->is_local)))
         return false;
     if (pool->size >= KZ_CHECKS_SIZE || *size >= KZ_CHECKS_SIZE / 2) {
         event->status = KZ_UNAVAILABLE;
@@ -166,7 +166,8 @@ void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              uint32_t threads)
 {
     *pool = (struct kz_signature_pool){
-        .inbox = inbox, .count = threads < KZ_SIGNATURE_THREADS_MAX ? threads : KZ_SIGNATURE_THREADS_MAX};
+        .inbox = inbox,
+        .count = threads < KZ_SIGNATURE_THREADS_MAX ? threads : KZ_SIGNATURE_THREADS_MAX};
     STAILQ_INIT(&pool->pending);
     memcpy(pool->cluster, cluster, KZ_ID_SIZE);
     for (uint32_t i = 0; i < pool->count; i++)

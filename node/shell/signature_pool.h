@@ -12,15 +12,15 @@
 #include "node/shell/base/event_inbox.h"
 #include "node/shell/base/worker.h"
 
-#define KZ_SIGNATURE_THREADS_MAX    16
-#define KZ_SIGNATURE_LINK_SLOTS 4093
+#define KZ_SIGNATURE_THREADS_MAX 16
+#define KZ_SIGNATURE_LINK_SLOTS  4093
 
 struct kz_signature_pool {
     struct kz_worker workers[KZ_SIGNATURE_THREADS_MAX];
     uint32_t count;
     uint32_t next; /* The index of the worker that gets the next SUBMIT. */
     /* The SUBMITs that have not returned to the inbox yet, oldest first. */
-    STAILQ_HEAD(checks, check) pending;
+    STAILQ_HEAD(checks, signature_job) pending;
     struct kz_inbox *inbox;
     uint8_t cluster[KZ_ID_SIZE];
     uint32_t size; /* The total size in bytes of the SUBMITs in the pool. */
@@ -32,8 +32,8 @@ struct kz_signature_pool {
     _Atomic kz_link closed[KZ_SIGNATURE_LINK_SLOTS];
 };
 
-/* Starts THREADS threads. THREADS must be at least 1, and is capped at KZ_SIGNATURE_THREADS_MAX. CLUSTER is
- * the cluster id that the signatures must cover. */
+/* Starts THREADS threads. THREADS must be at least 1, and is capped at KZ_SIGNATURE_THREADS_MAX.
+ * CLUSTER is the cluster id that the signatures must cover. */
 void kz_signature_pool_start(struct kz_signature_pool *pool, uv_loop_t *loop,
                              struct kz_inbox *inbox, const uint8_t cluster[static KZ_ID_SIZE],
                              uint32_t threads);

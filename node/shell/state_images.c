@@ -94,14 +94,14 @@ void kz_images_open(const char *directory, struct kz_log *log, struct kz_core_op
 #define SAVE_NS   ((uint64_t)60 * 1000000000)
 #define SYNC_SIZE ((size_t)64 << 20) /* Bytes between two syncs and deadline checks. */
 
-struct output {
+struct image_output {
     FILE *file;
     size_t unsynced;
     uint64_t end_ns;
     struct kz_error *error;
 };
 
-static enum kz_status sync_output(struct output *output)
+static enum kz_status sync_output(struct image_output *output)
 {
     output->unsynced = 0;
     if (fflush(output->file) != 0 || fdatasync(fileno(output->file)) != 0)
@@ -112,7 +112,7 @@ static enum kz_status sync_output(struct output *output)
 
 static enum kz_status write_bytes(void *context, const void *bytes, size_t size)
 {
-    struct output *output = context;
+    struct image_output *output = context;
     enum kz_status status = KZ_OK;
 
     for (size_t done = 0, chunk_size; done < size && status == KZ_OK; done += chunk_size) {
@@ -133,7 +133,7 @@ static enum kz_status write_new(const char *directory, const struct kz_core *cor
     enum kz_status status = kz_image_files_create(directory, &file, error);
 
     if (status != KZ_OK) return status;
-    struct output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
+    struct image_output output = {fdopen(file, "w"), 0, uv_hrtime() + SAVE_NS, error};
     if (output.file == NULL) {
         status = kz_file_fail("write", "state/new", error);
         (void)close(file);

@@ -105,8 +105,9 @@ static void rebalance(struct kz_ranked_pool *pool, unsigned level, struct kz_btr
     bound->number = last->number;
 }
 
-uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
-                             uint32_t at, const struct kz_rank_key *key)
+uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level,
+                             struct kz_btree_inner *parent, uint32_t at,
+                             const struct kz_rank_key *key)
 {
     bool comes_last = kz_btree_node_is_before(&parent->entries[at], key);
     uint32_t right =
@@ -120,8 +121,9 @@ uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct
     return at + kz_btree_node_is_before(&parent->entries[at], key);
 }
 
-uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
-                              uint32_t at, const struct kz_rank_key *key)
+uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level,
+                              struct kz_btree_inner *parent, uint32_t at,
+                              const struct kz_rank_key *key)
 {
     KZ_ASSERT(parent->count > 1);
     if (at > 0) at--; /* From here on, AT is the left one of the two siblings. */

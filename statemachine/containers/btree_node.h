@@ -80,7 +80,7 @@ static inline struct kz_rank_key *kz_btree_node_leaf(const struct kz_ranked_pool
 }
 
 static inline struct kz_btree_inner *kz_btree_node_inner(const struct kz_ranked_pool *pool,
-                                                   uint32_t inner)
+                                                         uint32_t inner)
 {
     return kz_table_at(&pool->inners, inner);
 }
@@ -114,13 +114,15 @@ void kz_btree_node_release_leaf(struct kz_ranked_pool *pool, uint32_t leaf);
 /* Splits child AT of PARENT into two nodes. The child must be full, and PARENT must not be full. If
  * KEY is greater than all keys in the set, the left node stays nearly full, because applications
  * mostly arrive in date order. Returns the index of the child into which KEY must be inserted. */
-uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
-                             uint32_t at, const struct kz_rank_key *key);
+uint32_t kz_btree_node_split(struct kz_ranked_pool *pool, unsigned level,
+                             struct kz_btree_inner *parent, uint32_t at,
+                             const struct kz_rank_key *key);
 
 /* Refills child AT of PARENT with entries from a sibling, or merges the two if all their entries
  * fit into one node. PARENT must have at least two children. Returns the index of the child whose
  * subtree contains KEY afterwards. */
-uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level, struct kz_btree_inner *parent,
-                              uint32_t at, const struct kz_rank_key *key);
+uint32_t kz_btree_node_refill(struct kz_ranked_pool *pool, unsigned level,
+                              struct kz_btree_inner *parent, uint32_t at,
+                              const struct kz_rank_key *key);
 
 #endif

@@ -11,7 +11,7 @@ static uint32_t count_waiting(const struct kz_queue_view *view)
 }
 
 void kz_waiting_capture(const struct kz_machine *machine, const struct kz_allocator *allocator,
-                     struct kz_waiting_copy *out_copy)
+                        struct kz_waiting_copy *out_copy)
 {
     struct kz_waiting_copy copy = {.applications_count = kz_machine_waiting(machine)};
     struct kz_queue_view view;

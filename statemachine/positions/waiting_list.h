@@ -20,7 +20,7 @@ struct kz_waiting_copy {
 /* Copies the applications that are currently waiting in MACHINE, in O(n) time. The copy uses memory
  * from ALLOCATOR until kz_waiting_release() is called. */
 void kz_waiting_capture(const struct kz_machine *machine, const struct kz_allocator *allocator,
-                     struct kz_waiting_copy *out_copy);
+                        struct kz_waiting_copy *out_copy);
 void kz_waiting_release(struct kz_waiting_copy *copy, const struct kz_allocator *allocator);
 
 #endif

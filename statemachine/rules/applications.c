@@ -147,7 +147,8 @@ static bool is_before_birth(const struct kz_machine *machine, uint32_t territory
 }
 
 /* An `application` entry adds a child to a queue (R14). */
-enum kz_result kz_validate_application(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_application(const struct kz_machine *machine,
+                                       struct kz_rule_context *context)
 {
     const struct kz_application_fields *fields = &context->entry->application;
 
@@ -170,7 +171,8 @@ void kz_execute_application(struct kz_machine *machine, const struct kz_rule_con
     memcpy(application->child, fields->child, KZ_ID_SIZE);
     application->applied_at = fields->has_applied_at ? fields->applied_at : context->entry->time;
     application->number = context->index;
-    application->queue = kz_queue_find_or_add(machine, context->territory, fields->birth_year, fields->kind);
+    application->queue =
+        kz_queue_find_or_add(machine, context->territory, fields->birth_year, fields->kind);
     application->category = fields->category;
     application->state = KZ_WAITING;
     memcpy(application->secret, fields->secret_hash, sizeof application->secret);
@@ -188,7 +190,8 @@ void kz_execute_reclassify(struct kz_machine *machine, const struct kz_rule_cont
 }
 
 /* A `correct` entry changes an application's birth year or kind (R15a). */
-enum kz_result kz_validate_correct(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_correct(const struct kz_machine *machine,
+                                   struct kz_rule_context *context)
 {
     const struct kz_correct_fields *fields = &context->entry->correct;
     const struct kz_application *application = kz_application_at(machine, context->application);
@@ -227,7 +230,8 @@ void kz_execute_withdraw(struct kz_machine *machine, const struct kz_rule_contex
 }
 
 /* A `reinstate` entry restores an application that was enrolled or withdrawn by mistake (R16a). */
-enum kz_result kz_validate_reinstate(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_reinstate(const struct kz_machine *machine,
+                                     struct kz_rule_context *context)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_queue *queue = kz_queue_at(machine, application->queue);

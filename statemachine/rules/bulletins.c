@@ -76,7 +76,8 @@ static void share_add(struct kz_machine *machine, uint32_t bulletin_slot, uint32
     kz_ranked_insert(machine->ranks, &place->shares, share_key(machine, slot));
 }
 
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot, const struct kz_rule_context *context)
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t slot,
+                         const struct kz_rule_context *context)
 {
     const struct kz_place *place = kz_place_at(machine, slot);
     if (place->reported == 0) return;

@@ -49,8 +49,8 @@ static void copy_offers(const struct kz_turns *turns)
     const struct kz_ranked *offered = turns->bulletin == KZ_NO_SLOT
                                           ? &turns->queue->sought
                                           : &kz_bulletin_at(machine, turns->bulletin)->shares;
-    struct kz_offer *offers =
-        kz_vector_reserve(&machine->allocator, &machine->scratch->offers, sizeof *offers, offered->count);
+    struct kz_offer *offers = kz_vector_reserve(&machine->allocator, &machine->scratch->offers,
+                                                sizeof *offers, offered->count);
     struct kz_rank_key keys[BATCH];
     uint32_t count = 0;
     uint32_t copied = 0;
@@ -72,7 +72,8 @@ static struct kz_rank_key *firsts_of(const struct kz_turns *turns, unsigned set)
     const struct kz_offer *offers = machine->scratch->offers.items;
     uint32_t count = machine->scratch->offers.count;
     struct kz_vector *vector = &machine->scratch->firsts[set];
-    struct kz_rank_key *firsts = kz_vector_reserve(&machine->allocator, vector, sizeof *firsts, count);
+    struct kz_rank_key *firsts =
+        kz_vector_reserve(&machine->allocator, vector, sizeof *firsts, count);
     for (uint32_t i = vector->count; i < count; i++)
         firsts[i] =
             offers[i].free > 0 ? kz_place_at(machine, offers[i].place)->first[set] : kz_no_key;

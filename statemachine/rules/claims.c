@@ -42,8 +42,8 @@ enum kz_result kz_validate_claim(const struct kz_machine *machine, struct kz_rul
     return KZ_RESULT_OK;
 }
 
-void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context, uint32_t place,
-                   uint32_t share)
+void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context,
+                   uint32_t place, uint32_t share)
 {
     const struct kz_application *application = kz_application_at(machine, context->application);
     const struct kz_territory *territory = kz_queue_territory(machine, application->queue);

@@ -98,8 +98,9 @@ bool kz_request_is_tracked(const struct kz_entry *entry)
            !kz_type_is_cluster(entry->type);
 }
 
-bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
-                        struct kz_index_search *out_search, struct kz_outcome *out_outcome)
+bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                             int64_t now, struct kz_index_search *out_search,
+                             struct kz_outcome *out_outcome)
 {
     if (!kz_request_is_tracked(entry)) return false;
     uint32_t slot = find(machine, entry->request, now, out_search);
@@ -115,8 +116,8 @@ bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_e
     return true;
 }
 
-bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
-                        struct kz_outcome *out_outcome)
+bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                             int64_t now, struct kz_outcome *out_outcome)
 {
     struct kz_index_search search;
     return kz_request_is_duplicate(machine, entry, now, &search, out_outcome);

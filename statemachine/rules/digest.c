@@ -110,7 +110,8 @@ static void write_added_fields(struct kz_writer *writer, enum kz_entry_type type
         const struct kz_field *field = &schema->fields[i];
         const uint8_t *member =
             (const uint8_t *)fields + field->offset - offsetof(struct kz_entry, kindergarten);
-        if (field->since == 0 || memcmp(member, none, kz_field_types[field->type].size) == 0) continue;
+        if (field->since == 0 || memcmp(member, none, kz_field_types[field->type].size) == 0)
+            continue;
         kz_write_u8(writer, i);
         kz_field_type_write(field->type, member, writer);
     }

@@ -15,12 +15,13 @@
 
 /* Ensures that VECTOR has capacity for COUNT items of ITEM_SIZE bytes. Returns its items, which may
  * have moved. */
-void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size,
-                   uint32_t count);
+void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector,
+                        size_t item_size, uint32_t count);
 
 /* Appends an item of ITEM_SIZE bytes to VECTOR and returns a pointer to it, for the caller to
  * fill. */
-void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size);
+void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector,
+                     size_t item_size);
 
 /* ---- application_numbers.c: the mapping from application numbers to slots ---- */
 
@@ -54,7 +55,8 @@ uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, 
 uint32_t kz_preferences_find(const struct kz_machine *machine, uint32_t application);
 
 /* Returns the application's wishes and twin, or an empty struct if it has neither. */
-const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine, uint32_t application);
+const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine,
+                                               uint32_t application);
 
 /* Returns the hash of NUMBER for the indexes whose key is a single number. */
 uint64_t kz_lookup_hash(const struct kz_machine *machine, uint32_t number);
@@ -62,9 +64,9 @@ uint64_t kz_lookup_hash(const struct kz_machine *machine, uint32_t number);
 /* These functions return the slot of a queue or a place record, and create the record if it does
  * not exist. A new record is empty, so creating it affects neither the rules nor the digest. */
 uint32_t kz_queue_find_or_add(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
-                     uint8_t kind);
-uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
-                     uint8_t kind);
+                              uint8_t kind);
+uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten,
+                              uint16_t birth_year, uint8_t kind);
 
 /* Returns the slot of the queue at RANK, counted from 0, among the queues of territory NUMBER, or
  * KZ_NO_SLOT if RANK is past the last one. Queues are ordered by birth year, with correctional
@@ -132,10 +134,11 @@ void kz_request_expire(struct kz_machine *machine, int64_t now);
  * clock entry nor a cluster entry. */
 bool kz_request_is_tracked(const struct kz_entry *entry);
 
-/* Works like kz_machine_is_duplicate(). If ENTRY is subject to deduplication and is not a duplicate,
- * OUT_SEARCH can be passed to kz_request_remember(). */
-bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
-                        struct kz_index_search *out_search, struct kz_outcome *out_outcome);
+/* Works like kz_machine_is_duplicate(). If ENTRY is subject to deduplication and is not a
+ * duplicate, OUT_SEARCH can be passed to kz_request_remember(). */
+bool kz_request_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                             int64_t now, struct kz_index_search *out_search,
+                             struct kz_outcome *out_outcome);
 
 /* Remembers the request id of ENTRY, with the entry's INDEX and RESULT. SEARCH must come from
  * kz_request_is_duplicate() for the same entry. */
@@ -202,21 +205,22 @@ void kz_preferences_update_sets(struct kz_machine *machine, uint32_t application
  * not be in the waiting sets during the call.
  * - kz_preferences_set() replaces the preferences. The new ones may be empty.
  * - kz_preferences_decline() removes PLACE from the wishes (R18).
- * - kz_preferences_move() updates the wishes after the application has moved to another queue, so that
- *   they refer to the same kindergartens there (R15a). */
-void kz_preferences_set(struct kz_machine *machine, uint32_t application, struct kz_preferences preferences);
+ * - kz_preferences_move() updates the wishes after the application has moved to another queue, so
+ * that they refer to the same kindergartens there (R15a). */
+void kz_preferences_set(struct kz_machine *machine, uint32_t application,
+                        struct kz_preferences preferences);
 void kz_preferences_decline(struct kz_machine *machine, uint32_t application, uint32_t place);
 void kz_preferences_move(struct kz_machine *machine, uint32_t application);
 
 /* Stores the slots of the application's twins (R35) in OUT_TWINS, and returns their number. The
  * twin that the application itself names comes first. */
 unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t application,
-                       uint32_t out_twins[static KZ_TWINS_MAX]);
+                              uint32_t out_twins[static KZ_TWINS_MAX]);
 
 /* Returns the index, counted from 0, of the wish that the application chooses (R32). FREE holds the
  * number of free places for each wish. At least one wish must have a free place. */
 unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
-                        const uint64_t free[static KZ_WISHES_MAX]);
+                               const uint64_t free[static KZ_WISHES_MAX]);
 
 /* ---- calling_order.c: selecting the next applications to call (R7, R25) ---- */
 
@@ -276,8 +280,9 @@ static inline bool kz_is_in(const struct kz_application *application, unsigned s
     return (states >> application->state & 1) != 0;
 }
 
-/* kz_application_unlink() removes the application from the sets of its state and returns it, so that
- * the caller can modify it. kz_application_link() then inserts it into the sets of its new state. */
+/* kz_application_unlink() removes the application from the sets of its state and returns it, so
+ * that the caller can modify it. kz_application_link() then inserts it into the sets of its new
+ * state. */
 struct kz_application *kz_application_unlink(struct kz_machine *machine, uint32_t slot);
 void kz_application_link(struct kz_machine *machine, uint32_t slot);
 
@@ -313,7 +318,8 @@ void kz_application_wait_or_rest(struct kz_machine *machine, uint32_t slot);
 
 /* Moves the reported places of PLACE into the bulletin that the current `publish` entry creates for
  * its queue (R22). */
-void kz_bulletin_publish(struct kz_machine *machine, uint32_t place, const struct kz_rule_context *context);
+void kz_bulletin_publish(struct kz_machine *machine, uint32_t place,
+                         const struct kz_rule_context *context);
 
 /* Removes COUNT free places from SHARE, which must have at least that many. */
 void kz_bulletin_take(struct kz_machine *machine, uint32_t share, uint64_t count);
@@ -343,8 +349,8 @@ void kz_bulletin_free_ended(struct kz_machine *machine);
 
 /* Gives the entry's application a referral to PLACE (R17). The application takes a free place from
  * SHARE by its grant, or takes an open place if SHARE is KZ_NO_SLOT. */
-void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context, uint32_t place,
-                   uint32_t share);
+void kz_claim_take(struct kz_machine *machine, const struct kz_rule_context *context,
+                   uint32_t place, uint32_t share);
 
 /* ---- permission.c: authorization (R30), and the lookup of the objects that an entry refers to
  * ---- */
@@ -379,7 +385,8 @@ struct kz_rule {
  * `not_allowed` by role, then for the `unknown_…` results, and then for `not_allowed` by scope.
  * Returns the first refusal, or KZ_RESULT_OK. */
 enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_rule_context *out_context);
+                                   const struct kz_entry *entry,
+                                   struct kz_rule_context *out_context);
 
 /* ---- actors.c: actors and their keys ---- */
 
@@ -390,8 +397,9 @@ struct kz_rank_key kz_actor_key(const struct kz_machine *machine, uint32_t slot)
 
 /* Declares the validate function and the execute function of an entry type. Both can assume that
  * the actor is authorized and that the objects that the entry refers to exist. */
-#define KZ_RULE_OF(type)                                                                          \
-    enum kz_result kz_validate_##type(const struct kz_machine *machine, struct kz_rule_context *context); \
+#define KZ_RULE_OF(type)                                                \
+    enum kz_result kz_validate_##type(const struct kz_machine *machine, \
+                                      struct kz_rule_context *context); \
     void kz_execute_##type(struct kz_machine *machine, const struct kz_rule_context *context);
 KZ_RULE_OF(territory)
 KZ_RULE_OF(policy)

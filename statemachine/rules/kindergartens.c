@@ -65,7 +65,8 @@ static void take_back_all(struct kz_machine *machine, uint32_t slot)
 }
 
 /* A `kindergarten` entry creates, renames, closes or reopens a kindergarten (R13). */
-enum kz_result kz_validate_kindergarten(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_kindergarten(const struct kz_machine *machine,
+                                        struct kz_rule_context *context)
 {
     const struct kz_kindergarten_fields *fields = &context->entry->kindergarten;
 
@@ -99,7 +100,8 @@ void kz_execute_kindergarten(struct kz_machine *machine, const struct kz_rule_co
 }
 
 /* A `vacancy` entry reports free places (R19). */
-enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_vacancy(const struct kz_machine *machine,
+                                   struct kz_rule_context *context)
 {
     if (!kz_kindergarten_at(machine, context->kindergarten)->fields.open) return KZ_RESULT_CLOSED;
     return KZ_RESULT_OK;
@@ -108,12 +110,14 @@ enum kz_result kz_validate_vacancy(const struct kz_machine *machine, struct kz_r
 void kz_execute_vacancy(struct kz_machine *machine, const struct kz_rule_context *context)
 {
     const struct kz_places_fields *fields = &context->entry->places;
-    uint32_t slot = kz_place_find_or_add(machine, context->kindergarten, fields->birth_year, fields->kind);
+    uint32_t slot =
+        kz_place_find_or_add(machine, context->kindergarten, fields->birth_year, fields->kind);
     kz_place_add_reported(machine, slot, fields->places);
 }
 
 /* A `retract` entry takes free places back (R20). */
-enum kz_result kz_validate_retract(const struct kz_machine *machine, struct kz_rule_context *context)
+enum kz_result kz_validate_retract(const struct kz_machine *machine,
+                                   struct kz_rule_context *context)
 {
     const struct kz_places_fields *fields = &context->entry->places;
     uint32_t territory = kz_kindergarten_at(machine, context->kindergarten)->fields.territory;

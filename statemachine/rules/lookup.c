@@ -23,7 +23,8 @@ _Static_assert(offsetof(struct kz_territory, number) == 0 &&
 static inline uint32_t find(const struct kz_machine *machine, const struct kz_table *table,
                             const struct kz_index *index, const void *key, size_t size)
 {
-    struct kz_index_search search = kz_index_begin_search(index, kz_hash64(key, size, machine->seed));
+    struct kz_index_search search =
+        kz_index_begin_search(index, kz_hash64(key, size, machine->seed));
     uint32_t slot = kz_index_next(&search);
     while (slot != KZ_NO_SLOT && memcmp(kz_table_at(table, slot), key, size) != 0)
         slot = kz_index_next(&search);
@@ -53,11 +54,14 @@ uint32_t kz_actor_find(const struct kz_machine *machine, uint32_t number)
 
 uint32_t kz_preferences_find(const struct kz_machine *machine, uint32_t application)
 {
-    if ((kz_application_at(machine, application)->flags & KZ_FLAG_HAS_PREFERENCES) == 0) return KZ_NO_SLOT;
-    return find(machine, &machine->preferences, &machine->preferences_index, &application, sizeof application);
+    if ((kz_application_at(machine, application)->flags & KZ_FLAG_HAS_PREFERENCES) == 0)
+        return KZ_NO_SLOT;
+    return find(machine, &machine->preferences, &machine->preferences_index, &application,
+                sizeof application);
 }
 
-const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine, uint32_t application)
+const struct kz_preferences *kz_preferences_of(const struct kz_machine *machine,
+                                               uint32_t application)
 {
     static const struct kz_preferences empty;
     uint32_t slot = kz_preferences_find(machine, application);
@@ -76,7 +80,7 @@ uint32_t kz_place_find(const struct kz_machine *machine, uint32_t kindergarten, 
 }
 
 uint32_t kz_queue_find_or_add(struct kz_machine *machine, uint32_t territory, uint16_t birth_year,
-                     uint8_t kind)
+                              uint8_t kind)
 {
     uint32_t number = kz_territory_at(machine, territory)->number;
     struct kz_queue_id id = {number, birth_year, kind};
@@ -93,8 +97,8 @@ uint32_t kz_queue_find_or_add(struct kz_machine *machine, uint32_t territory, ui
     return slot;
 }
 
-uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten, uint16_t birth_year,
-                     uint8_t kind)
+uint32_t kz_place_find_or_add(struct kz_machine *machine, uint32_t kindergarten,
+                              uint16_t birth_year, uint8_t kind)
 {
     const struct kz_kindergarten *owner = kz_kindergarten_at(machine, kindergarten);
     uint32_t queue = kz_queue_find_or_add(machine, owner->territory, birth_year, kind);

@@ -47,8 +47,12 @@ static const struct kz_rule rules[KZ_ENTRY_TYPE_END] = {
     [KZ_VACANCY] = {RULE(vacancy), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_RETRACT] = {RULE(retract), .kindergarten = AT(places.kindergarten), .roles = KINDERGARTEN},
     [KZ_ENROL] = {EXECUTE(enrol), .states = KZ_IN(KZ_REFERRED), .roles = KINDERGARTEN},
-    [KZ_PUBLISH] = {.validate = kz_validate_clock, EXECUTE(publish), .territory = AT(clock.territory)},
-    [KZ_MORNING] = {.validate = kz_validate_clock, EXECUTE(morning), .territory = AT(clock.territory)},
+    [KZ_PUBLISH] = {.validate = kz_validate_clock,
+                    EXECUTE(publish),
+                    .territory = AT(clock.territory)},
+    [KZ_MORNING] = {.validate = kz_validate_clock,
+                    EXECUTE(morning),
+                    .territory = AT(clock.territory)},
     [KZ_GRANT] = {RULE(grant), .states = KZ_IN_ANY},
     [KZ_SECRET] = {EXECUTE(secret), .states = KZ_IN_LIVE, .roles = STAFF, .since = 2},
     [KZ_REST] = {EXECUTE(rest), .states = KZ_IN(KZ_WAITING) | KZ_IN(KZ_CALLED), .roles = FAMILY,
@@ -141,7 +145,8 @@ enum kz_status kz_machine_apply(struct kz_machine *machine, uint64_t index,
         if (kz_request_is_tracked(entry))
             kz_request_remember(machine, &search, (uint32_t)index, entry, outcome.result);
     }
-    machine->is_newly_bootstrapped = entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
+    machine->is_newly_bootstrapped =
+        entry->type == KZ_MEMBERSHIP && update_cluster_id(machine, entry);
     *out_outcome = outcome;
     return KZ_OK;
 }

@@ -101,8 +101,8 @@ enum kz_result kz_machine_validate(const struct kz_machine *machine, const struc
 /* Returns true if the request id of ENTRY is still remembered at time NOW (R29). The result in
  * OUT_OUTCOME is then `repeated` if ENTRY has the same type and fields as the original entry, and
  * `conflict` otherwise. */
-bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry, int64_t now,
-                        struct kz_outcome *out_outcome);
+bool kz_machine_is_duplicate(const struct kz_machine *machine, const struct kz_entry *entry,
+                             int64_t now, struct kz_outcome *out_outcome);
 
 /* Looks up the index and the result of the entry with the id REQUEST, for a client that does not
  * know the outcome of its command. Returns false if no entry with this id is remembered at time

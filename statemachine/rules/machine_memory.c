@@ -32,19 +32,24 @@ static const struct {
     uint32_t record_size;
     uint8_t segment_shift;
 } tables[] = {
-    TABLE(territories, territory, FEW_SHIFT), TABLE(kindergartens, kindergarten, MANY_SHIFT),
-    TABLE(actors, actor, FEW_SHIFT),          TABLE(queues, queue, MANY_SHIFT),
-    TABLE(places, place, MANY_SHIFT),         TABLE(bulletins, bulletin, MANY_SHIFT),
-    TABLE(shares, share, MANY_SHIFT),         TABLE(applications, application, MOST_SHIFT),
-    TABLE(preferences, preferences, MANY_SHIFT),           TABLE(requests, request, MOST_SHIFT),
+    TABLE(territories, territory, FEW_SHIFT),
+    TABLE(kindergartens, kindergarten, MANY_SHIFT),
+    TABLE(actors, actor, FEW_SHIFT),
+    TABLE(queues, queue, MANY_SHIFT),
+    TABLE(places, place, MANY_SHIFT),
+    TABLE(bulletins, bulletin, MANY_SHIFT),
+    TABLE(shares, share, MANY_SHIFT),
+    TABLE(applications, application, MOST_SHIFT),
+    TABLE(preferences, preferences, MANY_SHIFT),
+    TABLE(requests, request, MOST_SHIFT),
     TABLE(numbers, number_word, MOST_SHIFT),
 };
 
 static const size_t indexes[] = {
-    offsetof(struct kz_machine, territory_index), offsetof(struct kz_machine, kindergarten_index),
-    offsetof(struct kz_machine, actor_index),     offsetof(struct kz_machine, queue_index),
-    offsetof(struct kz_machine, place_index),     offsetof(struct kz_machine, child_index),
-    offsetof(struct kz_machine, preferences_index),      offsetof(struct kz_machine, request_index),
+    offsetof(struct kz_machine, territory_index),   offsetof(struct kz_machine, kindergarten_index),
+    offsetof(struct kz_machine, actor_index),       offsetof(struct kz_machine, queue_index),
+    offsetof(struct kz_machine, place_index),       offsetof(struct kz_machine, child_index),
+    offsetof(struct kz_machine, preferences_index), offsetof(struct kz_machine, request_index),
 };
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
@@ -105,8 +110,8 @@ struct kz_machine *kz_machine_create(const struct kz_allocator *allocator, uint6
     return machine;
 }
 
-void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size,
-                   uint32_t count)
+void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *vector,
+                        size_t item_size, uint32_t count)
 {
     if (vector->size < count * item_size) {
         size_t size = 2 * (count * item_size);
@@ -119,7 +124,8 @@ void *kz_vector_reserve(const struct kz_allocator *allocator, struct kz_vector *
     return vector->items;
 }
 
-void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector, size_t item_size)
+void *kz_vector_push(const struct kz_allocator *allocator, struct kz_vector *vector,
+                     size_t item_size)
 {
     uint8_t *items = kz_vector_reserve(allocator, vector, item_size, vector->count + 1);
     return items + (size_t)vector->count++ * item_size;

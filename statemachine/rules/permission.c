@@ -50,7 +50,8 @@ static bool role_allows(const struct kz_machine *machine, const struct kz_rule *
 
 /* Looks up the twin that a `twin` entry names, or the kindergartens that a `wish` entry names. */
 static enum kz_result find_twin_and_wishes(const struct kz_machine *machine,
-                                           const struct kz_entry *entry, struct kz_rule_context *context)
+                                           const struct kz_entry *entry,
+                                           struct kz_rule_context *context)
 {
     if (entry->type == KZ_TWIN && entry->twin.twin != 0) {
         context->twin = kz_number_find(machine, entry->twin.twin);
@@ -108,7 +109,8 @@ static uint32_t scope_of(const struct kz_machine *machine, const struct kz_rule_
 /* Returns true if the entry concerns the kindergarten that ACTOR belongs to. An `enrol` of a child
  * that is not referred passes this check, and is refused later as `wrong_state`. */
 static bool is_own_kindergarten(const struct kz_machine *machine,
-                                const struct kz_actor_fields *actor, const struct kz_rule_context *context)
+                                const struct kz_actor_fields *actor,
+                                const struct kz_rule_context *context)
 {
     if (context->entry->type != KZ_ENROL)
         return context->entry->places.kindergarten == actor->kindergarten;
@@ -161,13 +163,14 @@ static bool register_allows(const struct kz_machine *machine, const struct kz_ru
 }
 
 enum kz_result kz_permission_check(const struct kz_machine *machine, const struct kz_rule *rule,
-                                   const struct kz_entry *entry, struct kz_rule_context *out_context)
+                                   const struct kz_entry *entry,
+                                   struct kz_rule_context *out_context)
 {
     struct kz_rule_context context = {.entry = entry,
-                              .territory = KZ_NO_SLOT,
-                              .kindergarten = KZ_NO_SLOT,
-                              .application = KZ_NO_SLOT,
-                              .twin = KZ_NO_SLOT};
+                                      .territory = KZ_NO_SLOT,
+                                      .kindergarten = KZ_NO_SLOT,
+                                      .application = KZ_NO_SLOT,
+                                      .twin = KZ_NO_SLOT};
     bool anyone = machine->actors.count == 0;
     const struct kz_actor_fields *actor = NULL;
 

@@ -30,7 +30,8 @@ void kz_preferences_update_sets(struct kz_machine *machine, uint32_t slot, bool 
 
 /* ---- Reading and changing preferences ---- */
 
-void kz_preferences_set(struct kz_machine *machine, uint32_t application, struct kz_preferences preferences)
+void kz_preferences_set(struct kz_machine *machine, uint32_t application,
+                        struct kz_preferences preferences)
 {
     struct kz_application *owner = kz_application_at(machine, application);
     uint32_t slot = kz_preferences_find(machine, application);
@@ -70,12 +71,13 @@ void kz_preferences_move(struct kz_machine *machine, uint32_t application)
     struct kz_queue_id id = kz_queue_at(machine, queue)->id;
     for (uint32_t i = 0; i < preferences->count; i++) {
         uint32_t kindergarten = kz_place_at(machine, preferences->places[i])->kindergarten;
-        preferences->places[i] = kz_place_find_or_add(machine, kindergarten, id.birth_year, id.kind);
+        preferences->places[i] =
+            kz_place_find_or_add(machine, kindergarten, id.birth_year, id.kind);
     }
 }
 
 unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t application,
-                       uint32_t out_twins[static KZ_TWINS_MAX])
+                              uint32_t out_twins[static KZ_TWINS_MAX])
 {
     uint32_t queue = kz_application_at(machine, application)->queue;
     uint32_t twin = application;
@@ -95,7 +97,7 @@ unsigned kz_preferences_twins(const struct kz_machine *machine, uint32_t applica
 /* The order of preference is a wish to which a twin is referred, then a wish with two free places
  * if a twin is waiting, and then the first wish with a free place (R32). */
 unsigned kz_preferences_choose(const struct kz_machine *machine, uint32_t application,
-                        const uint64_t free[static KZ_WISHES_MAX])
+                               const uint64_t free[static KZ_WISHES_MAX])
 {
     const struct kz_preferences *preferences = kz_preferences_of(machine, application);
     uint32_t twins[KZ_TWINS_MAX];

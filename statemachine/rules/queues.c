@@ -42,7 +42,8 @@ void kz_queue_unsettle(struct kz_machine *machine, uint32_t slot)
     if (queue->bulletins.count == 0 || (queue->marks & KZ_MARK_UNSETTLED) != 0) return;
 
     queue->marks |= KZ_MARK_UNSETTLED;
-    uint32_t *unsettled = kz_vector_push(&machine->allocator, &machine->unsettled, sizeof(uint32_t));
+    uint32_t *unsettled =
+        kz_vector_push(&machine->allocator, &machine->unsettled, sizeof(uint32_t));
     *unsettled = slot;
 }
 

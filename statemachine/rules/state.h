@@ -144,10 +144,10 @@ struct kz_share {
  * 8-byte members. */
 #define KZ_DENSE __attribute__((packed, aligned(4)))
 
-#define KZ_FLAG_OWED     1
-#define KZ_FLAG_BY_GRANT 2 /* The application's referral was obtained by a grant. */
-#define KZ_FLAG_EXTENDED 4 /* The application's referral has been extended (R36). */
-#define KZ_FLAG_HAS_PREFERENCES  8 /* The application has wishes or names a twin. */
+#define KZ_FLAG_OWED            1
+#define KZ_FLAG_BY_GRANT        2 /* The application's referral was obtained by a grant. */
+#define KZ_FLAG_EXTENDED        4 /* The application's referral has been extended (R36). */
+#define KZ_FLAG_HAS_PREFERENCES 8 /* The application has wishes or names a twin. */
 
 struct KZ_DENSE kz_application {
     uint8_t child[KZ_ID_SIZE];

@@ -35,8 +35,7 @@ void kz_execute_territory(struct kz_machine *machine, const struct kz_rule_conte
         territory->policy.territory = territory->number;
         territory->last_publish = KZ_DATE_NEVER;
         territory->last_morning = KZ_DATE_NEVER;
-        kz_index_add(&machine->territory_index, kz_lookup_hash(machine, territory->number),
-                     slot);
+        kz_index_add(&machine->territory_index, kz_lookup_hash(machine, territory->number), slot);
         kz_ranked_insert(machine->ranks, &machine->territory_order,
                          (struct kz_rank_key){0, territory->number, slot});
     }

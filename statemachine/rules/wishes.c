@@ -36,7 +36,8 @@ void kz_execute_wish(struct kz_machine *machine, const struct kz_rule_context *c
     struct kz_preferences preferences = *kz_preferences_of(machine, context->application);
     preferences.count = context->wish_count;
     for (uint32_t i = 0; i < preferences.count; i++)
-        preferences.places[i] = kz_place_find_or_add(machine, context->wishes[i], id.birth_year, id.kind);
+        preferences.places[i] =
+            kz_place_find_or_add(machine, context->wishes[i], id.birth_year, id.kind);
 
     kz_application_unlink(machine, context->application);
     kz_preferences_set(machine, context->application, preferences);

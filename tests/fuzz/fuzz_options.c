@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void fuzz_file(const uint8_t *data, size_t size)
 {
-    struct kz_options options = {0};
+    struct kz_node_options options = {0};
     struct kz_error error;
     uint8_t *copy = malloc(size + 1);
     FILE *file;
@@ -19,7 +19,7 @@ static void fuzz_file(const uint8_t *data, size_t size)
     memcpy(copy, data, size);
     file = fmemopen(copy, size, "r");
     if (file != NULL) {
-        enum kz_status status = kz_options_parse_file(file, "FILE", &options, &error);
+        enum kz_status status = kz_node_options_parse_file(file, "FILE", &options, &error);
         KZ_ASSERT(status == KZ_OK || (status == KZ_USAGE && strncmp(error.text, "FILE:", 5) == 0));
         KZ_ASSERT(options.cluster.count <= KZ_MEMBERS_MAX);
         fclose(file);
@@ -57,13 +57,13 @@ static void fuzz_flags(char *text)
     char program[] = "kezekd";
     char *words[64] = {program};
     int count = 1;
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
 
     if (strstr(text, "--config") != strstr(text, "--config\n/dev/null\n")) return;
     for (char *word = strtok(text, "\n"); word != NULL && count < 64; word = strtok(NULL, "\n"))
         words[count++] = word;
-    enum kz_status status = kz_options_read(count, words, &options, &error);
+    enum kz_status status = kz_node_options_read(count, words, &options, &error);
     KZ_ASSERT(status == KZ_OK || (status == KZ_USAGE && error.text[0] != '\0'));
     KZ_ASSERT(status != KZ_OK || options.help || options.version || options.data[0] != '\0');
 }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Enforces the layers of ARCHITECTURE.md.
 
-check_layers.py ROOT                  every #include is an arrow that the table allows
+check_layers.py ROOT                  every #include is an arrow that the table allows, and no tag is defined twice
 check_layers.py ROOT BUILD ARCHIVE…   by BUILD's object files, every call between the floors of a folder goes down,
                                       and no files of a folder call each other in a circle;
                                       and each archive of the state machine needs nothing but kz_* and mem* symbols
@@ -65,7 +65,8 @@ ALLOWED = {
 # A folder that lies inside a lower layer, but is above it. Only folders that name it may include it.
 ABOVE_PARENT = ["log/backup"]
 
-TOPS = ["statemachine", "log", "node", "client", "ops"]
+PRODUCT = ["statemachine", "log", "node", "client"]
+TOPS = [*PRODUCT, "ops"]
 
 # Folder → its floors, the lowest first. A file includes and calls its own floor and those below it. A floor is a folder
 # or a file, with its header unless it says .c. Headers that stand beside the floors belong to all of them.
@@ -98,6 +99,7 @@ LIBRARIES = {
 PURE_SYMBOL = re.compile(r"^(kz_\w+|mem(cpy|move|set|cmp)|__mem(cpy|move|set)_chk|__stack_chk_fail"
                          r"|_GLOBAL_OFFSET_TABLE_)$")
 
+TAG = re.compile(r"\b(?:struct|union|enum) (?:KZ_DENSE )?(\w+) \{")
 INCLUDE = re.compile(r'^\s*#\s*include\s*(["<])([^">]+)[">]')
 
 
@@ -162,6 +164,16 @@ def check_includes(root: pathlib.Path) -> tuple[list[str], int]:
     return faults, count
 
 
+def check_tags(root: pathlib.Path) -> list[str]:
+    """Returns a fault for each struct, union or enum tag that the product defines in more than one file."""
+    files = collections.defaultdict(list)
+    for top in PRODUCT:
+        for file in sorted((root / top).rglob("*.[ch]")):
+            for tag in set(TAG.findall(file.read_text())):
+                files[tag].append(file.relative_to(root).as_posix())
+    return [f"the tag {tag} is defined in {' and '.join(paths)}" for tag, paths in files.items() if len(paths) > 1]
+
+
 def read_calls(root: pathlib.Path, build: pathlib.Path) -> dict[str, dict[str, str]]:
     """Returns for each source file whom it needs: file → a symbol of it."""
     objects = {}
@@ -217,6 +229,7 @@ def check_archive(archive: str) -> list[str]:
 def main() -> int:
     root = pathlib.Path(sys.argv[1])
     faults, count = check_includes(root)
+    faults += check_tags(root)
     report = f"{count} includes"
     if len(sys.argv) > 2:
         calls = read_calls(root, pathlib.Path(sys.argv[2]))

@@ -126,7 +126,7 @@ static void values_are_those_of_a_naive_model(void **state)
             if (next == 0 || below(8) > 0) continue;
             struct kz_digest_value own;
             struct kz_digest_fields fields = digest_of(&model, next);
-            assert_int_equal(kz_digests_check(digests, &fields, &own), KZ_DIGEST_RIGHT);
+            assert_int_equal(kz_digests_check(digests, &fields, &own), KZ_DIGEST_MATCH);
             assert_int_equal(own.at, next);
             model.last = next;
             assert_int_equal(kz_digests_last(digests), next);
@@ -159,7 +159,7 @@ static void each_wrong_field_is_wrong(void **state)
         fields.version += what == 1;
         fields.state[15] ^= what == 2;
         fields.results[31] ^= what == 3;
-        enum kz_digest_outcome expected = what == 0 ? KZ_DIGEST_RIGHT : KZ_DIGEST_WRONG;
+        enum kz_digest_outcome expected = what == 0 ? KZ_DIGEST_MATCH : KZ_DIGEST_MISMATCH;
         assert_int_equal(kz_digests_check(digests, &fields, &own), expected);
         assert_int_equal(own.at, 20);
         assert_int_equal(kz_digests_last(digests), 20);
@@ -193,7 +193,7 @@ static void an_index_is_not_judged_twice(void **state)
     struct kz_digest_value own;
     struct kz_digests *digests = some(&model);
     struct kz_digest_fields second = digest_of(&model, 20);
-    assert_int_equal(kz_digests_check(digests, &second, &own), KZ_DIGEST_RIGHT);
+    assert_int_equal(kz_digests_check(digests, &second, &own), KZ_DIGEST_MATCH);
     assert_int_equal(kz_digests_check(digests, &second, &own), KZ_DIGEST_UNKNOWN);
     struct kz_digest_fields first = digest_of(&model, 10);
     assert_int_equal(kz_digests_check(digests, &first, &own), KZ_DIGEST_UNKNOWN);
@@ -217,7 +217,7 @@ static void the_oldest_points_make_room(void **state)
     struct kz_digest_fields fields = {.at = 5, .version = 1};
     assert_int_equal(kz_digests_check(digests, &fields, &value), KZ_DIGEST_UNKNOWN);
     fields.at = 6;
-    assert_int_equal(kz_digests_check(digests, &fields, &value), KZ_DIGEST_WRONG);
+    assert_int_equal(kz_digests_check(digests, &fields, &value), KZ_DIGEST_MISMATCH);
     assert_int_equal(value.since, 5);
     kz_digests_destroy(digests);
 }
@@ -276,7 +276,7 @@ static void checkpoints_are_about_the_newest_barrier(void **state)
     memcpy(entry.checkpoint.state, digest, KZ_ID_SIZE);
     kz_sha256("\0\0", 2, entry.checkpoint.results);
     const struct kz_digest_fields claim = kz_digests_claim(&entry);
-    assert_int_equal(kz_digests_check(digests, &claim, &value), KZ_DIGEST_RIGHT);
+    assert_int_equal(kz_digests_check(digests, &claim, &value), KZ_DIGEST_MATCH);
     assert_false(kz_digests_has_positions(digests, 10001)); /* it had them */
     assert_true(kz_digests_has_positions(digests, 10000));
     kz_digests_destroy(digests);

@@ -5,7 +5,7 @@ MUTANTS = [
     ("ack-before-sync: what is only ordered to be written counts as durable",
      "    kz_storage_begin_step(core);\n",
      """    if (core->phase == KZ_RUNNING) {
-        const struct kz_event early = {.type = KZ_EVENT_STORED, .ticket = core->storing.last_ticket};
+        const struct kz_event early = {.type = KZ_EVENT_STORED, .ticket = core->storage.last_ticket};
         kz_events_add(core, &early);
     }
     kz_storage_begin_step(core);
@@ -76,6 +76,6 @@ ON_FILES = ("ack-before-sync", "two-transactions")
 
 FILES = [
     ("record-forgotten: a damaged last record of the journal is taken for an interrupted one",
-     "if (log->journal.count < durable_count)", "if (false)"),
+     "if (log->wal.count < durable_count)", "if (false)"),
 ]
 """These are found there alone: the simulation has files of its own."""

@@ -21,8 +21,8 @@
 #define STAYING_MS  5000
 #define SETTLE_MS   30000
 #define POINTS_MS   (3 * KZ_CHECKPOINT_TIMEOUT_MS) /* one may find damage, and the next one more */
-#define RESULTS_MS  400                    /* results are stored lazily */
-#define REAL_S_MAX  120                    /* a run that takes longer in this world hangs */
+#define RESULTS_MS  400                            /* results are stored lazily */
+#define REAL_S_MAX  120                            /* a run that takes longer in this world hangs */
 
 struct attack {
     const struct kz_preferences *plan;
@@ -264,7 +264,8 @@ void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_res
     verdict->passed = true;
 }
 
-void kz_attack_apart(const struct kz_preferences *plan, struct kz_membership_check_result *out_verdict)
+void kz_attack_apart(const struct kz_preferences *plan,
+                     struct kz_membership_check_result *out_verdict)
 {
     struct kz_membership_check_result *shared =
         mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

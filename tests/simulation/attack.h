@@ -11,6 +11,7 @@
 void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_result *verdict);
 
 /* Runs PLAN in a process of its own. */
-void kz_attack_apart(const struct kz_preferences *plan, struct kz_membership_check_result *out_verdict);
+void kz_attack_apart(const struct kz_preferences *plan,
+                     struct kz_membership_check_result *out_verdict);
 
 #endif

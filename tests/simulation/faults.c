@@ -94,7 +94,8 @@ static void add(struct kz_preferences *plan, const struct kz_sim_fault *fault)
 
 /* ---- From a seed ---- */
 
-static uint64_t draw_subject(const struct kz_preferences *plan, uint64_t *chance, enum subject subject)
+static uint64_t draw_subject(const struct kz_preferences *plan, uint64_t *chance,
+                             enum subject subject)
 {
     uint64_t nodes = plan->options.nodes;
     uint64_t a = 1 + draw(chance, nodes);

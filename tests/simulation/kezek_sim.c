@@ -48,7 +48,8 @@ static double seconds(void)
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void tell(const struct kz_preferences *plan, const struct kz_membership_check_result *verdict)
+static void tell(const struct kz_preferences *plan,
+                 const struct kz_membership_check_result *verdict)
 {
     printf("seed %" PRIu64 " %s trace %016" PRIx64 " ms %" PRIu64 " entries %" PRIu64
            " answers %" PRIu64 " faults %u recovered_ms %" PRIu64 "\n",

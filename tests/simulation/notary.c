@@ -44,7 +44,7 @@ static const char *judge(struct kz_notary *notary, const struct kz_machine *mach
     if (claim.at == 0) return NULL;
     if ((entry->type == KZ_CHECKPOINT) != (kz_machine_rules(machine) >= KZ_RULES_WITH_CHECKPOINTS))
         return "is of other rules";
-    if (kz_digests_check(notary->digests, &claim, &own) != KZ_DIGEST_RIGHT)
+    if (kz_digests_check(notary->digests, &claim, &own) != KZ_DIGEST_MATCH)
         return "has another state or other results than a replay";
     notary->digest_count++;
     if (entry->type == KZ_DIGEST) return NULL;
@@ -76,7 +76,7 @@ static void note_point(struct kz_notary *notary, const struct kz_machine *machin
     if (waiting.count > 0) kz_positions_root(waiting.queues, waiting.count, hashes.positions);
     kz_waiting_release(&waiting, &kz_allocator_system);
     notary->points = kz_memory_reserve(notary->points, notary->point_count, &notary->point_capacity,
-                                    sizeof(notary->points[0]));
+                                       sizeof(notary->points[0]));
     notary->points[notary->point_count++] = hashes;
 }
 

@@ -6,7 +6,8 @@
 #include <string.h>
 
 /* Makes OUT the plan without faults FROM … TO − 1. */
-static void leave_out(const struct kz_preferences *plan, uint32_t from, uint32_t to, struct kz_preferences *out)
+static void leave_out(const struct kz_preferences *plan, uint32_t from, uint32_t to,
+                      struct kz_preferences *out)
 {
     *out = *plan;
     out->faults = kz_memory_resize(NULL, (plan->count + 1) * sizeof(*out->faults));

@@ -56,11 +56,11 @@ void kz_sim_event(struct kz_sim_node *node, const struct kz_event *event, void *
         return;
     }
     node->events = kz_memory_reserve(node->events, node->event_count, &node->event_capacity,
-                                  sizeof(node->events[0]));
+                                     sizeof(node->events[0]));
     node->events[node->event_count++] = *event;
     if (garbage == NULL) return;
     node->garbage = kz_memory_reserve(node->garbage, node->garbage_count, &node->garbage_capacity,
-                                   sizeof(node->garbage[0]));
+                                      sizeof(node->garbage[0]));
     node->garbage[node->garbage_count++] = garbage;
 }
 

@@ -74,7 +74,8 @@ static void note_text(struct kz_sim_node *node, const char *text, size_t size)
         KZ_ASSERT(memcmp(node->texts[i].hash, made.hash, KZ_HASH_SIZE) == 0);
         return;
     }
-    node->texts = kz_memory_reserve(node->texts, node->text_count, &node->text_capacity, sizeof(made));
+    node->texts =
+        kz_memory_reserve(node->texts, node->text_count, &node->text_capacity, sizeof(made));
     node->texts[node->text_count++] = made;
 }
 

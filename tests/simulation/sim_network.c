@@ -254,7 +254,8 @@ static uint8_t *check(const struct kz_sim *sim, const struct kz_sim_node *node,
     struct kz_command command;
     const size_t size = event->frame.body_size;
     if (kz_submit_decode(&event->frame, &commands) != KZ_OK) return body;
-    if (!kz_core_verifies_signatures_for(node->core, kz_sim_actor_key(client->actor), !client->is_remote))
+    if (!kz_core_verifies_signatures_for(node->core, kz_sim_actor_key(client->actor),
+                                         !client->is_remote))
         return body;
     body = kz_memory_resize(body, size + commands.count);
     uint8_t *verdict = body + size;

@@ -18,15 +18,16 @@ void kz_sim_medium_lose_unsynced(struct kz_sim_medium *medium)
 /* ---- The high-water mark ---- */
 
 enum kz_status kz_high_water_mark_open(struct kz_append_file *file, const char *directory,
-                               struct kz_error *error)
+                                       struct kz_error *error)
 {
     (void)error;
     file->descriptor = kz_sim_medium_by_directory(directory)->number;
     return KZ_OK;
 }
 
-enum kz_status kz_high_water_mark_read(const char *directory, struct kz_high_water_mark *out_reached,
-                               struct kz_error *error)
+enum kz_status kz_high_water_mark_read(const char *directory,
+                                       struct kz_high_water_mark *out_reached,
+                                       struct kz_error *error)
 {
     struct kz_sim_medium *medium = kz_sim_medium_by_directory(directory);
     enum kz_status status = kz_sim_medium_count_read(medium, error);
@@ -41,8 +42,8 @@ enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error 
     return KZ_OK;
 }
 
-enum kz_status kz_high_water_mark_write(const struct kz_append_file *file, struct kz_high_water_mark reached,
-                               struct kz_error *error)
+enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
+                                        struct kz_high_water_mark reached, struct kz_error *error)
 {
     (void)error;
     struct kz_sim_medium *medium = kz_sim_medium_by_number(file->descriptor);

@@ -151,7 +151,8 @@ static bool has_row(const struct table *table, uint32_t place, uint64_t key)
 
 static void insert(struct table *table, uint32_t place, struct row row)
 {
-    table->rows = kz_memory_reserve(table->rows, table->count, &table->capacity, sizeof(struct row));
+    table->rows =
+        kz_memory_reserve(table->rows, table->count, &table->capacity, sizeof(struct row));
     memmove(table->rows + place + 1, table->rows + place,
             (table->count - place) * sizeof(struct row));
     table->rows[place] = row;
@@ -219,7 +220,7 @@ unsigned kz_sim_medium_damages(const struct kz_sim_medium *medium)
 static void remember(struct kz_sim_medium *medium, enum kz_store_table_id table, struct row row)
 {
     medium->undo = kz_memory_reserve(medium->undo, medium->undo_count, &medium->undo_capacity,
-                                  sizeof(struct undo));
+                                     sizeof(struct undo));
     medium->undo[medium->undo_count++] = (struct undo){table, row};
 }
 

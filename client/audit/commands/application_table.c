@@ -3,7 +3,7 @@
  * translated values, dates and kindergarten names. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/replay/report/action_text.h"
 #include "statemachine/base/hex.h"
 #include "statemachine/record/date.h"
@@ -58,8 +58,9 @@ static enum kz_status record_origin(void *context, const struct kz_replay_step *
 {
     struct kz_action action;
     struct origins *origins = context;
-    bool has_memory = grow(origins) && kz_actions_read(&origins->actions, step->machine, step->entry,
-                                                       step->result, step->writer, &action);
+    bool has_memory =
+        grow(origins) && kz_actions_read(&origins->actions, step->machine, step->entry,
+                                         step->result, step->writer, &action);
     if (!has_memory) return kz_error_set(error, KZ_NO_MEMORY, "not enough memory for the table");
     if (step->result != KZ_RESULT_OK) return KZ_OK;
     if (action.type == KZ_APPLICATION) origins->list[origins->count++] = action;

@@ -22,8 +22,8 @@ struct side {
 static int start(struct side *side, uint64_t last)
 {
     struct kz_error error = {.text = ""};
-    if (kz_read_ahead_start(side->source.log, 1, last, KZ_READ_AHEAD_RESULTS, &side->reader, &error) ==
-        KZ_OK)
+    if (kz_read_ahead_start(side->source.log, 1, last, KZ_READ_AHEAD_RESULTS, &side->reader,
+                            &error) == KZ_OK)
         return KZ_EXIT_OK;
     return kz_report_error(&error);
 }

@@ -3,17 +3,17 @@
  * row per entry. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-#define SPREADSHEET_ROWS_MAX \
-    1048576 /* The row limit of Excel and LibreOffice, including the header. */
+/* The row limit of Excel and LibreOffice, including the header. */
+#define SPREADSHEET_ROWS_MAX 1048576
 
-struct request {
+struct listing_request {
     const char *data;
     const char *language;
     struct kz_when from;
@@ -45,7 +45,7 @@ static enum kz_status write_step(void *context, const struct kz_replay_step *ste
     return KZ_OK;
 }
 
-static int write(const struct kz_source *source, const struct request *request,
+static int write(const struct kz_source *source, const struct listing_request *request,
                  struct entry_listing *entry_listing)
 {
     uint64_t to = 0;
@@ -75,7 +75,7 @@ static int write(const struct kz_source *source, const struct request *request,
 int kz_audit_entry_listing(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct request request = {.language = "en"};
+    struct listing_request request = {.language = "en"};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--from", kz_option_when, .out = &request.from},

@@ -4,7 +4,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/change_index.h"
 #include "client/audit/passed_by.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/common/i18n/catalogue.h"
 #include "client/replay/explain/daily_summary.h"
 #include "client/replay/history/application_history.h"
@@ -20,7 +20,7 @@
 #define NUMBER_SIZE 24
 #define MANY_LINES  200 /* With more lines than this, the command suggests --by day. */
 
-struct request {
+struct explain_request {
     const char *data;
     uint64_t application;
     uint64_t passed_by; /* The application given with --passed-by, or 0. */
@@ -57,12 +57,12 @@ static void describe_move(const struct kz_catalogue *catalogue, const struct kz_
     (void)snprintf(count, sizeof count, "%" PRIu32, move->count);
     write_ratio(old, move->old_first_priority, move->old_general);
     write_ratio(ratio, move->first_priority, move->general);
-    kz_catalogue_format(catalogue, "category", kz_enum_name(&kz_category_names, move->category), NULL,
-                     0, category, sizeof category);
+    kz_catalogue_format(catalogue, "category", kz_enum_name(&kz_category_names, move->category),
+                        NULL, 0, category, sizeof category);
     const struct kz_placeholder placeholders[] = {
         {"n", count}, {"old", old}, {"new", ratio}, {"ratio", ratio}, {"category", category}};
     kz_catalogue_format(catalogue, "cause", kz_cause_name(move->cause), placeholders,
-                     sizeof placeholders / sizeof placeholders[0], out, TEXT_SIZE);
+                        sizeof placeholders / sizeof placeholders[0], out, TEXT_SIZE);
     if (!has_between) return;
 
     size_t size = strlen(out);
@@ -184,7 +184,7 @@ static void finish(struct explanation *explanation)
                   explanation->lines);
 }
 
-static int explain(const struct kz_source *source, const struct request *request,
+static int explain(const struct kz_source *source, const struct explain_request *request,
                    struct explanation *explanation)
 {
     uint64_t to = 0;
@@ -227,7 +227,7 @@ static int explain(const struct kz_source *source, const struct request *request
     return KZ_EXIT_OK;
 }
 
-static int run(const struct request *request, const struct kz_catalogue *catalogue)
+static int run(const struct explain_request *request, const struct kz_catalogue *catalogue)
 {
     struct kz_source directory;
     int exit_code = kz_audit_open(request->data, KZ_LOG_READ_ONLY, &directory);
@@ -245,7 +245,7 @@ static int run(const struct request *request, const struct kz_catalogue *catalog
 int kz_audit_explain(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct request request = {.language = "en", .format = "table"};
+    struct explain_request request = {.language = "en", .format = "table"};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--application", kz_option_number, .out = &request.application, .min = 1,

@@ -11,7 +11,7 @@
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/audit/replay.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/common/json/json_lines.h"
 
 #include <errno.h>
@@ -30,7 +30,7 @@ struct tail {
 };
 
 /* A buffer for the lines that are written to `file`. */
-struct writer {
+struct export_writer {
     int file;
     struct tail tail;
     size_t size;
@@ -80,7 +80,7 @@ static bool has_results(struct kz_log *log, struct kz_error *error)
     return true;
 }
 
-static enum kz_result result_of(const struct writer *writer,
+static enum kz_result result_of(const struct export_writer *writer,
                                 const struct kz_read_ahead_chunk *chunk, uint32_t i,
                                 const struct kz_entry *entry)
 {
@@ -91,7 +91,7 @@ static enum kz_result result_of(const struct writer *writer,
     return chunk->results[i];
 }
 
-static bool flush_lines(struct writer *writer)
+static bool flush_lines(struct export_writer *writer)
 {
     size_t done = 0;
     while (done < writer->size) {
@@ -104,8 +104,9 @@ static bool flush_lines(struct writer *writer)
     return true;
 }
 
-static enum kz_status write_entry(struct writer *writer, const struct kz_read_ahead_chunk *chunk,
-                                  uint32_t i, struct kz_error *error)
+static enum kz_status write_entry(struct export_writer *writer,
+                                  const struct kz_read_ahead_chunk *chunk, uint32_t i,
+                                  struct kz_error *error)
 {
     struct kz_entry entry;
     enum kz_status status = kz_read_ahead_decode(chunk->batch, i, &entry, error);
@@ -120,8 +121,8 @@ static enum kz_status write_entry(struct writer *writer, const struct kz_read_ah
     return KZ_OK;
 }
 
-static enum kz_status write_all(struct writer *writer, struct kz_read_ahead *reader, uint64_t total,
-                                struct kz_error *error)
+static enum kz_status write_all(struct export_writer *writer, struct kz_read_ahead *reader,
+                                uint64_t total, struct kz_error *error)
 {
     struct kz_read_ahead_chunk chunk;
     struct kz_progress_line progress = kz_progress_line_start("exported", total);
@@ -147,7 +148,7 @@ static int export_to(int file, const struct kz_source *directory, uint64_t from,
 {
     struct kz_error error = {.text = ""};
     struct kz_read_ahead *reader = NULL;
-    struct writer *writer = malloc(sizeof *writer);
+    struct export_writer *writer = malloc(sizeof *writer);
     if (writer == NULL) {
         kz_report("not enough memory for the export");
         return KZ_EXIT_FAILED;

@@ -14,8 +14,8 @@
 #include <uv.h>
 
 #define POLL_MS 200
-#define LOG_INTERVAL_MS \
-    30000 /* The interval between progress messages while catching up, if there is no terminal. */
+/* The interval between progress messages while catching up, if there is no terminal. */
+#define LOG_INTERVAL_MS 30000
 
 struct session {
     struct kz_mirror *mirror;
@@ -91,10 +91,10 @@ static void on_timer(uv_timer_t *timer)
 {
     struct session *session = timer->data;
     enum kz_status status = kz_mirror_stopped(session->mirror, NULL);
-    enum kz_status apart = kz_mirror_cluster_mismatch(session->mirror, NULL);
-    if (status == KZ_OK && apart == KZ_MISMATCH) status = apart;
+    enum kz_status mismatch = kz_mirror_cluster_mismatch(session->mirror, NULL);
+    if (status == KZ_OK && mismatch == KZ_MISMATCH) status = mismatch;
     if (status == KZ_OK && !session->is_reached) {
-        if (apart == KZ_OK) show_progress(session);
+        if (mismatch == KZ_OK) show_progress(session);
         return;
     }
     if (status != KZ_OK)

@@ -16,7 +16,7 @@
 
 #define SEARCH_COUNT 4096
 
-struct request {
+struct proof_request {
     const char *data;
     /* The application whose position is to be proved, or 0 to prove an entry. */
     uint64_t application;
@@ -116,7 +116,7 @@ static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with
 
 /* ---- Proofs of entries and positions ---- */
 
-static enum kz_status prove_entry(struct kz_log *log, const struct request *request,
+static enum kz_status prove_entry(struct kz_log *log, const struct proof_request *request,
                                   char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error)
 {
     struct found found = {.entry = 0};
@@ -153,7 +153,8 @@ static enum kz_status prove_in(const struct kz_machine *machine, const struct fo
     return status;
 }
 
-static enum kz_status prove_position(struct kz_log *log, uint64_t at, const struct request *request,
+static enum kz_status prove_position(struct kz_log *log, uint64_t at,
+                                     const struct proof_request *request,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error)
 {
@@ -169,7 +170,7 @@ static enum kz_status prove_position(struct kz_log *log, uint64_t at, const stru
     return status;
 }
 
-static int print_proof(const struct kz_source *source, const struct request *request)
+static int print_proof(const struct kz_source *source, const struct proof_request *request)
 {
     uint64_t at = 0;
     char text[KZ_PROOF_TEXT_SIZE];
@@ -188,7 +189,7 @@ static int print_proof(const struct kz_source *source, const struct request *req
 int kz_audit_proof(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct request request = {.data = NULL};
+    struct proof_request request = {.data = NULL};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--application", kz_option_number, .out = &request.application, .min = 1, .max = INT64_MAX,

@@ -4,7 +4,7 @@
 #include "client/audit/commands/query.h"
 
 #include "client/audit/audit.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/cli/cli.h"
 #include "client/lib/queries.h"
 #include "client/replay/history/state_at_entry.h"
@@ -70,7 +70,7 @@ static uint32_t territory_of(const struct cli *cli, const struct kz_source *sour
     if (named != NULL) return (uint32_t)strtoul(named, NULL, 10);
     if (application != NULL)
         (void)kz_when_territory_of(source->log, strtoull(application, NULL, 10), &territory,
-                                    &error);
+                                   &error);
     return territory;
 }
 

@@ -10,7 +10,7 @@
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
 #include "client/audit/saved_proof.h"
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 #include "client/replay/report/statistics_csv.h"
 #include "statemachine/base/hex.h"
 
@@ -20,7 +20,7 @@
 #include <string.h>
 #include <unistd.h>
 
-struct request {
+struct report_request {
     const char *data;
     const char *out;
     const char *csv;          /* The path of the CSV file, or NULL for none. */
@@ -64,7 +64,7 @@ static enum kz_status read_step(void *context, const struct kz_replay_step *step
 /* Writes the HTML page or, if IS_CSV is true, the statistics as CSV. The file PATH is created or
  * replaced. */
 static int write_file(const char *path, bool is_csv, const struct kz_report_data *report_data,
-                      const struct kz_catalogue *catalogue, const struct request *request)
+                      const struct kz_catalogue *catalogue, const struct report_request *request)
 {
     FILE *file = fopen(path, "we");
     if (file != NULL) {
@@ -95,7 +95,8 @@ static int fail_report(const struct kz_error *error)
 }
 
 static int read_and_write(struct kz_log *log, uint64_t to, struct report_collector *collector,
-                          const struct kz_catalogue *catalogue, const struct request *request)
+                          const struct kz_catalogue *catalogue,
+                          const struct report_request *request)
 {
     struct kz_error error = {.text = ""};
     struct kz_machine *machine = NULL;
@@ -167,7 +168,7 @@ static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to
 }
 
 static int report(const struct kz_source *source, const struct kz_catalogue *catalogue,
-                  const struct request *request)
+                  const struct report_request *request)
 {
     uint64_t from = 0;
     uint64_t to = 0;
@@ -210,7 +211,7 @@ static int report(const struct kz_source *source, const struct kz_catalogue *cat
 int kz_audit_report(const struct kz_audit_command *self, int count, char **arguments)
 {
     int exit_code = KZ_EXIT_OK;
-    struct request request = {.language = "en"};
+    struct report_request request = {.language = "en"};
     const struct kz_option options[] = {
         {"--data", kz_option_text, .out = &request.data, .flags = KZ_OPTION_REQUIRED},
         {"--out", kz_option_text, .out = &request.out, .flags = KZ_OPTION_REQUIRED},

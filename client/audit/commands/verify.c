@@ -18,7 +18,7 @@
 #include "client/audit/checkpoint_checks.h"
 #include "client/audit/replay.h"
 #include "client/audit/saved_proof.h"
-#include "client/audit/signatures.h"
+#include "client/audit/signature_verification.h"
 #include "client/audit/verification_statement.h"
 #include "log/files/node_files.h"
 #include "log/merkle/sha256.h"
@@ -27,7 +27,7 @@
 #include <stdio.h>
 #include <string.h>
 
-struct request {
+struct verify_request {
     const char *data;
     const char *cluster_file; /* The path of the cluster file, or NULL for none. */
     bool by_actor;
@@ -133,18 +133,19 @@ static enum kz_status compare_saved_proof(struct kz_log *log, const struct kz_sa
 
 /* Verifies the whole ledger, and checks it against the saved proof and the cluster file. */
 static enum kz_status check_ledger(struct kz_log *log, struct verification *verification,
-                                   const struct request *request, struct kz_error *error)
+                                   const struct verify_request *request, struct kz_error *error)
 {
     verification->memberships = kz_log_memberships(log, &verification->memberships_left);
     enum kz_status status = replay_all(log, verification, error);
     status = compare_saved_proof(log, &verification->saved, status, error);
     if (status != KZ_OK) return status;
 
-    const struct kz_verified_checkpoint *vouched = kz_checkpoint_verifier_last_trusted(verification->verifier);
+    const struct kz_verified_checkpoint *vouched =
+        kz_checkpoint_verifier_last_trusted(verification->verifier);
     status = kz_saved_proof_evaluate(&verification->saved, kz_log_last_index(log), vouched, error);
-    return status == KZ_OK ? kz_checkpoint_checks_evaluate(verification->checks,
-                                                           request->cluster_file, error)
-                           : status;
+    return status == KZ_OK
+               ? kz_checkpoint_checks_evaluate(verification->checks, request->cluster_file, error)
+               : status;
 }
 
 static enum kz_status check_files(const char *data, struct kz_error *error)
@@ -156,7 +157,7 @@ static enum kz_status check_files(const char *data, struct kz_error *error)
 }
 
 static void print_counts(struct kz_log *log, const struct verification *verification,
-                         const struct request *request)
+                         const struct verify_request *request)
 {
     uint64_t last = kz_log_last_index(log);
     uint64_t applied = kz_log_applied_index(log);
@@ -169,7 +170,7 @@ static void print_counts(struct kz_log *log, const struct verification *verifica
 /* Prints the outcome of the verification. FINDING describes the problem, or is NULL if the ledger
  * is valid. */
 static enum kz_status print_findings(struct kz_log *log, const struct verification *verification,
-                                     const struct request *request, const char *finding,
+                                     const struct verify_request *request, const char *finding,
                                      struct kz_error *error)
 {
     const struct kz_statement statement = {
@@ -186,7 +187,7 @@ static enum kz_status print_findings(struct kz_log *log, const struct verificati
     return kz_statement_print(&statement, error);
 }
 
-static int verify(const struct request *request, struct verification *verification)
+static int verify(const struct verify_request *request, struct verification *verification)
 {
     struct kz_error error = {.text = ""};
     struct kz_error unread;
@@ -207,7 +208,7 @@ static int verify(const struct request *request, struct verification *verificati
 
 /* Runs the verification with the node keys in KNOWN or, if that is NULL, with the keys in the
  * ledger. */
-static int run(const struct request *request, const struct kz_trusted_cluster *known,
+static int run(const struct verify_request *request, const struct kz_trusted_cluster *known,
                const struct kz_saved_proof *saved)
 {
     int exit_code = KZ_EXIT_FAILED;
@@ -242,7 +243,7 @@ int kz_audit_verify(const struct kz_audit_command *self, int count, char **argum
 {
     int exit_code = KZ_EXIT_OK;
     const char *by = "role";
-    struct request request = {.data = NULL};
+    struct verify_request request = {.data = NULL};
     struct kz_trusted_cluster known;
     struct kz_proof_text proof;
     struct kz_saved_proof saved = {.proof = &proof};

@@ -12,7 +12,7 @@ static bool closes(const struct kezek_command *command)
 }
 
 int kz_cli_confirm_closing(const struct kezek_command *command,
-                              const struct kezek_territory *territory)
+                           const struct kezek_territory *territory)
 {
     char answer[8] = "";
 
@@ -28,7 +28,7 @@ int kz_cli_confirm_closing(const struct kezek_command *command,
 }
 
 void kz_cli_print_register_closed(const struct kezek_command *command,
-                        const struct kezek_territory *territory)
+                                  const struct kezek_territory *territory)
 {
     if (closes(command) && !territory->register_closed)
         (void)kz_cli_fail(EXIT_OK,

@@ -35,8 +35,8 @@ static enum kezek_code find_in(struct kezek_connection *connection, uint32_t ter
 }
 
 enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, uint32_t number,
-                                        struct kezek_kindergarten *out_kindergarten,
-                                        struct kezek_error *error)
+                                          struct kezek_kindergarten *out_kindergarten,
+                                          struct kezek_error *error)
 {
     uint32_t territories[KZ_CLI_PAGE]; /* A copy, because the next query overwrites the answer. */
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
@@ -74,6 +74,6 @@ int kz_cli_kindergarten_list(const struct cli *cli, const struct subcommand *sel
 {
     struct row_builder builder = {.by_number = true,
                                   .empty_message = "this territory has no kindergartens yet"};
-    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens, &builder,
-                                   false);
+    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_KINDERGARTENS, add_kindergartens,
+                                     &builder, false);
 }

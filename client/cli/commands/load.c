@@ -27,8 +27,8 @@
 /* The limit on commands in flight. It is below a node's limit for one connection, so the node never
  * refuses part of a frame as busy, and the ledger keeps the file's order. */
 #define IN_FLIGHT_MAX 4096
-#define TIMEOUT_MS \
-    120000 /* Longer than an actor can be blocked for exceeding its budget of refusals. */
+/* Longer than an actor can be blocked for exceeding its budget of refusals. */
+#define TIMEOUT_MS     120000
 #define LINES_PER_TURN 256
 #define TURN_MS        20
 #define PROGRESS_MS    200
@@ -186,7 +186,7 @@ static void fetch_utc_offset(struct load *load)
     struct kezek_error error;
     struct kezek_territory territory;
     if (load->territory != 0 && kz_cli_fetch_territory(load->connection, load->cli, load->territory,
-                                                     &territory, &error) == KEZEK_OK)
+                                                       &territory, &error) == KEZEK_OK)
         load->utc_offset_minutes = territory.utc_offset_minutes;
 }
 

@@ -44,7 +44,8 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
     struct load *load = line->load;
 
     load->answered++;
-    load->unsafe_to_repeat += line->is_request_generated && (outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN);
+    load->unsafe_to_repeat +=
+        line->is_request_generated && (outcome->code == KEZEK_OK || outcome->code == KEZEK_UNKNOWN);
     if (outcome->result != NULL) note_result(line, outcome);
     if (outcome->code == KEZEK_OK) {
         kz_load_note_child(load, line->number, outcome);

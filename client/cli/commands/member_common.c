@@ -11,7 +11,7 @@
 /* ---- The list of members ---- */
 
 int kz_member_fetch_list(struct kezek_connection *connection, const struct cli *cli,
-                  struct member_list *out_list)
+                         struct member_list *out_list)
 {
     const struct kezek_question question = {
         sizeof question,

@@ -17,7 +17,7 @@ struct member_list {
 
 /* Queries the list of members. Reports any error, and returns an exit code. */
 int kz_member_fetch_list(struct kezek_connection *connection, const struct cli *cli,
-                  struct member_list *out_list);
+                         struct member_list *out_list);
 
 /* Returns the member with the given ID, or NULL if there is none. */
 const struct kezek_member *kz_member_find(const struct member_list *list, uint64_t id);

@@ -20,11 +20,11 @@
 #define STALL_TIMEOUT_MS 60000 /* How long to wait without progress, unless --timeout is given. */
 #define POLL_MS          250
 #define LOST_POLL_COUNT  12
-#define PROGRESS_INTERVAL_MS \
-    10000 /* The interval between progress lines if there is no terminal. */
-#define PROMOTION_LAG_MAX                                                                      \
-    10000 /* The lag, in entries, below which the promotion is requested. The promotion itself \
-             waits for the remaining entries. */
+/* The interval between progress lines if there is no terminal. */
+#define PROGRESS_INTERVAL_MS 10000
+/* The lag, in entries, below which the promotion is requested. The promotion itself waits for the
+ * remaining entries. */
+#define PROMOTION_LAG_MAX 10000
 
 struct replacement {
     struct kezek_connection *connection;
@@ -75,7 +75,8 @@ static void print_progress(struct replacement *job, const struct kezek_member *m
                            uint64_t last_index)
 {
     uint64_t now_ms = kezek_now_ms();
-    if (!job->on_terminal && job->progress_printed_ms != 0 && now_ms < job->progress_printed_ms + PROGRESS_INTERVAL_MS)
+    if (!job->on_terminal && job->progress_printed_ms != 0 &&
+        now_ms < job->progress_printed_ms + PROGRESS_INTERVAL_MS)
         return;
 
     job->progress_printed_ms = now_ms;

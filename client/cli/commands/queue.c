@@ -168,7 +168,8 @@ static void add_places(struct row_builder *builder, const struct kezek_answer *a
 int kz_cli_bulletins(const struct cli *cli, const struct subcommand *self)
 {
     struct row_builder builder = {.empty_message = "no places are published, and no calls are due"};
-    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_BULLETINS, add_bulletins, &builder, false);
+    return kz_cli_query_in_territory(cli, self, KEZEK_ASK_BULLETINS, add_bulletins, &builder,
+                                     false);
 }
 
 int kz_cli_places(const struct cli *cli, const struct subcommand *self)

@@ -103,10 +103,10 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     }
     for (uint32_t i = 0; i < count && !is_done(save); i++) {
         struct kz_copied_entry entry = {.index = entries[i].index,
-                                  .term = entries[i].term,
-                                  .record = entries[i].record,
-                                  .size = (uint32_t)entries[i].size,
-                                  .result = KZ_RESULT_NONE};
+                                        .term = entries[i].term,
+                                        .record = entries[i].record,
+                                        .size = (uint32_t)entries[i].size,
+                                        .result = KZ_RESULT_NONE};
         if (!kz_enum_name_find(&kz_result_names, entries[i].result, strlen(entries[i].result),
                                &entry.result)) {
             save->status = kz_error_set(&save->error, KZ_CORRUPT,

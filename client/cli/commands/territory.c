@@ -9,8 +9,8 @@
 #include <string.h>
 
 enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, const struct cli *cli,
-                                     uint32_t number, struct kezek_territory *out_territory,
-                                     struct kezek_error *error)
+                                       uint32_t number, struct kezek_territory *out_territory,
+                                       struct kezek_error *error)
 {
     const struct kezek_question question = {
         sizeof question,
@@ -25,7 +25,7 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
 }
 
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
-                          const struct kezek_territory *territory, int64_t time)
+                                  const struct kezek_territory *territory, int64_t time)
 {
     int32_t minutes = 0;
     char evening[KZ_HOUR_TEXT_SIZE];
@@ -76,7 +76,8 @@ static void add_territories(struct row_builder *builder, const struct kezek_answ
 
 int kz_cli_territory_list(const struct cli *cli, const struct subcommand *self)
 {
-    struct row_builder builder = {.by_number = true, .empty_message = "there are no territories yet"};
+    struct row_builder builder = {.by_number = true,
+                                  .empty_message = "there are no territories yet"};
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORIES, .first = 1,
                                       .count = KZ_CLI_PAGE};
     (void)self;

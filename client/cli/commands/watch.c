@@ -111,7 +111,8 @@ static void on_entries(void *data, const struct kezek_entry *entries, uint32_t c
     if (fflush(stdout) != 0) watch_state->ended = true;
 }
 
-int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *connection, uint64_t *out_index)
+int kz_cli_fetch_applied_index(const struct cli *cli, struct kezek_connection *connection,
+                               uint64_t *out_index)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS,
                                             .freshness = kz_cli_freshness(cli)};

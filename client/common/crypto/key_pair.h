@@ -14,8 +14,8 @@ struct kz_key {
 
 /* A private key algorithm. */
 struct kz_pair_kind {
-    const char *name;        /* The algorithm's name in error messages. */
-    int type;                /* The OpenSSL key type, such as EVP_PKEY_ED25519. */
+    const char *name;            /* The algorithm's name in error messages. */
+    int type;                    /* The OpenSSL key type, such as EVP_PKEY_ED25519. */
     EVP_PKEY *(*generate)(void); /* Generates a key, or returns NULL if memory runs out. */
 };
 

@@ -70,8 +70,8 @@ static bool verify_p256(EVP_PKEY *key, const void *text, size_t text_size, const
     return is_valid;
 }
 
-bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text,
-                           size_t text_size, const uint8_t signature[static KZ_SIGNATURE_SIZE])
+bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
+                         const uint8_t signature[static KZ_SIGNATURE_SIZE])
 {
     EVP_PKEY *key = NULL;
     bool is_valid = false;

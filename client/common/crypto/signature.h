@@ -14,7 +14,7 @@
  * SHA-256, encoded as r‖s. The key must have its canonical encoding, with an uncompressed point for
  * P-256, so that each key has only one hash. Returns false for any other kind of key. This function
  * is thread-safe and takes about 0.1 ms. */
-bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text,
-                           size_t text_size, const uint8_t signature[static KZ_SIGNATURE_SIZE]);
+bool kz_signature_verify(const uint8_t *spki, size_t spki_size, const void *text, size_t text_size,
+                         const uint8_t signature[static KZ_SIGNATURE_SIZE]);
 
 #endif

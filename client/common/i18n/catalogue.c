@@ -61,13 +61,13 @@ json_t *kz_catalogue_group(const struct kz_catalogue *catalogue, const char *gro
 }
 
 /* An output buffer that truncates what does not fit. */
-struct output {
+struct text_output {
     char *bytes;
     size_t size;
     size_t capacity; /* The capacity, excluding the NUL. */
 };
 
-static void append(struct output *output, const char *text, size_t size)
+static void append(struct text_output *output, const char *text, size_t size)
 {
     size_t space = output->capacity - output->size;
     if (size > space) {
@@ -91,13 +91,14 @@ static const char *find(const struct kz_placeholder *fillings, size_t count, con
 }
 
 void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                      const struct kz_placeholder *fillings, size_t count, char *out, size_t capacity)
+                         const struct kz_placeholder *fillings, size_t count, char *out,
+                         size_t capacity)
 {
     const char *text =
         json_string_value(json_object_get(json_object_get(catalogue->groups, group), name));
     KZ_ASSERT(text != NULL && capacity > 0);
 
-    struct output output = {out, 0, capacity - 1};
+    struct text_output output = {out, 0, capacity - 1};
     const char *brace = NULL;
     while ((brace = strchr(text, '{')) != NULL) {
         append(&output, text, (size_t)(brace - text));

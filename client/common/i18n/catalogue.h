@@ -29,6 +29,7 @@ struct json_t *kz_catalogue_group(const struct kz_catalogue *catalogue, const ch
  * placeholder must have a filling, but unused fillings are allowed. Output that does not fit is
  * truncated at a character boundary. */
 void kz_catalogue_format(const struct kz_catalogue *catalogue, const char *group, const char *name,
-                      const struct kz_placeholder *fillings, size_t count, char *out, size_t capacity);
+                         const struct kz_placeholder *fillings, size_t count, char *out,
+                         size_t capacity);
 
 #endif

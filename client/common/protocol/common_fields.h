@@ -18,7 +18,7 @@ static inline uint8_t *kz_wire_begin_frame(struct kz_writer *writer)
 
 /* Completes the frame that starts at FRAME and ends at the writer's current position. */
 static inline void kz_wire_seal_frame(struct kz_writer *writer, uint8_t *frame, uint8_t type,
-                                 uint64_t tag)
+                                      uint64_t tag)
 {
     if (writer->failed) return;
     kz_frame_seal(frame, type, tag, (size_t)(writer->next - frame) - KZ_FRAME_HEADER_SIZE);
@@ -44,7 +44,7 @@ static inline uint8_t kz_wire_read_below(struct kz_reader *reader, unsigned end)
 /* Reads a string of SIZE bytes. Marks the reader as failed if the string is longer than SIZE_MAX or
  * is not printable UTF-8. */
 static inline struct kz_text kz_wire_read_text(struct kz_reader *reader, size_t size,
-                                                size_t size_max)
+                                               size_t size_max)
 {
     const char *bytes = (const char *)kz_read_bytes(reader, size);
     if (bytes == NULL || size > size_max || !kz_utf8_is_printable(bytes, size)) {

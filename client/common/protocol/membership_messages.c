@@ -84,8 +84,7 @@ enum kz_status kz_changed_decode(const struct kz_frame *frame, struct kz_changed
     changed.retry_ms = kz_read_u32(&reader);
     changed.index = kz_read_u64(&reader);
     changed.leader = kz_read_u64(&reader);
-    changed.message =
-        kz_wire_read_text(&reader, kz_read_u16(&reader), KZ_CHANGE_MESSAGE_SIZE_MAX);
+    changed.message = kz_wire_read_text(&reader, kz_read_u16(&reader), KZ_CHANGE_MESSAGE_SIZE_MAX);
     if (!kz_reader_done(&reader) || zero != 0) return KZ_MALFORMED;
     if (changed.code == KZ_ANSWER_REPEATED || changed.code == KZ_ANSWER_MALFORMED)
         return KZ_MALFORMED;

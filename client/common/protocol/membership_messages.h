@@ -46,13 +46,13 @@ struct kz_changed {
     uint32_t retry_ms;
     /* For APPLIED, the index of the entry that made the change, or 0 if no entry was needed. */
     uint64_t index;
-    uint64_t leader;         /* The leader according to the responding node, or 0 if unknown. */
+    uint64_t leader;        /* The leader according to the responding node, or 0 if unknown. */
     struct kz_text message; /* A message that says what prevents the change. It may be empty. */
 };
 
 /* The maximum size of the message in CHANGED, and of a whole CHANGE or CHANGED frame. */
 #define KZ_CHANGE_MESSAGE_SIZE_MAX 256
-#define KZ_CHANGE_FRAME_SIZE_MAX    512
+#define KZ_CHANGE_FRAME_SIZE_MAX   512
 
 void kz_change_encode(struct kz_writer *writer, uint64_t tag, const struct kz_change *change);
 enum kz_status kz_change_decode(const struct kz_frame *frame, struct kz_change *out_change);

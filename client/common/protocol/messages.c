@@ -248,7 +248,8 @@ enum kz_status kz_watch_decode(const struct kz_frame *frame, uint64_t *out_first
 void kz_entries_begin(struct kz_message_writer *entries, struct kz_writer *writer,
                       uint64_t first_index)
 {
-    *entries = (struct kz_message_writer){writer, kz_wire_begin_frame(writer), KZ_MESSAGE_ENTRIES, 0};
+    *entries =
+        (struct kz_message_writer){writer, kz_wire_begin_frame(writer), KZ_MESSAGE_ENTRIES, 0};
     kz_write_u64(writer, first_index);
     kz_write_u64(writer, 0);
 }

@@ -12,11 +12,11 @@
 /* ---- Enum names that occur only in answers ---- */
 
 static const char *const node_roles[] = {"follower", "candidate", "leader", "starting", "halted"};
-static const struct kz_enum_names node_role_words = {node_roles, 5};
+static const struct kz_enum_names node_role_names = {node_roles, 5};
 
 /* Places in a bulletin are encoded with the state "open" and a nonzero bulletin. */
 static const char *const place_states[] = {"open", "reported"};
-static const struct kz_enum_names place_state_words = {place_states, 2};
+static const struct kz_enum_names place_state_names = {place_states, 2};
 
 /* ---- The table ---- */
 
@@ -53,7 +53,7 @@ static const struct kz_item_field status_fields[] = {
     STATUS(U64, applied_index, 1),
     STATUS(U64, used_bytes, 1),
     STATUS(U64, waiting, 1),
-    STATUS(ENUM, role, 1, .names = &node_role_words),
+    STATUS(ENUM, role, 1, .names = &node_role_names),
     STATUS(ID, digest, 1),
     STATUS(ID, cluster, 1),
     STATUS(BOOL, ready, 2),
@@ -118,7 +118,7 @@ static const struct kz_item_field places_fields[] = {
     PLACES(U32, kindergarten, kindergarten, 1),
     PLACES(U16, birth_year, birth_year, 1),
     PLACES(ENUM, kind, kind, 1, .names = &kz_kind_names),
-    PLACES(ENUM, reported, state, 1, .names = &place_state_words),
+    PLACES(ENUM, reported, state, 1, .names = &place_state_names),
     PLACES(U64, bulletin, bulletin, 1, .optional = true),
     PLACES(U32, free_places, free_places, 1),
 };

@@ -28,7 +28,8 @@ static struct kz_past_position find_past_position(struct kz_gateway *gateway,
     struct kz_past_position past = {.date = today};
 
     if (application->position == 0) return past;
-    if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today, &past)) {
+    if (!kz_past_positions_find(gateway->past_positions, gateway->mirror, application, today,
+                                &past)) {
         struct kz_daily_summary changes = {0};
         (void)kz_mirror_explain(gateway->mirror, application->number, visit, &changes);
         past.position = kz_position_changes_at(&changes, today - KZ_PAST_DAYS, &past.date);
@@ -126,7 +127,7 @@ void kz_get_changes(struct kz_call *call)
 /* ---- Localized text ---- */
 
 void kz_application_describe(const struct kz_call *call, const json_t *application,
-                        char out_position[static 64], char out_next[static 512])
+                             char out_position[static 64], char out_next[static 512])
 {
     const struct kz_catalogue *catalogue = call->gateway->catalogues[call->language];
     const char *state = json_string_value(json_object_get(application, "state"));
@@ -147,5 +148,5 @@ void kz_application_describe(const struct kz_call *call, const json_t *applicati
      * application therefore shows only the name of its state. */
     bool is_referred = strcmp(state, "referred") == 0;
     kz_catalogue_format(catalogue, is_referred ? "listed" : "state", message_key, fillings, 2,
-                     out_next, 512);
+                        out_next, 512);
 }

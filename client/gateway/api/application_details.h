@@ -27,6 +27,6 @@ uint32_t kz_application_first_position(const struct kz_call *call, uint64_t numb
  * OUT_POSITION receives its position, or the name of its state if it has no position. OUT_NEXT
  * receives the message that explains to the family what happens next. */
 void kz_application_describe(const struct kz_call *call, const json_t *application,
-                        char out_position[static 64], char out_next[static 512]);
+                             char out_position[static 64], char out_next[static 512]);
 
 #endif

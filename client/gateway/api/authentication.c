@@ -16,7 +16,8 @@ static const char *read_code(struct kz_call *call, const char *code)
     uint8_t hash[KZ_HASH_SIZE];
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
 
-    if (strlen(code) >= sizeof call->principal.code || kezek_hash_code(code, hash, NULL) != KEZEK_OK)
+    if (strlen(code) >= sizeof call->principal.code ||
+        kezek_hash_code(code, hash, NULL) != KEZEK_OK)
         return "Authorization: Receipt must be followed by a family code of 40 digits, including a "
                "valid check digit";
     if (!kz_machine_secret(machine, call->numbers[0], secret) ||
@@ -63,7 +64,7 @@ const char *kz_auth_authenticate(struct kz_call *call)
 }
 
 bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
-                        enum kz_role role)
+                          enum kz_role role)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
@@ -74,7 +75,7 @@ bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[sta
 }
 
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
-                        uint32_t kindergarten)
+                      uint32_t kindergarten)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
     struct kz_actor_fields actor = {.number = 0};
@@ -98,7 +99,8 @@ bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application)
     struct kz_application_view view;
 
     if (call->principal.is_family) return true;
-    if (!call->principal.is_staff || !kz_machine_application(machine, application, &view)) return false;
+    if (!call->principal.is_staff || !kz_machine_application(machine, application, &view))
+        return false;
     return kz_auth_has_role(call, KZ_CLERK, view.queue.territory, 0) ||
            (view.kindergarten != 0 &&
             kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, view.kindergarten));

@@ -13,13 +13,13 @@ const char *kz_auth_authenticate(struct kz_call *call);
 
 /* Returns true if the ledger has an actor with KEY_HASH and ROLE, in any territory. */
 bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
-                        enum kz_role role);
+                          enum kz_role role);
 
 /* Returns true if the staff key that signed the request has ROLE in TERRITORY. A TERRITORY of 0
  * requires the role in all territories. The role `kindergarten` is checked against KINDERGARTEN
  * instead. An administrator also has the role of a clerk. */
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
-                        uint32_t kindergarten);
+                      uint32_t kindergarten);
 
 /* Returns true if the principal may see the private details of APPLICATION. They are visible to its
  * family, the clerks of its territory and the staff of its kindergarten. */

@@ -43,7 +43,8 @@ static uint64_t hash_of(const uint8_t secret[static KZ_ID_SIZE])
     return hash;
 }
 
-static void add(struct kz_code_index *codes, uint64_t number, const uint8_t secret[static KZ_ID_SIZE])
+static void add(struct kz_code_index *codes, uint64_t number,
+                const uint8_t secret[static KZ_ID_SIZE])
 {
     if (hash_of(secret) == 0) return;
     uint32_t slot = kz_table_add(&codes->numbers);
@@ -71,7 +72,7 @@ static void catch_up(struct kz_code_index *codes, const struct kz_machine *machi
 }
 
 uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
-                       const uint8_t hash[static KZ_HASH_SIZE])
+                            const uint8_t hash[static KZ_HASH_SIZE])
 {
     catch_up(codes, machine);
     if (hash_of(hash) == 0) return 0;

@@ -18,6 +18,6 @@ void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_en
  * none. Costs O(1), except that the first lookup after the start indexes all applications, which
  * takes a few tenths of a second per million. */
 uint64_t kz_code_index_find(struct kz_code_index *codes, const struct kz_machine *machine,
-                       const uint8_t hash[static KZ_HASH_SIZE]);
+                            const uint8_t hash[static KZ_HASH_SIZE]);
 
 #endif

@@ -87,7 +87,8 @@ static struct device *find_or_add(struct kz_device_activity *devices, uint32_t n
 }
 
 /* Processes RECORD, which is the entry that follows the last one scanned. */
-static enum kz_status scan_entry(struct kz_device_activity *devices, const uint8_t *record, uint32_t size)
+static enum kz_status scan_entry(struct kz_device_activity *devices, const uint8_t *record,
+                                 uint32_t size)
 {
     int64_t time = kz_record_time(record);
     uint32_t author = kz_record_actor(record);
@@ -163,8 +164,8 @@ void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_cal
     KZ_ASSERT(queued == 0);
 }
 
-void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number, int64_t *out_since,
-                     int64_t *out_last)
+void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number,
+                            int64_t *out_since, int64_t *out_last)
 {
     uint32_t slot = slot_of(devices, number);
     bool is_found = slot < devices->count && devices->items[slot].number == number;

@@ -23,7 +23,7 @@ void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_cal
 /* Gets the times at which actor NUMBER was authorized (OUT_SINCE) and last wrote an entry
  * (OUT_LAST). A time is 0 if the ledger on disk has no such entry. Call this only from the RESPOND
  * callback. */
-void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number, int64_t *out_since,
-                     int64_t *out_last);
+void kz_device_activity_get(const struct kz_device_activity *devices, uint32_t number,
+                            int64_t *out_since, int64_t *out_last);
 
 #endif

@@ -130,7 +130,7 @@ static const char *check_parts(const json_t *header, const json_t *payload, cons
                         &size) ||
         size != sizeof signature ||
         !kz_signature_verify(spki, spki_size, signed_text,
-                               (size_t)(signature_text - 1 - signed_text), signature))
+                             (size_t)(signature_text - 1 - signed_text), signature))
         return "the JWS signature does not match its contents and key";
     if (!matches_request(payload, request))
         return "the JWS was signed for another request: its method and path, including the query, "

@@ -103,7 +103,7 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
 }
 
 void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                           size_t size, uint64_t now_ms)
+                          size_t size, uint64_t now_ms)
 {
     uint64_t hash = kz_hash64(subject, size, limits->seed);
     struct counter counter = read_counter(limits, limit, hash, now_ms);

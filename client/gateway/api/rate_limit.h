@@ -14,7 +14,8 @@ enum kz_limit {
     KZ_LIMIT_CLAIMS,     /* Refused claims, per application. */
     KZ_LIMIT_MISSES,     /* Identity numbers that did not match, per family code or staff device. */
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
-    KZ_LIMIT_CONFIRMATIONS,  /* Confirmation messages, per notification address and per application. */
+    KZ_LIMIT_CONFIRMATIONS, /* Confirmation messages, per notification address and per application.
+                             */
     KZ_LIMIT_END,
 };
 
@@ -41,7 +42,7 @@ uint32_t kz_rate_limit_take(struct kz_rate_limit *limits, enum kz_limit limit, c
 
 /* Refunds one use that was counted for SUBJECT. */
 void kz_rate_limit_refund(struct kz_rate_limit *limits, enum kz_limit limit, const void *subject,
-                           size_t size, uint64_t now_ms);
+                          size_t size, uint64_t now_ms);
 
 /* Returns the milliseconds that SUBJECT must wait before its next use, or 0 if it need not wait. */
 uint32_t kz_rate_limit_wait_ms(const struct kz_rate_limit *limits, enum kz_limit limit,

@@ -32,7 +32,8 @@ static void finish(struct awaited *awaited, bool is_applied)
     void (*done)(void *data, bool is_applied) = awaited->done;
     void *data = awaited->data;
 
-    if (awaited->has_queried) kezek_client_cancel(kezek_uv_client(awaited->gateway->kezek), awaited);
+    if (awaited->has_queried)
+        kezek_client_cancel(kezek_uv_client(awaited->gateway->kezek), awaited);
     uv_close((uv_handle_t *)&awaited->timer, on_closed);
     done(data, is_applied);
 }

@@ -10,7 +10,8 @@
 #define READ_SIZE 65536 /* The most bytes of records in one read. */
 
 struct kz_recent {
-    struct kz_entry_summary slots[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
+    struct kz_entry_summary
+        slots[SLOTS]; /* The ring buffer. An entry's slot is its index modulo SLOTS. */
 };
 
 struct kz_recent *kz_recent_create(void)
@@ -46,7 +47,7 @@ static uint32_t territory_of(const struct kz_entry *entry)
 }
 
 static struct kz_entry_summary summarize(const struct kz_machine *machine, uint64_t index,
-                                const struct kz_entry *entry, uint8_t result)
+                                         const struct kz_entry *entry, uint8_t result)
 {
     struct kz_application_view application;
     struct kz_entry_summary summary = {
@@ -68,7 +69,7 @@ static struct kz_entry_summary summarize(const struct kz_machine *machine, uint6
 }
 
 void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
-                    const struct kz_mirror_entry *entry)
+                   const struct kz_mirror_entry *entry)
 {
     recent->slots[entry->index % SLOTS] =
         summarize(machine, entry->index, entry->entry, (uint8_t)entry->result);

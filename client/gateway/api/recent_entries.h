@@ -24,7 +24,7 @@ struct kz_recent *kz_recent_create(void);
 void kz_recent_destroy(struct kz_recent *recent);
 
 void kz_recent_add(struct kz_recent *recent, const struct kz_machine *machine,
-                    const struct kz_mirror_entry *entry);
+                   const struct kz_mirror_entry *entry);
 
 /* Writes the summaries of up to CAPACITY entries to OUT, starting at index FIRST, and returns their
  * number. Returns 0 if entry FIRST is not available yet or cannot be read. A read error is

@@ -88,19 +88,18 @@ void kz_reply_text(struct kz_call *call, char *text, size_t size, bool is_public
     char headers[HEADERS_SIZE];
 
     if (is_public) {
-        kz_reply_cached(call,
-                        &(struct kz_cached){.index = kz_mirror_applied(call->gateway->mirror),
-                                            .hash = kz_hash64(text, size, 0),
-                                            .size = size,
-                                            .body = text});
+        kz_reply_cached(call, &(struct kz_cached){.index = kz_mirror_applied(call->gateway->mirror),
+                                                  .hash = kz_hash64(text, size, 0),
+                                                  .size = size,
+                                                  .body = text});
         return;
     }
     write_private_headers(call, headers);
     kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                  .type = "application/json",
-                                                  .headers = headers,
-                                                  .body = text,
-                                                  .size = size});
+                                                    .type = "application/json",
+                                                    .headers = headers,
+                                                    .body = text,
+                                                    .size = size});
 }
 
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
@@ -210,7 +209,7 @@ static void write_title(const struct kz_call *call, const char *code, const char
         if (strcmp(answers[i], code) == 0) group = "answer";
     if (strncmp(code, "unknown_", 8) == 0) code = "not_found";
     kz_catalogue_format(call->gateway->catalogues[call->language], group, code, fillings, 2, out,
-                     capacity);
+                        capacity);
 }
 
 /* Adds the localized title to JSON. The date and hour in the title are also added as separate
@@ -231,8 +230,8 @@ static void add_title(const struct kz_call *call, const struct kz_problem *probl
         (void)json_object_set_new(json, "date", kz_json_date(day));
         (void)json_object_set_new(json, "hour", json_string(hour));
     }
-    write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date, hour, title,
-                sizeof title);
+    write_title(call, problem->title_key != NULL ? problem->title_key : problem->code, date, hour,
+                title, sizeof title);
     (void)json_object_set_new(json, "title", json_string(title));
 }
 

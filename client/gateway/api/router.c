@@ -184,7 +184,7 @@ static void run_now(void *data, bool is_applied)
 
     if (!is_applied) {
         kz_reply_error(call, "busy",
-                      "the gateway has not yet received the entry named in Kezek-Index");
+                       "the gateway has not yet received the entry named in Kezek-Index");
         return;
     }
     const char *failure = kz_auth_authenticate(call);
@@ -245,7 +245,7 @@ static void run(const struct route *route, struct kz_call *call)
         if (reply_from_cache(call, is_busy ? STALE_MS : FRESH_MS)) return;
         if (is_busy) {
             kz_reply_error(call, "busy",
-                          "the gateway is overloaded and gives priority to claims; retry later");
+                           "the gateway is overloaded and gives priority to claims; retry later");
         } else {
             run_now(call, true);
         }

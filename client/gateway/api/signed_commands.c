@@ -157,10 +157,10 @@ void kz_signed_submit(struct kz_call *call, enum kz_entry_type type,
     if (write == NULL) return;
     if (memcmp(command.entry.request, write->request, sizeof write->request) != 0) {
         kz_write_reply_error(write, "invalid",
-                            "Idempotency-Key: must equal the record's request id");
+                             "Idempotency-Key: must equal the record's request id");
     } else if (kz_record_rules(&command.entry) > kz_machine_rules(machine)) {
         kz_write_reply_error(write, "older_rules",
-                            "this command needs newer rules; all nodes must be upgraded first");
+                             "this command needs newer rules; all nodes must be upgraded first");
     } else if (!kz_signed_refuse_changed(write, type == KZ_POLICY ? &command.entry.policy : NULL)) {
         if (type == KZ_CLAIM) write->kindergarten = command.entry.claim.kindergarten;
         kz_write_submit_record(write, command.record, command.size, done);

@@ -31,7 +31,7 @@ struct kz_write *kz_write_begin(struct kz_call *call)
 
     if (key == NULL || !kz_write_read_id(key, request) || !kz_has_request(request)) {
         kz_reply_error(call, "invalid",
-                      "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
+                       "Idempotency-Key: must be 32 random hexadecimal digits or a random UUID");
         return NULL;
     }
     struct kz_write *write = kz_allocator_system.allocate(NULL, sizeof *write);
@@ -53,7 +53,7 @@ struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client
 }
 
 bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
-                       uint64_t *out_index, enum kz_result *out_result)
+                           uint64_t *out_index, enum kz_result *out_result)
 {
     const struct kz_view view = kz_call_view(call);
     uint64_t index;

@@ -54,7 +54,7 @@ void kz_write_reply_problem(struct kz_write *write, const struct kz_problem *pro
 /* Returns true if the mirror has an entry with the request id REQUEST. It then writes the entry's
  * index and result to OUT_INDEX and OUT_RESULT, each of which may be NULL. */
 bool kz_write_is_in_ledger(const struct kz_call *call, const uint8_t request[static KZ_ID_SIZE],
-                       uint64_t *out_index, enum kz_result *out_result);
+                           uint64_t *out_index, enum kz_result *out_result);
 
 /* Sends the error response for an unsuccessful OUTCOME, and frees WRITE. */
 void kz_write_reply_outcome(struct kz_write *write, const struct kezek_outcome *outcome);

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #define KZ_ADDRESS_LIMITS_BUCKETS 65536
-#define KZ_HTTP_ADDRESS_SIZE   46 /* The buffer size for an IP address as text. */
+#define KZ_HTTP_ADDRESS_SIZE      46 /* The buffer size for an IP address as text. */
 
 /* The client at the other end of a connection. */
 struct kz_http_client {

@@ -11,10 +11,10 @@
 /* The timeout from the first byte of a request to the end of its headers. */
 #define KZ_HTTP_HEAD_MS 5000
 /* The timeout from the end of the headers to the end of the body. */
-#define KZ_HTTP_BODY_MS  10000
-#define KZ_HTTP_IDLE_MS  30000 /* The timeout between two requests. */
-#define KZ_HTTP_WRITE_MS 30000 /* The timeout for sending a response. */
-#define KZ_HTTP_LINGER_MS  1000  /* The time for the client to close after the last response. */
+#define KZ_HTTP_BODY_MS   10000
+#define KZ_HTTP_IDLE_MS   30000 /* The timeout between two requests. */
+#define KZ_HTTP_WRITE_MS  30000 /* The timeout for sending a response. */
+#define KZ_HTTP_LINGER_MS 1000  /* The time for the client to close after the last response. */
 
 #define KZ_HTTP_CONNECTIONS_MAX 10000
 /* The maximum number of connections per client address. Loopback addresses are exempt, because a

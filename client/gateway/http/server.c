@@ -14,7 +14,7 @@
 #define READ_SIZE 65536
 
 /* The state of a connection. */
-enum phase {
+enum exchange_phase {
     PHASE_READING,   /* The server is waiting for a request, or for the rest of one. */
     PHASE_HANDLING,  /* The handler is preparing the response. */
     PHASE_WRITING,   /* The response is being sent. */
@@ -34,7 +34,7 @@ struct kz_exchange {
     struct kz_http_request *request;
     struct kz_http_client client;
     char network[KZ_HTTP_ADDRESS_SIZE]; /* The buffer for the result of kz_exchange_address(). */
-    enum phase phase;
+    enum exchange_phase phase;
     bool is_owned; /* True while the handler has not responded yet. */
     unsigned handles;
     bool closes; /* True if the connection is closed after the current response. */
@@ -94,7 +94,7 @@ static void on_handle_closed(uv_handle_t *handle)
 
 static void close_connection(struct kz_exchange *exchange)
 {
-    enum phase phase = exchange->phase;
+    enum exchange_phase phase = exchange->phase;
 
     if (phase == PHASE_CLOSED) return;
     exchange->phase = PHASE_CLOSED;

@@ -38,7 +38,8 @@ struct kz_http_metrics {
     uint64_t refused;   /* The number of connections refused because of a limit. */
     uint64_t timed_out;
     uint64_t requests;
-    uint64_t responses[6]; /* The number of responses, indexed by the first digit of their status. */
+    uint64_t
+        responses[6]; /* The number of responses, indexed by the first digit of their status. */
 };
 
 struct kz_http_server *kz_http_server_create(const struct kz_http_options *options);

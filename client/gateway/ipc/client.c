@@ -14,10 +14,10 @@
 #define PENDING_MAX 4096
 
 /* A request that waits for its response. Responses arrive in the order of the requests. */
-struct request {
+struct ipc_request {
     kz_ipc_client_callback callback;
     void *data;
-    struct request *next;
+    struct ipc_request *next;
 };
 
 /* The buffer of a write in progress. It is allocated separately because it may outlive its
@@ -30,7 +30,7 @@ struct write_buffer {
 
 /* One connection to the server. It is allocated separately from the client, so that a new
  * connection can be opened while the old one is still closing. */
-struct link {
+struct ipc_link {
     uv_pipe_t pipe;
     uv_connect_t connect;
     struct kz_ipc_client *owner; /* The client, or NULL once it has dropped this connection. */
@@ -43,9 +43,9 @@ struct kz_ipc_client {
     uv_loop_t *loop;
     uv_timer_t timer; /* The response timeout. It runs while any request is pending. */
     char path[1024];
-    struct link *link;
-    struct request *first;
-    struct request **last;
+    struct ipc_link *link;
+    struct ipc_request *first;
+    struct ipc_request **last;
     uint32_t pending_count;
 };
 
@@ -57,7 +57,7 @@ static void on_link_closed(uv_handle_t *handle)
 /* Completes the oldest pending request with RESPONSE. */
 static void complete_oldest(struct kz_ipc_client *client, const char *response)
 {
-    struct request *request = client->first;
+    struct ipc_request *request = client->first;
 
     client->first = request->next;
     if (client->first == NULL) client->last = &client->first;
@@ -69,7 +69,7 @@ static void complete_oldest(struct kz_ipc_client *client, const char *response)
 /* Closes the connection and completes all pending requests with NULL. */
 static void drop(struct kz_ipc_client *client)
 {
-    struct link *link = client->link;
+    struct ipc_link *link = client->link;
     uint32_t waiting = client->pending_count;
 
     if (link != NULL) {
@@ -86,7 +86,7 @@ static void on_timer(uv_timer_t *timer)
     drop(timer->data);
 }
 
-static void handle_line(struct link *link)
+static void handle_line(struct ipc_link *link)
 {
     link->line[link->size] = '\0';
     if (link->owner->first != NULL) complete_oldest(link->owner, link->line);
@@ -96,14 +96,14 @@ static void handle_line(struct link *link)
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
 {
-    struct link *link = handle->data;
+    struct ipc_link *link = handle->data;
     (void)suggested;
     *out_buffer = uv_buf_init(link->input, sizeof link->input);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
-    struct link *link = stream->data;
+    struct ipc_link *link = stream->data;
 
     if (got < 0 && link->owner != NULL) drop(link->owner);
     for (ssize_t i = 0; i < got && link->owner != NULL; i++) {
@@ -117,7 +117,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 
 static void on_connected(uv_connect_t *connect, int status)
 {
-    struct link *link = connect->data;
+    struct ipc_link *link = connect->data;
 
     if (link->owner == NULL) return;
     if (status < 0 || uv_read_start((uv_stream_t *)&link->pipe, on_allocate, on_read) != 0) {
@@ -127,7 +127,7 @@ static void on_connected(uv_connect_t *connect, int status)
 
 static void connect_to_server(struct kz_ipc_client *client)
 {
-    struct link *link = kz_allocator_system.allocate(NULL, sizeof *link);
+    struct ipc_link *link = kz_allocator_system.allocate(NULL, sizeof *link);
 
     (void)uv_pipe_init(client->loop, &link->pipe, 0);
     link->pipe.data = link->connect.data = link;
@@ -185,14 +185,14 @@ static void send_line(struct kz_ipc_client *client, const char *line)
     drop(client);
 }
 
-void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_ipc_client_callback callback,
-                        void *data)
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
+                        kz_ipc_client_callback callback, void *data)
 {
     if (client->pending_count == PENDING_MAX) {
         callback(data, NULL);
         return;
     }
-    struct request *request = kz_allocator_system.allocate(NULL, sizeof *request);
+    struct ipc_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
     request->callback = callback;
     request->data = data;
     *client->last = request;

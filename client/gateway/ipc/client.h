@@ -24,7 +24,7 @@ void kz_ipc_client_close(struct kz_ipc_client *client);
 /* Sends LINE as a request and calls CALLBACK exactly once, either immediately or later. LINE must
  * have no line break and at most KZ_IPC_LINE_MAX bytes. The client keeps no copy of LINE after the
  * response. */
-void kz_ipc_client_send(struct kz_ipc_client *client, const char *line, kz_ipc_client_callback callback,
-                        void *data);
+void kz_ipc_client_send(struct kz_ipc_client *client, const char *line,
+                        kz_ipc_client_callback callback, void *data);
 
 #endif

@@ -12,22 +12,22 @@
 
 #define BACKLOG 16
 
-struct connection;
+struct ipc_connection;
 
 struct kz_ipc_server {
     uv_pipe_t listener;
     size_t line_max;
     kz_ipc_server_handler handler;
     void *context;
-    struct connection *connections;
+    struct ipc_connection *connections;
     char path[1024];
 };
 
-struct connection {
+struct ipc_connection {
     uv_pipe_t pipe;
     struct kz_ipc_server *server;
-    struct connection *next;
-    struct connection **link; /* The pointer in the list that points to this connection. */
+    struct ipc_connection *next;
+    struct ipc_connection **link; /* The pointer in the list that points to this connection. */
     size_t size;
     /* The request read so far. The buffer holds `line_max` bytes and a terminating zero. */
     char *line;
@@ -41,12 +41,12 @@ struct response {
 
 static void on_connection_closed(uv_handle_t *handle)
 {
-    struct connection *connection = handle->data;
+    struct ipc_connection *connection = handle->data;
     free(connection->line);
     free(connection);
 }
 
-static void disconnect(struct connection *connection)
+static void disconnect(struct ipc_connection *connection)
 {
     if (uv_is_closing((uv_handle_t *)&connection->pipe)) return;
     *connection->link = connection->next;
@@ -56,7 +56,7 @@ static void disconnect(struct connection *connection)
 
 static void on_written(uv_write_t *write, int status)
 {
-    struct connection *connection = write->handle->data;
+    struct ipc_connection *connection = write->handle->data;
 
     free(write->data);
     if (status < 0) disconnect(connection);
@@ -64,12 +64,12 @@ static void on_written(uv_write_t *write, int status)
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
 {
-    struct connection *connection = handle->data;
+    struct ipc_connection *connection = handle->data;
     (void)suggested;
     *out_buffer = uv_buf_init(connection->input, sizeof connection->input);
 }
 
-static void handle_line(struct connection *connection)
+static void handle_line(struct ipc_connection *connection)
 {
     const struct kz_ipc_server *server = connection->server;
     /* A static buffer is safe because a single thread handles one request at a time. */
@@ -96,7 +96,7 @@ static void handle_line(struct connection *connection)
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
-    struct connection *connection = stream->data;
+    struct ipc_connection *connection = stream->data;
 
     if (got < 0) disconnect(connection);
     for (ssize_t i = 0; i < got && !uv_is_closing((uv_handle_t *)stream); i++) {
@@ -116,7 +116,7 @@ static void on_connection(uv_stream_t *listener, int status)
     struct kz_ipc_server *server = listener->data;
     if (status < 0) return;
 
-    struct connection *connection = kz_allocator_system.allocate(NULL, sizeof *connection);
+    struct ipc_connection *connection = kz_allocator_system.allocate(NULL, sizeof *connection);
     connection->server = server;
     connection->line = kz_allocator_system.allocate(NULL, server->line_max + 1);
     connection->next = server->connections;

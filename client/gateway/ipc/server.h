@@ -14,7 +14,8 @@
 
 /* Handles the request LINE and writes a zero-terminated response to OUT. Neither the request nor
  * the response contains a line break. */
-typedef void (*kz_ipc_server_handler)(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE]);
+typedef void (*kz_ipc_server_handler)(void *context, const char *line,
+                                      char out[KZ_IPC_RESPONSE_SIZE]);
 
 struct kz_ipc_server;
 

@@ -143,7 +143,8 @@ void kz_transfers_close(struct kz_transfers *transfers)
     uv_close((uv_handle_t *)&transfers->timer, on_closed);
 }
 
-void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done, void *data)
+void kz_transfers_begin(struct kz_transfers *transfers, CURL *easy, kz_transfer_callback done,
+                        void *data)
 {
     struct transfer *transfer = kz_allocator_system.allocate(NULL, sizeof *transfer);
 

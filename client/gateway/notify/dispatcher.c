@@ -23,23 +23,23 @@
 #define CHECKS_MAX 1000
 
 /* A job to check one subscription and to send it the notification that is due, if any. */
-struct job {
+struct notification_job {
     struct kz_dispatcher *dispatcher;
-    struct job *next;
+    struct notification_job *next;
     /* The subscription's number. It is not a pointer because the subscription may be erased while
      * the job waits. */
     uint64_t subscription;
     uint8_t channel;
     unsigned attempts;
-    uint64_t due_ms;           /* The time of the next retry, on the event loop's clock. */
+    uint64_t due_ms;                   /* The time of the next retry, on the event loop's clock. */
     enum kz_notification notification; /* The notification that is in flight. */
     /* The subscription's last notified state once that notification has been sent. */
     struct kz_notified_state notified;
 };
 
 struct job_queue {
-    struct job *first;
-    struct job **last;
+    struct notification_job *first;
+    struct notification_job **last;
 };
 
 struct kz_dispatcher {
@@ -48,7 +48,7 @@ struct kz_dispatcher {
     uv_timer_t wake; /* Fires when there may be something to send. */
     uv_timer_t tick;
     struct job_queue ready[KZ_CHANNEL_END];
-    struct job *retries; /* The jobs that wait for a retry, in no particular order. */
+    struct notification_job *retries; /* The jobs that wait for a retry, in no particular order. */
     unsigned in_flight[KZ_CHANNEL_END];
     uint64_t compacted_ms;
     /* True if a write to the subscription store failed. Sending pauses until it succeeds again. */
@@ -72,7 +72,7 @@ static void wake(struct kz_dispatcher *dispatcher)
         (void)uv_timer_start(&dispatcher->wake, on_wake, 0, 0);
 }
 
-static void push(struct kz_dispatcher *dispatcher, struct job *job)
+static void push(struct kz_dispatcher *dispatcher, struct notification_job *job)
 {
     struct job_queue *job_queue = &dispatcher->ready[job->channel];
 
@@ -82,9 +82,9 @@ static void push(struct kz_dispatcher *dispatcher, struct job *job)
     wake(dispatcher);
 }
 
-static struct job *pop(struct job_queue *job_queue)
+static struct notification_job *pop(struct job_queue *job_queue)
 {
-    struct job *job = job_queue->first;
+    struct notification_job *job = job_queue->first;
 
     if (job == NULL) return NULL;
     job_queue->first = job->next;
@@ -95,14 +95,16 @@ static struct job *pop(struct job_queue *job_queue)
 void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
 {
     if (subscription->is_queued) return;
-    struct job *job = kz_allocator_system.allocate(NULL, sizeof *job);
-    *job = (struct job){
-        .dispatcher = dispatcher, .subscription = subscription->number, .channel = subscription->channel};
+    struct notification_job *job = kz_allocator_system.allocate(NULL, sizeof *job);
+    *job = (struct notification_job){.dispatcher = dispatcher,
+                                     .subscription = subscription->number,
+                                     .channel = subscription->channel};
     subscription->is_queued = true;
     push(dispatcher, job);
 }
 
-void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time)
+void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application,
+                                       int64_t time)
 {
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count =
@@ -156,7 +158,9 @@ static void record_state(struct kz_dispatcher *dispatcher,
 {
     struct kz_error error;
 
-    if (kz_subscription_store_put_unsynced(dispatcher->options.store, subscription, &error) == KZ_OK) return;
+    if (kz_subscription_store_put_unsynced(dispatcher->options.store, subscription, &error) ==
+        KZ_OK)
+        return;
     if (!dispatcher->has_store_error)
         kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
     dispatcher->has_store_error = true;
@@ -186,7 +190,8 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
     for (;;) {
         notification =
             kz_notification_find(&context->application, &context->local, &notified, out_notified);
-        if (!kz_notification_can_expire(notification) || context->now - subscription->changed_at < DAY_MS)
+        if (!kz_notification_can_expire(notification) ||
+            context->now - subscription->changed_at < DAY_MS)
             break;
         notified = *out_notified;
         if (subscription->outcome == KZ_OUTCOME_TRYING) subscription->outcome = KZ_OUTCOME_FAILED;
@@ -198,12 +203,14 @@ static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
     return notification;
 }
 
-void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription)
+void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
+                                 struct kz_subscription *subscription)
 {
     struct context context;
     struct kz_notified_state notified;
     int64_t now = 0;
-    const struct kz_machine *machine = dispatcher->options.current_state(dispatcher->options.context, &now);
+    const struct kz_machine *machine =
+        dispatcher->options.current_state(dispatcher->options.context, &now);
 
     if (machine == NULL || !read_context(subscription, machine, now, &context)) return;
     while (kz_notification_find(&context.application, &context.local, &subscription->notified,
@@ -213,7 +220,7 @@ void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher, struct kz_sub
 
 /* ---- Sending, and recording the outcome ---- */
 
-static void finish(struct job *job, struct kz_subscription *subscription)
+static void finish(struct notification_job *job, struct kz_subscription *subscription)
 {
     subscription->is_queued = false;
     /* The application may have changed while the message was in flight. */
@@ -231,7 +238,7 @@ static void erase(struct kz_dispatcher *dispatcher, struct kz_subscription *subs
     dispatcher->has_store_error = true;
 }
 
-static void schedule_retry(struct job *job)
+static void schedule_retry(struct notification_job *job)
 {
     struct kz_dispatcher *dispatcher = job->dispatcher;
     uint64_t wait_ms = RETRY_FIRST_MS;
@@ -247,7 +254,7 @@ static void schedule_retry(struct job *job)
 
 static void on_sent(void *data, enum kz_delivery_result result)
 {
-    struct job *job = data;
+    struct notification_job *job = data;
     struct kz_dispatcher *dispatcher = job->dispatcher;
     struct kz_subscription *subscription =
         kz_subscription_store_find(dispatcher->options.store, job->subscription);
@@ -284,7 +291,7 @@ static void on_sent(void *data, enum kz_delivery_result result)
 }
 
 /* Checks the subscription of JOB and sends the notification that is due, if any. */
-static void run_job(struct job *job, const struct kz_machine *machine, int64_t now)
+static void run_job(struct notification_job *job, const struct kz_machine *machine, int64_t now)
 {
     struct kz_dispatcher *dispatcher = job->dispatcher;
     const struct kz_sender *sender = &dispatcher->options.senders[job->channel];
@@ -324,7 +331,8 @@ static void on_wake(uv_timer_t *timer)
 {
     struct kz_dispatcher *dispatcher = timer->data;
     int64_t now = 0;
-    const struct kz_machine *machine = dispatcher->options.current_state(dispatcher->options.context, &now);
+    const struct kz_machine *machine =
+        dispatcher->options.current_state(dispatcher->options.context, &now);
     unsigned checked = 0;
 
     /* If nothing can be sent now, the next tick tries again. */
@@ -349,8 +357,8 @@ static void requeue_due_retries(struct kz_dispatcher *dispatcher)
 {
     uint64_t now_ms = uv_now(dispatcher->options.loop);
 
-    for (struct job **link = &dispatcher->retries; *link != NULL;) {
-        struct job *job = *link;
+    for (struct notification_job **link = &dispatcher->retries; *link != NULL;) {
+        struct notification_job *job = *link;
         if (job->due_ms > now_ms) {
             link = &job->next;
         } else {
@@ -387,7 +395,8 @@ static void on_tick(uv_timer_t *timer)
 
     if (dispatcher->has_store_error || now_ms - dispatcher->compacted_ms > COMPACT_MS) {
         dispatcher->compacted_ms = now_ms;
-        bool is_compacted = kz_subscription_store_compact(dispatcher->options.store, &error) == KZ_OK;
+        bool is_compacted =
+            kz_subscription_store_compact(dispatcher->options.store, &error) == KZ_OK;
         if (!is_compacted && !dispatcher->has_store_error)
             kz_logger_write(KZ_LEVEL_ERROR, "addresses_failed reason=%s", error.text);
         dispatcher->has_store_error = !is_compacted;
@@ -423,9 +432,9 @@ static void on_closed(uv_handle_t *handle)
 
     if (--dispatcher->open_timers > 0) return;
     for (unsigned channel = 0; channel < KZ_CHANNEL_END; channel++)
-        for (struct job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
+        for (struct notification_job *job; (job = pop(&dispatcher->ready[channel])) != NULL;)
             free(job);
-    for (struct job *job; (job = dispatcher->retries) != NULL;) {
+    for (struct notification_job *job; (job = dispatcher->retries) != NULL;) {
         dispatcher->retries = job->next;
         free(job);
     }

@@ -34,8 +34,8 @@ typedef void (*kz_delivery_callback)(void *data, enum kz_delivery_result result)
 struct kz_sender {
     /* Sends MESSAGE, which is valid only during the call, and calls SENT with DATA exactly once,
      * usually after it has returned. The pointer is NULL if this channel is not enabled. */
-    void (*send)(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
-                 void *data);
+    void (*send)(void *context, const struct kz_notification_text *message,
+                 kz_delivery_callback sent, void *data);
     void *context;
     unsigned in_flight_max; /* The maximum number of messages in flight on this channel. */
 };
@@ -63,7 +63,8 @@ void kz_dispatcher_close(struct kz_dispatcher *dispatcher);
 
 /* Records that an entry with the timestamp TIME changed APPLICATION, and schedules a check of the
  * application's subscriptions. */
-void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application, int64_t time);
+void kz_dispatcher_application_changed(struct kz_dispatcher *dispatcher, uint64_t application,
+                                       int64_t time);
 
 /* Schedules a check of all subscriptions. This finds the reminders that depend only on the date (a
  * deadline, or a year of waiting) and the applications that have ended. */
@@ -74,6 +75,7 @@ void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscriptio
 
 /* Brings the last notified state of SUBSCRIPTION up to date without sending a message. This is used
  * when the family is viewing its page and therefore already knows the current state. */
-void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
+void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
+                                 struct kz_subscription *subscription);
 
 #endif

@@ -24,7 +24,7 @@ struct kz_program {
 };
 
 /* One execution of the program. */
-struct run {
+struct program_run {
     struct kz_program *program;
     uv_process_t process;
     uv_pipe_t input;
@@ -39,7 +39,7 @@ struct run {
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct run *run = handle->data;
+    struct program_run *run = handle->data;
 
     if (--run->open > 0) return;
     run->sent(run->data, run->result);
@@ -47,13 +47,13 @@ static void on_closed(uv_handle_t *handle)
     free(run);
 }
 
-static void close_handle(struct run *run, uv_handle_t *handle)
+static void close_handle(struct program_run *run, uv_handle_t *handle)
 {
     handle->data = run;
     if (!uv_is_closing(handle)) uv_close(handle, on_closed);
 }
 
-static void close_run(struct run *run)
+static void close_run(struct program_run *run)
 {
     close_handle(run, (uv_handle_t *)&run->process);
     close_handle(run, (uv_handle_t *)&run->timeout);
@@ -62,7 +62,7 @@ static void close_run(struct run *run)
 
 static void on_exit_status(uv_process_t *process, int64_t code, int signal)
 {
-    struct run *run = process->data;
+    struct program_run *run = process->data;
 
     if (code == 0 && signal == 0) {
         run->result = KZ_DELIVERY_ACCEPTED;
@@ -77,7 +77,7 @@ static void on_exit_status(uv_process_t *process, int64_t code, int signal)
 
 static void on_timeout(uv_timer_t *timer)
 {
-    struct run *run = timer->data;
+    struct program_run *run = timer->data;
     (void)uv_process_kill(&run->process, SIGKILL);
 }
 
@@ -85,7 +85,7 @@ static void on_timeout(uv_timer_t *timer)
  * even if the program does not read its input, the exit code determines the result. */
 static void on_written(uv_write_t *write, int status)
 {
-    struct run *run = write->data;
+    struct program_run *run = write->data;
     (void)status;
     close_handle(run, (uv_handle_t *)&run->input);
 }
@@ -107,7 +107,7 @@ static char *encode_input(const struct kz_notification_text *message)
     return text;
 }
 
-static int start(struct run *run)
+static int start(struct program_run *run)
 {
     char *arguments[] = {run->program->path, NULL};
     uv_stdio_container_t files[] = {
@@ -125,18 +125,18 @@ static int start(struct run *run)
     return uv_spawn(run->program->loop, &run->process, &options);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
-                         void *data)
+static void send_message(void *context, const struct kz_notification_text *message,
+                         kz_delivery_callback sent, void *data)
 {
     struct kz_program *program = context;
-    struct run *run = kz_allocator_system.allocate(NULL, sizeof *run);
+    struct program_run *run = kz_allocator_system.allocate(NULL, sizeof *run);
 
-    *run = (struct run){.program = program,
-                        .text = encode_input(message),
-                        .open = 3,
-                        .result = KZ_DELIVERY_RETRY,
-                        .sent = sent,
-                        .data = data};
+    *run = (struct program_run){.program = program,
+                                .text = encode_input(message),
+                                .open = 3,
+                                .result = KZ_DELIVERY_RETRY,
+                                .sent = sent,
+                                .data = data};
     run->process.data = run->timeout.data = run->write.data = run;
     (void)uv_pipe_init(program->loop, &run->input, 0);
     (void)uv_timer_init(program->loop, &run->timeout);
@@ -172,5 +172,6 @@ void kz_program_destroy(struct kz_program *program)
 
 struct kz_sender kz_program_sender(struct kz_program *program)
 {
-    return (struct kz_sender){.send = send_message, .context = program, .in_flight_max = IN_FLIGHT_MAX};
+    return (struct kz_sender){
+        .send = send_message, .context = program, .in_flight_max = IN_FLIGHT_MAX};
 }

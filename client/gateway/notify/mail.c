@@ -34,7 +34,7 @@ struct kz_mail {
 };
 
 /* A message in flight. */
-struct delivery {
+struct mail_delivery {
     struct kz_mail *mail;
     char *text;
     size_t size;
@@ -101,7 +101,7 @@ char *kz_mail_write(const struct kz_notification_text *message, const char *from
     (void)strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S +0000", &parts);
     (void)fprintf(out, "Date: %s\r\nFrom: Kezek <%s>\r\nTo: <%s>\r\nMessage-ID: <%s%s>\r\n", date,
                   from, message->to->address, id, strchr(from, '@'));
-    write_subject(out, message->notice);
+    write_subject(out, message->summary);
     (void)fputs("MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
                 "Content-Transfer-Encoding: base64\r\nAuto-Submitted: auto-generated\r\n\r\n",
                 out);
@@ -114,7 +114,7 @@ char *kz_mail_write(const struct kz_notification_text *message, const char *from
 
 static size_t on_read(char *buffer, size_t item_size, size_t capacity, void *data)
 {
-    struct delivery *delivery = data;
+    struct mail_delivery *delivery = data;
     size_t size = delivery->size - delivery->sent_size;
 
     if (size > item_size * capacity) size = item_size * capacity;
@@ -125,14 +125,14 @@ static size_t on_read(char *buffer, size_t item_size, size_t capacity, void *dat
 
 static size_t on_reply(char *line, size_t item_size, size_t size, void *data)
 {
-    struct delivery *delivery = data;
+    struct mail_delivery *delivery = data;
     (void)snprintf(delivery->reply, sizeof delivery->reply, "%.*s", (int)size, line);
     return item_size * size;
 }
 
 /* Returns true if the server's reply means that the recipient does not exist. A reply with the
  * status class 5.7 (RFC 3463) is excluded, because it rejects the sender instead. */
-static bool is_unknown_recipient(const struct delivery *delivery, long status)
+static bool is_unknown_recipient(const struct mail_delivery *delivery, long status)
 {
     return (status == 550 || status == 551 || status == 553) &&
            strncmp(delivery->reply + 3, " 5.7", 4) != 0;
@@ -140,7 +140,7 @@ static bool is_unknown_recipient(const struct delivery *delivery, long status)
 
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
-    struct delivery *delivery = data;
+    struct mail_delivery *delivery = data;
     enum kz_delivery_result result = KZ_DELIVERY_RETRY;
 
     if (code == CURLE_OK) {
@@ -171,18 +171,18 @@ static void set_server(const struct kz_mail *mail, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
-                         void *data)
+static void send_message(void *context, const struct kz_notification_text *message,
+                         kz_delivery_callback sent, void *data)
 {
     struct kz_mail *mail = context;
-    struct delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
+    struct mail_delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
     uint8_t random[KZ_ID_SIZE];
     char id[2 * KZ_ID_SIZE + 1];
     ssize_t random_size = getrandom(random, sizeof random, 0);
     CURL *easy = curl_easy_init();
 
     KZ_ASSERT(easy != NULL && random_size == sizeof random);
-    *delivery = (struct delivery){.mail = mail, .sent = sent, .data = data};
+    *delivery = (struct mail_delivery){.mail = mail, .sent = sent, .data = data};
     delivery->text = kz_mail_write(message, mail->from, (int64_t)time(NULL),
                                    kz_hex_write(random, sizeof random, id), &delivery->size);
     delivery->to = curl_slist_append(NULL, message->to->address);
@@ -287,5 +287,6 @@ void kz_mail_destroy(struct kz_mail *mail)
 
 struct kz_sender kz_mail_sender(struct kz_mail *mail)
 {
-    return (struct kz_sender){.send = send_message, .context = mail, .in_flight_max = IN_FLIGHT_MAX};
+    return (struct kz_sender){
+        .send = send_message, .context = mail, .in_flight_max = IN_FLIGHT_MAX};
 }

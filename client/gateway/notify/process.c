@@ -67,7 +67,7 @@ static void check_recent_changes(struct process *process)
         if (!kz_mirror_steps(process->mirror, queue.id, &steps, &count)) continue;
         for (; count > 0 && steps[count - 1].time >= since; count--)
             kz_dispatcher_application_changed(process->dispatcher, steps[count - 1].application,
-                                 steps[count - 1].time);
+                                              steps[count - 1].time);
     }
     kz_dispatcher_check_all(process->dispatcher);
 }
@@ -81,7 +81,8 @@ static void on_entry(void *context, const struct kz_mirror_entry *entry)
 
     if (!process->has_begun || entry->result != KZ_RESULT_OK) return;
     while (kz_machine_next_change(machine, &cursor, &change))
-        kz_dispatcher_application_changed(process->dispatcher, change.application, entry->entry->time);
+        kz_dispatcher_application_changed(process->dispatcher, change.application,
+                                          entry->entry->time);
     if (entry->entry->type == KZ_PUBLISH) kz_dispatcher_check_all(process->dispatcher);
 }
 
@@ -115,8 +116,7 @@ static void on_timer(uv_timer_t *timer)
         if (!kz_dispatcher_stop(process->dispatcher)) return;
         (void)uv_timer_stop(timer);
         close_all(process);
-    } else if (kz_mirror_is_current(process->mirror) &&
-               kz_cluster_clock_is_known(process->clock)) {
+    } else if (kz_mirror_is_current(process->mirror) && kz_cluster_clock_is_known(process->clock)) {
         (void)uv_timer_stop(timer);
         process->has_begun = true;
         check_recent_changes(process);
@@ -247,12 +247,13 @@ int kz_notifier_run(const struct kz_gateway_options *options)
     struct kz_error error = {.text = ""};
 
     process.options = options;
-    bool is_open = kz_event_loop_init(&process.loop, &error) == KZ_OK &&
-                   kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
-                   open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
-                   kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
-                                      kz_subscription_requests_handle, &process.requests,
-                                      &process.server, &error) == KZ_OK;
+    bool is_open =
+        kz_event_loop_init(&process.loop, &error) == KZ_OK &&
+        kz_subscription_store_open(options->addresses, &process.store, &error) == KZ_OK &&
+        open_cluster(&process, &error) && open_dispatcher(&process, &error) == KZ_OK &&
+        kz_ipc_server_open(&process.loop, options->messages, KZ_IPC_LINE_MAX,
+                           kz_subscription_requests_handle, &process.requests, &process.server,
+                           &error) == KZ_OK;
     if (!is_open) {
         kz_logger_write(KZ_LEVEL_ERROR, "start_failed reason=%s", error.text);
         /* Exit code 2 means that the options are invalid, so a restart would not help. */

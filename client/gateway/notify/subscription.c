@@ -48,7 +48,8 @@ bool kz_subscription_address_is_valid(enum kz_channel channel, const char *text)
     size_t size = strlen(text);
 
     if (channel == KZ_CHANNEL_MAIL) return is_mail(text);
-    return channel == KZ_CHANNEL_PROGRAM && size >= 3 && size <= 64 && has_only(text, size, "+@_.-");
+    return channel == KZ_CHANNEL_PROGRAM && size >= 3 && size <= 64 &&
+           has_only(text, size, "+@_.-");
 }
 
 size_t kz_subscription_encode(const struct kz_subscription *subscription,
@@ -119,7 +120,8 @@ bool kz_subscription_decode(const uint8_t *bytes, size_t size,
     }
     if (!kz_reader_done(&reader) || subscription.application == 0 ||
         subscription.channel >= KZ_CHANNEL_END || subscription.language >= LANGUAGES ||
-        flags > (IS_CONFIRMED | YEAR_NOTIFIED) || subscription.notification >= KZ_NOTIFICATION_END ||
+        flags > (IS_CONFIRMED | YEAR_NOTIFIED) ||
+        subscription.notification >= KZ_NOTIFICATION_END ||
         subscription.outcome >= KZ_OUTCOME_END || zero != 0 ||
         text_size > KZ_SUBSCRIPTION_TEXT_MAX || memchr(text, '\0', text_size) != NULL)
         return false;

@@ -36,7 +36,13 @@
 #define KZ_POINT_SIZE       65
 #define KZ_PUSH_SECRET_SIZE 16
 
-enum kz_channel { KZ_CHANNEL_NONE, KZ_CHANNEL_PROGRAM, KZ_CHANNEL_MAIL, KZ_CHANNEL_PUSH, KZ_CHANNEL_END };
+enum kz_channel {
+    KZ_CHANNEL_NONE,
+    KZ_CHANNEL_PROGRAM,
+    KZ_CHANNEL_MAIL,
+    KZ_CHANNEL_PUSH,
+    KZ_CHANNEL_END
+};
 
 enum kz_message_outcome {
     KZ_OUTCOME_NONE,

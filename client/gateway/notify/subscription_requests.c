@@ -23,7 +23,7 @@ static const char *const notifications[KZ_NOTIFICATION_END] = {NULL,   "turn", "
                                                                "owed", "year", "confirm"};
 
 /* The request that is being handled. */
-struct request {
+struct subscription_request {
     struct kz_subscription_requests *handler;
     const json_t *json;
     const struct kz_machine *machine;
@@ -37,7 +37,7 @@ static json_t *problem(const char *error_code, const char *detail)
     return json_pack("{ss ss}", "problem", error_code, "detail", detail);
 }
 
-static const char *text_of(const struct request *request, const char *name)
+static const char *text_of(const struct subscription_request *request, const char *name)
 {
     const char *text = json_string_value(json_object_get(request->json, name));
     return text == NULL ? "" : text;
@@ -54,7 +54,8 @@ static unsigned find_name(const char *const *names, unsigned count, const char *
 
 /* ---- Listing subscriptions ---- */
 
-static json_t *describe(const struct request *request, const struct kz_subscription *subscription)
+static json_t *describe(const struct subscription_request *request,
+                        const struct kz_subscription *subscription)
 {
     const struct kz_view view = {.machine = request->machine, .now = request->now};
     struct kz_application_view application;
@@ -66,10 +67,10 @@ static json_t *describe(const struct request *request, const struct kz_subscript
         kz_local_read(&view, application.queue.territory, &local))
         told_at = kz_json_instant(&local, subscription->sent_at);
     return json_pack("{sI ss ss ss sb ss? ss? so}", "number", (json_int_t)subscription->number,
-                     "way", channels[subscription->channel], "address", subscription->address, "language",
-                     languages[subscription->language], "confirmed", subscription->is_confirmed,
-                     "news", notifications[subscription->notification], "outcome",
-                     outcomes[subscription->outcome], "told_at",
+                     "way", channels[subscription->channel], "address", subscription->address,
+                     "language", languages[subscription->language], "confirmed",
+                     subscription->is_confirmed, "news", notifications[subscription->notification],
+                     "outcome", outcomes[subscription->outcome], "told_at",
                      told_at == NULL ? json_null() : told_at);
 }
 
@@ -83,12 +84,13 @@ static const char *push_key(const struct kz_push *push,
     return out;
 }
 
-static json_t *list(const struct request *request)
+static json_t *list(const struct subscription_request *request)
 {
     char key[KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1];
     const struct kz_subscription_requests *handler = request->handler;
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
-    unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
+    unsigned count =
+        kz_subscription_store_list(handler->store, request->application, subscriptions);
     json_t *listed = json_array();
     json_t *enabled = json_array();
 
@@ -105,7 +107,7 @@ static json_t *list(const struct request *request)
 
 /* Returns true if the rate limits allow another confirmation message to the address TEXT and for
  * this application. In that case the message is counted against both limits. */
-static bool may_send_confirmation(const struct request *request, const char *text)
+static bool may_send_confirmation(const struct subscription_request *request, const char *text)
 {
     struct kz_rate_limit *limits = request->handler->limits;
     uint64_t now_ms = uv_now(request->handler->loop);
@@ -122,8 +124,8 @@ static bool may_send_confirmation(const struct request *request, const char *tex
 
 /* Returns the application's subscription with this CHANNEL and the address TEXT, or NULL if there
  * is none. */
-static struct kz_subscription *find(const struct request *request, enum kz_channel channel,
-                                    const char *text)
+static struct kz_subscription *find(const struct subscription_request *request,
+                                    enum kz_channel channel, const char *text)
 {
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     unsigned count =
@@ -136,13 +138,14 @@ static struct kz_subscription *find(const struct request *request, enum kz_chann
 }
 
 /* Returns a new subscription, or NULL if the application already has the maximum number. */
-static struct kz_subscription *make(const struct request *request, enum kz_channel channel,
-                                    const char *text)
+static struct kz_subscription *make(const struct subscription_request *request,
+                                    enum kz_channel channel, const char *text)
 {
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_store *store = request->handler->store;
 
-    if (kz_subscription_store_list(store, request->application, subscriptions) == KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX)
+    if (kz_subscription_store_list(store, request->application, subscriptions) ==
+        KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX)
         return NULL;
     struct kz_subscription *subscription = kz_subscription_store_add(store, request->application);
     subscription->channel = (uint8_t)channel;
@@ -153,7 +156,8 @@ static struct kz_subscription *make(const struct request *request, enum kz_chann
 }
 
 /* Decodes the key NAME of a browser's push subscription, which must have exactly SIZE bytes. */
-static bool read_key(const struct request *request, const char *name, uint8_t *out, size_t size)
+static bool read_key(const struct subscription_request *request, const char *name, uint8_t *out,
+                     size_t size)
 {
     const json_t *keys = json_object_get(request->json, "keys");
     const char *text = json_string_value(json_object_get(keys, name));
@@ -164,7 +168,7 @@ static bool read_key(const struct request *request, const char *name, uint8_t *o
 
 /* Validates a request to add a subscription. Returns an error response, or NULL if the request is
  * valid and within the rate limits. */
-static json_t *validate(const struct request *request, enum kz_channel channel)
+static json_t *validate(const struct subscription_request *request, enum kz_channel channel)
 {
     const struct kz_subscription_requests *handler = request->handler;
     const char *text = text_of(request, "address");
@@ -196,7 +200,8 @@ static json_t *validate(const struct request *request, enum kz_channel channel)
 
 /* Prepares SUBSCRIPTION so that the dispatcher sends a confirmation message. A push subscription is
  * confirmed immediately, because the browser has already asked its user for permission. */
-static void begin_confirmation(const struct request *request, struct kz_subscription *subscription)
+static void begin_confirmation(const struct subscription_request *request,
+                               struct kz_subscription *subscription)
 {
     if (subscription->channel == KZ_CHANNEL_PUSH) {
         (void)read_key(request, "p256dh", subscription->push_key, KZ_POINT_SIZE);
@@ -211,7 +216,7 @@ static void begin_confirmation(const struct request *request, struct kz_subscrip
     }
 }
 
-static json_t *add(const struct request *request)
+static json_t *add(const struct subscription_request *request)
 {
     struct kz_subscription_requests *handler = request->handler;
     enum kz_channel channel = find_name(channels, KZ_CHANNEL_END, text_of(request, "way"));
@@ -237,7 +242,7 @@ static json_t *add(const struct request *request)
 
 /* ---- Erasing, confirming and routing ---- */
 
-static json_t *erase(const struct request *request)
+static json_t *erase(const struct subscription_request *request)
 {
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_store *store = request->handler->store;
@@ -251,11 +256,12 @@ static json_t *erase(const struct request *request)
     return error.status == KZ_OK ? list(request) : problem("busy", error.text);
 }
 
-static json_t *confirm(const struct request *request)
+static json_t *confirm(const struct subscription_request *request)
 {
     struct kz_subscription *subscriptions[KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX];
     struct kz_subscription_requests *handler = request->handler;
-    unsigned count = kz_subscription_store_list(handler->store, request->application, subscriptions);
+    unsigned count =
+        kz_subscription_store_list(handler->store, request->application, subscriptions);
     uint8_t token[KZ_ID_SIZE];
     struct kz_error error;
 
@@ -280,7 +286,7 @@ static json_t *confirm(const struct request *request)
 }
 
 /* Returns true if the request carries the family code of its application. */
-static bool is_family(struct request *request)
+static bool is_family(struct subscription_request *request)
 {
     uint8_t hash[KZ_HASH_SIZE];
 
@@ -290,11 +296,11 @@ static bool is_family(struct request *request)
     return kz_sha256_is_equal(hash, request->code, sizeof request->code);
 }
 
-static json_t *handle(struct request *request)
+static json_t *handle(struct subscription_request *request)
 {
     static const struct {
         const char *name;
-        json_t *(*run)(const struct request *request);
+        json_t *(*run)(const struct subscription_request *request);
     } table[] = {{"list", list}, {"add", add}, {"erase", erase}};
     const char *name = text_of(request, "do");
 
@@ -307,11 +313,12 @@ static json_t *handle(struct request *request)
     return problem("invalid", "do: must be list, add, erase or confirm");
 }
 
-void kz_subscription_requests_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE])
+void kz_subscription_requests_handle(void *context, const char *line,
+                                     char out[KZ_IPC_RESPONSE_SIZE])
 {
     struct kz_subscription_requests *handler = context;
     json_t *json = json_loads(line, JSON_REJECT_DUPLICATES, NULL);
-    struct request request = {
+    struct subscription_request request = {
         .handler = handler,
         .json = json,
         .application = (uint64_t)json_integer_value(json_object_get(json, "application")),

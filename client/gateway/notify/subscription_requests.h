@@ -37,6 +37,7 @@ struct kz_subscription_requests {
 
 /* Handles the request LINE and writes the response to OUT. CONTEXT points to a struct
  * kz_subscription_requests. */
-void kz_subscription_requests_handle(void *context, const char *line, char out[KZ_IPC_RESPONSE_SIZE]);
+void kz_subscription_requests_handle(void *context, const char *line,
+                                     char out[KZ_IPC_RESPONSE_SIZE]);
 
 #endif

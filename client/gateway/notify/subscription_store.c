@@ -70,16 +70,19 @@ struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_
     return slot == KZ_NO_SLOT ? NULL : at(store, slot);
 }
 
-unsigned
-kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
-                           struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX])
+unsigned kz_subscription_store_list(
+    const struct kz_subscription_store *store, uint64_t application,
+    struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX])
 {
-    struct kz_index_search search = kz_index_begin_search(&store->by_application, hash_of(application));
+    struct kz_index_search search =
+        kz_index_begin_search(&store->by_application, hash_of(application));
     unsigned count = 0;
 
     for (uint32_t slot; (slot = kz_index_next(&search)) != KZ_NO_SLOT;) {
         struct kz_subscription *subscription = at(store, slot);
-        if (subscription->application != application || count == KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX) continue;
+        if (subscription->application != application ||
+            count == KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX)
+            continue;
         unsigned index = count++;
         for (; index > 0 && out_subscriptions[index - 1]->number > subscription->number; index--)
             out_subscriptions[index] = out_subscriptions[index - 1];
@@ -119,7 +122,8 @@ static void remove_from_memory(struct kz_subscription_store *store,
 
     kz_index_remove(&store->by_number, hash_of(subscription->number), slot);
     kz_index_remove(&store->by_application, hash_of(subscription->application), slot);
-    if (subscription->address != NULL) explicit_bzero(subscription->address, strlen(subscription->address));
+    if (subscription->address != NULL)
+        explicit_bzero(subscription->address, strlen(subscription->address));
     free(subscription->address);
     explicit_bzero(subscription, sizeof *subscription);
     kz_table_remove(&store->subscriptions, slot);
@@ -226,8 +230,8 @@ static enum kz_status append(struct kz_subscription_store *store,
 }
 
 enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
-                                          const struct kz_subscription *subscription,
-                                          struct kz_error *error)
+                                                  const struct kz_subscription *subscription,
+                                                  struct kz_error *error)
 {
     return append(store, subscription, error);
 }
@@ -256,7 +260,7 @@ enum kz_status kz_subscription_store_erase(struct kz_subscription_store *store,
 }
 
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
-                                          struct kz_error *error)
+                                             struct kz_error *error)
 {
     bool is_long = store->records > 2 * store->subscriptions.count + REPLACED_MIN;
     return store->is_stale || is_long ? rewrite(store, error) : KZ_OK;

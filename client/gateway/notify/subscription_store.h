@@ -10,12 +10,12 @@
  *
  * Invariants:
  * 1. A record written by kz_subscription_store_put() is durable when the call returns. A record
- *    written by kz_subscription_store_put_unsynced() survives a crash of the process, but may be lost if
- *    the machine crashes.
+ *    written by kz_subscription_store_put_unsynced() survives a crash of the process, but may be
+ * lost if the machine crashes.
  * 2. A torn record at the end of the file is dropped. The file is therefore read up to the first
  *    invalid record.
- * 3. After an erasure, the next kz_subscription_store_compact() rewrites the file, so that no trace of
- *    the erased address remains in it.
+ * 3. After an erasure, the next kz_subscription_store_compact() rewrites the file, so that no trace
+ * of the erased address remains in it.
  */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_STORE_H
 #define KZ_NOTIFY_SUBSCRIPTION_STORE_H
@@ -23,7 +23,8 @@
 #include "client/gateway/notify/subscription.h"
 #include "statemachine/base/status.h"
 
-#define KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX 5 /* The maximum number of subscriptions per application. */
+/* The maximum number of subscriptions per application. */
+#define KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX 5
 
 struct kz_subscription_store;
 
@@ -50,8 +51,8 @@ enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
                                          const struct kz_subscription *subscription,
                                          struct kz_error *error);
 enum kz_status kz_subscription_store_put_unsynced(struct kz_subscription_store *store,
-                                          const struct kz_subscription *subscription,
-                                          struct kz_error *error);
+                                                  const struct kz_subscription *subscription,
+                                                  struct kz_error *error);
 
 /* Frees SUBSCRIPTION and records its erasure in the file.
  * Errors: KZ_IO, KZ_NO_SPACE. After an error the subscription reappears at the next start, unless
@@ -66,9 +67,9 @@ struct kz_subscription *kz_subscription_store_find(const struct kz_subscription_
 
 /* Writes the subscriptions of APPLICATION to OUT_SUBSCRIPTIONS, sorted by number. Returns their
  * count. */
-unsigned
-kz_subscription_store_list(const struct kz_subscription_store *store, uint64_t application,
-                           struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX]);
+unsigned kz_subscription_store_list(
+    const struct kz_subscription_store *store, uint64_t application,
+    struct kz_subscription *out_subscriptions[static KZ_SUBSCRIPTIONS_PER_APPLICATION_MAX]);
 
 /* Returns the next subscription in an iteration over the store, or NULL at the end. *CURSOR must
  * start at 0. The caller may erase the most recently returned subscription during the iteration. */
@@ -80,6 +81,6 @@ struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_
  * Errors: KZ_IO, KZ_NO_SPACE. The old file stays in use unless it was already replaced. In that
  * case, and after a failed sync, the next write rewrites the file first. */
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
-                                          struct kz_error *error);
+                                             struct kz_error *error);
 
 #endif

@@ -53,23 +53,23 @@ void kz_notification_text_write(const struct kz_subscription *to, enum kz_notifi
 
     message->to = to;
     kz_catalogue_format(catalogue, "message", is_confirmation ? "confirm" : "news", NULL, 0,
-                     message->notice, sizeof message->notice);
+                        message->summary, sizeof message->summary);
     kz_catalogue_format(catalogue, "message", is_confirmation ? "stranger" : "why", NULL, 0, why,
-                     sizeof why);
+                        sizeof why);
     int size =
         snprintf(message->link, sizeof message->link, "/%s/n/%" PRIu64, language, to->application);
     if (is_confirmation) {
         (void)snprintf(message->link + size, sizeof message->link - (size_t)size, "#confirm=%s",
                        kz_hex_write(to->token, KZ_ID_SIZE, token));
-        (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", message->notice,
+        (void)snprintf(message->short_text, sizeof message->short_text, "%s %s%s", message->summary,
                        portal, message->link);
         (void)snprintf(message->long_text, sizeof message->long_text, "%s\n\n%s%s\n\n%s\n",
-                       message->notice, portal, message->link, why);
+                       message->summary, portal, message->link, why);
         return;
     }
     describe_event(notification, application, catalogue, what);
-    (void)snprintf(message->short_text, sizeof message->short_text, "%s %s/%s/", message->notice,
+    (void)snprintf(message->short_text, sizeof message->short_text, "%s %s/%s/", message->summary,
                    portal, language);
     (void)snprintf(message->long_text, sizeof message->long_text, "%s\n\n%s\n%s%s\n\n%s\n",
-                   message->notice, why, portal, message->link, what);
+                   message->summary, why, portal, message->link, what);
 }

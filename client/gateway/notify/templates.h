@@ -12,7 +12,7 @@
 
 struct kz_notification_text {
     const struct kz_subscription *to;
-    char notice[256]; /* A single sentence, used as the e-mail subject and as the push text. */
+    char summary[256]; /* A single sentence, used as the e-mail subject and as the push text. */
     /* The path of the page that the message links to, for example /kk/n/97188. */
     char link[128];
     char short_text[KZ_NOTIFICATION_TEXT_SIZE]; /* The notice followed by a URL, for an SMS. */

@@ -35,15 +35,15 @@ struct kz_push {
 };
 
 /* The parsed endpoint to which a message is sent. */
-struct target {
+struct push_target {
     CURLU *url;
     char origin[HOST_SIZE + 16]; /* The endpoint's origin: https://HOST[:PORT]. */
     bool is_test;
 };
 
-struct delivery {
+struct push_delivery {
     struct kz_push *push;
-    struct target target;
+    struct push_target target;
     struct curl_slist *headers;
     uint8_t body[KZ_PUSH_TEXT_MAX + KZ_PUSH_EXTRA];
     kz_delivery_callback sent;
@@ -73,14 +73,15 @@ static const char *part_of(CURLU *url, CURLUPart part, char out[static HOST_SIZE
 /* Parses ENDPOINT with libcurl's own parser, so that this check and the transfer see the same host.
  * Returns true if the endpoint is allowed, in which case the caller must free the URL in
  * OUT_TARGET. */
-static bool read_target(const struct kz_push *push, const char *endpoint, struct target *out_target)
+static bool read_target(const struct kz_push *push, const char *endpoint,
+                        struct push_target *out_target)
 {
     char scheme[HOST_SIZE];
     char host[HOST_SIZE];
     char port[HOST_SIZE];
     char user[HOST_SIZE];
     char address[HOST_SIZE * 2];
-    struct target target = {.url = curl_url()};
+    struct push_target target = {.url = curl_url()};
 
     KZ_ASSERT(target.url != NULL);
     bool is_allowed = curl_url_set(target.url, CURLUPART_URL, endpoint, 0) == CURLUE_OK &&
@@ -106,7 +107,7 @@ static bool read_target(const struct kz_push *push, const char *endpoint, struct
 
 bool kz_push_allows(const struct kz_push *push, const char *endpoint)
 {
-    struct target target;
+    struct push_target target;
     size_t size = strlen(endpoint);
 
     if (size > KZ_SUBSCRIPTION_TEXT_MAX) return false;
@@ -143,7 +144,7 @@ static bool is_public(const struct sockaddr *address)
 
 static curl_socket_t open_socket(void *data, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    const struct target *target = data;
+    const struct push_target *target = data;
     (void)purpose;
 
     if (!target->is_test && !is_public(&address->addr)) return CURL_SOCKET_BAD;
@@ -194,7 +195,7 @@ static void write_authorization(const struct kz_push *push, const char *origin,
 static size_t write_body(const struct kz_notification_text *message, uint8_t *body)
 {
     char text[KZ_PUSH_TEXT_MAX];
-    json_t *json = json_pack("{ss ss}", "text", message->notice, "link", message->link);
+    json_t *json = json_pack("{ss ss}", "text", message->summary, "link", message->link);
     size_t size = json_dumpb(json, text, sizeof text, JSON_COMPACT);
 
     json_decref(json);
@@ -213,7 +214,7 @@ static size_t discard(char *bytes, size_t item_size, size_t size, void *data)
     return item_size * size;
 }
 
-static void finish(struct delivery *delivery, enum kz_delivery_result result)
+static void finish(struct push_delivery *delivery, enum kz_delivery_result result)
 {
     delivery->sent(delivery->data, result);
     curl_slist_free_all(delivery->headers);
@@ -223,7 +224,7 @@ static void finish(struct delivery *delivery, enum kz_delivery_result result)
 
 static void on_done(void *data, CURL *easy, CURLcode code, long status)
 {
-    struct delivery *delivery = data;
+    struct push_delivery *delivery = data;
     enum kz_delivery_result result = KZ_DELIVERY_RETRY;
 
     curl_easy_cleanup(easy);
@@ -238,7 +239,7 @@ static void on_done(void *data, CURL *easy, CURLcode code, long status)
     finish(delivery, result);
 }
 
-static void set_headers(struct delivery *delivery, CURL *easy)
+static void set_headers(struct push_delivery *delivery, CURL *easy)
 {
     char authorization[HEADER_SIZE];
     char ttl[32];
@@ -252,13 +253,13 @@ static void set_headers(struct delivery *delivery, CURL *easy)
     (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, delivery->headers);
 }
 
-static void send_message(void *context, const struct kz_notification_text *message, kz_delivery_callback sent,
-                         void *data)
+static void send_message(void *context, const struct kz_notification_text *message,
+                         kz_delivery_callback sent, void *data)
 {
     struct kz_push *push = context;
-    struct delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
+    struct push_delivery *delivery = kz_allocator_system.allocate(NULL, sizeof *delivery);
 
-    *delivery = (struct delivery){.push = push, .sent = sent, .data = data};
+    *delivery = (struct push_delivery){.push = push, .sent = sent, .data = data};
     size_t size = write_body(message, delivery->body);
     if (size == 0 || !read_target(push, message->to->address, &delivery->target)) {
         finish(delivery, size == 0 ? KZ_DELIVERY_REJECTED : KZ_DELIVERY_RETRY);
@@ -346,7 +347,8 @@ void kz_push_destroy(struct kz_push *push)
 
 struct kz_sender kz_push_sender(struct kz_push *push)
 {
-    return (struct kz_sender){.send = send_message, .context = push, .in_flight_max = IN_FLIGHT_MAX};
+    return (struct kz_sender){
+        .send = send_message, .context = push, .in_flight_max = IN_FLIGHT_MAX};
 }
 
 const uint8_t *kz_push_public(const struct kz_push *push)

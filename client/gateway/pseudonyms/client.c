@@ -14,7 +14,7 @@ struct kz_pseudonyms {
     struct kz_ipc_client *client;
 };
 
-struct request {
+struct pseudonym_request {
     kz_pseudonym_callback callback;
     void *data;
 };
@@ -34,7 +34,7 @@ void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms)
 
 static void on_response(void *data, const char *line)
 {
-    struct request request = *(struct request *)data;
+    struct pseudonym_request request = *(struct pseudonym_request *)data;
     uint8_t child[KZ_PSEUDONYM_SIZE] = {0};
 
     free(data);
@@ -47,7 +47,7 @@ static void on_response(void *data, const char *line)
 }
 
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
-                       kz_pseudonym_callback callback, void *data)
+                           kz_pseudonym_callback callback, void *data)
 {
     static const uint8_t no_pseudonym[KZ_PSEUDONYM_SIZE];
 
@@ -55,7 +55,7 @@ void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
         callback(data, KZ_PSEUDONYM_NONE, no_pseudonym);
         return;
     }
-    struct request *request = kz_allocator_system.allocate(NULL, sizeof *request);
-    *request = (struct request){callback, data};
+    struct pseudonym_request *request = kz_allocator_system.allocate(NULL, sizeof *request);
+    *request = (struct pseudonym_request){callback, data};
     kz_ipc_client_send(pseudonyms->client, iin, on_response, request);
 }

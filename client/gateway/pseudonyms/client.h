@@ -29,6 +29,6 @@ void kz_pseudonyms_close(struct kz_pseudonyms *pseudonyms);
 /* Requests the pseudonym for the identity number IIN and calls CALLBACK exactly once, either
  * immediately or later. The client keeps no copy of IIN after that. */
 void kz_pseudonyms_request(struct kz_pseudonyms *pseudonyms, const char *iin,
-                       kz_pseudonym_callback callback, void *data);
+                           kz_pseudonym_callback callback, void *data);
 
 #endif

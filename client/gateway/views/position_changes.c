@@ -108,8 +108,8 @@ static json_t *day_of(const struct kz_day_cause *causes, size_t count, bool with
                      (int)causes->before, "after", (int)causes[count - 1].after, "moves", moves);
 }
 
-json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from, bool with_family,
-                        bool *out_more)
+json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
+                                 bool with_family, bool *out_more)
 {
     const struct kz_day_cause *causes = changes->causes;
     json_t *days = json_array();
@@ -127,7 +127,7 @@ json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t
 }
 
 uint32_t kz_position_changes_at(const struct kz_daily_summary *changes, int32_t date,
-                             int32_t *out_date)
+                                int32_t *out_date)
 {
     size_t i = 0;
 

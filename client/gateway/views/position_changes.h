@@ -10,13 +10,13 @@
 /* Returns a JSON array of the days in CHANGES from the date FROM on, newest first. OUT_MORE is set
  * to whether there are earlier days. Unless WITH_FAMILY is true, the change that made the
  * application rest omits its number of unused grants. */
-json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from, bool with_family,
-                        bool *out_more);
+json_t *kz_position_changes_days(const struct kz_daily_summary *changes, int32_t from,
+                                 bool with_family, bool *out_more);
 
 /* Returns the application's position at the start of DATE, or its first position if it joined
  * later. OUT_DATE receives the date of that position. Returns 0 if the application was not waiting
  * then. */
 uint32_t kz_position_changes_at(const struct kz_daily_summary *changes, int32_t date,
-                             int32_t *out_date);
+                                int32_t *out_date);
 
 #endif

@@ -124,9 +124,8 @@ static void write_row(const struct file *file, uint32_t position,
     kz_csv_number(file->csv, position);
     kz_csv_number(file->csv, application->number);
     kz_csv_message(file->csv, application->owed ? "order" : "category",
-                application->owed ? "owed" : category);
-    kz_csv_date(file->csv,
-                kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));
+                   application->owed ? "owed" : category);
+    kz_csv_date(file->csv, kz_date_at(application->applied_at, file->utc_offset_minutes, &minutes));
     kz_csv_end_row(file->csv);
 }
 

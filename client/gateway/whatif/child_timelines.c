@@ -18,7 +18,7 @@ static void add(struct kz_timelines *timelines, struct kz_timeline_event event)
 }
 
 void kz_timelines_record(struct kz_timelines *timelines, const struct kz_machine *machine,
-                       const struct kz_entry *entry)
+                         const struct kz_entry *entry)
 {
     uint32_t cursor = 0;
     struct kz_machine_change change;

@@ -13,7 +13,7 @@ struct kz_timeline_event {
     uint32_t kindergarten; /* The kindergarten, if the new state is KZ_REFERRED. */
     uint8_t type;          /* The type of the entry that caused the change. */
     uint8_t state;         /* The application's state after the change. */
-    bool is_reused;   /* True once the simulation has reused this event. */
+    bool is_reused;        /* True once the simulation has reused this event. */
 };
 
 /* The events of all applications of one territory. To initialize it, zero it and set
@@ -29,7 +29,7 @@ struct kz_timelines {
 
 /* Records the state changes caused by ENTRY, which is the last entry that MACHINE applied. */
 void kz_timelines_record(struct kz_timelines *timelines, const struct kz_machine *machine,
-                       const struct kz_entry *entry);
+                         const struct kz_entry *entry);
 
 /* Sorts the events. Call it after the last entry and before any lookup. */
 void kz_timelines_sort(struct kz_timelines *timelines);

@@ -148,9 +148,9 @@ void kz_family_model_join(struct kz_family_model *families, uint64_t application
         event = kz_timelines_next(families->timelines, event);
     if (event == NULL || !families->adds_wishes) return;
     push(families, (struct kz_family_action){.time = now,
-                                   .application = event->application,
-                                   .kindergarten = event->kindergarten,
-                                   .kind = KZ_FAMILY_WISHES});
+                                             .application = event->application,
+                                             .kindergarten = event->kindergarten,
+                                             .kind = KZ_FAMILY_WISHES});
 }
 
 void kz_family_model_begin(struct kz_family_model *families, const struct kz_timelines *timelines,
@@ -166,8 +166,8 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
         .actor = find_administrator(machine)};
     for (uint32_t i = 0; i < timelines->count; i++) {
         const struct kz_timeline_event *event = &timelines->events[i];
-        struct kz_family_action act = {event->time, event->index, event->application, event->kindergarten,
-                             KZ_FAMILY_LOOKS_FOR_PLACE};
+        struct kz_family_action act = {event->time, event->index, event->application,
+                                       event->kindergarten, KZ_FAMILY_LOOKS_FOR_PLACE};
         if (event->state == KZ_REFERRED) push(families, act);
         if (i > 0 && event[-1].application == event->application) continue;
         if (!kz_machine_application(machine, event->application, &view)) continue;
@@ -245,8 +245,8 @@ bool kz_family_model_act(struct kz_family_model *families, const struct kz_machi
 
     *out_entry =
         (struct kz_entry){.time = act.time < now ? now : act.time, .actor = families->actor};
-    if (!kz_machine_application(machine, kz_renumbering_to_simulated(families->numbers, act.application),
-                                &view))
+    if (!kz_machine_application(
+            machine, kz_renumbering_to_simulated(families->numbers, act.application), &view))
         return false;
     switch (act.kind) {
     case KZ_FAMILY_WISHES: return make_wish(&view, act.kindergarten, out_entry);

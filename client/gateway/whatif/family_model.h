@@ -21,7 +21,13 @@
 #include "client/gateway/whatif/child_timelines.h"
 #include "client/gateway/whatif/renumbering.h"
 
-enum kz_family_action_kind { KZ_FAMILY_WISHES, KZ_FAMILY_CLAIMS, KZ_FAMILY_ENROLS, KZ_FAMILY_DECLINES, KZ_FAMILY_LOOKS_FOR_PLACE };
+enum kz_family_action_kind {
+    KZ_FAMILY_WISHES,
+    KZ_FAMILY_CLAIMS,
+    KZ_FAMILY_ENROLS,
+    KZ_FAMILY_DECLINES,
+    KZ_FAMILY_LOOKS_FOR_PLACE
+};
 
 /* A planned action of a family. */
 struct kz_family_action {

@@ -131,8 +131,8 @@ bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *l
     (void)uv_pipe_init(launcher->loop, &launcher->input, 0);
     (void)uv_pipe_init(launcher->loop, &launcher->output, 0);
     (void)uv_timer_init(launcher->loop, &launcher->timeout);
-    launcher->process.data = launcher->input.data = launcher->output.data =
-        launcher->timeout.data = launcher->write.data = launcher;
+    launcher->process.data = launcher->input.data = launcher->output.data = launcher->timeout.data =
+        launcher->write.data = launcher;
 
     int failed = start(launcher);
     if (failed != 0) {

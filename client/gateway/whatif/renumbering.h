@@ -8,8 +8,8 @@
 #include <stdint.h>
 
 struct kz_number_pair {
-    uint32_t real; /* The application's number in the real ledger. */
-    uint32_t simulated;  /* The application's number in the simulation. */
+    uint32_t real;      /* The application's number in the real ledger. */
+    uint32_t simulated; /* The application's number in the simulation. */
 };
 
 /* The mapping. An application that is not listed has the same number in both ledgers, and a zeroed

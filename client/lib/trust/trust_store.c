@@ -169,9 +169,11 @@ static void save_updates(struct kz_trust_store *store)
     char folder[KZ_TRUSTED_PATH_SIZE];
 
     if (store->updates_path[0] == '\0') return;
-    (void)snprintf(folder, sizeof folder, "%.*s", (int)(strrchr(store->updates_path, '/') - store->updates_path),
+    (void)snprintf(folder, sizeof folder, "%.*s",
+                   (int)(strrchr(store->updates_path, '/') - store->updates_path),
                    store->updates_path);
-    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK) (void)save(store, store->updates_path, NULL);
+    if (kz_trust_store_make_directory(folder, NULL) == KZ_OK)
+        (void)save(store, store->updates_path, NULL);
 }
 
 /* Saves the store, if it has a file, and creates the address links for the COUNT NODES. */
@@ -287,8 +289,8 @@ static const uint8_t *find_expected(const struct kz_trusted_cluster *cluster,
     return NULL;
 }
 
-static enum kz_status refuse_key(const struct kz_trust_store *store, const struct kz_node_identity *node,
-                                 struct kz_error *error)
+static enum kz_status refuse_key(const struct kz_trust_store *store,
+                                 const struct kz_node_identity *node, struct kz_error *error)
 {
     char theirs[KEY_TEXT];
     char ours[KEY_TEXT] = "unknown";
@@ -305,7 +307,8 @@ static enum kz_status refuse_key(const struct kz_trust_store *store, const struc
 
 /* Accepts NODE, whose key is unknown, only if its id and its address are also unknown. */
 static enum kz_status check_unknown_node(const struct kz_trust_store *store,
-                                         const struct kz_node_identity *node, struct kz_error *error)
+                                         const struct kz_node_identity *node,
+                                         struct kz_error *error)
 {
     char path[KZ_TRUSTED_PATH_SIZE];
     struct stat link;
@@ -319,7 +322,8 @@ static enum kz_status check_unknown_node(const struct kz_trust_store *store,
 
 /* Trusts NODE on the first connection to a cluster, and saves its key. */
 static enum kz_status trust_on_first_use(struct kz_trust_store *store,
-                                         const struct kz_node_identity *node, struct kz_error *error)
+                                         const struct kz_node_identity *node,
+                                         struct kz_error *error)
 {
     struct kz_trusted_node first = {.id = node->id};
     char file[NAME_SIZE];
@@ -338,8 +342,8 @@ static enum kz_status trust_on_first_use(struct kz_trust_store *store,
     return status;
 }
 
-enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_node_identity *node,
-                                    struct kz_error *error)
+enum kz_status kz_trust_store_check(struct kz_trust_store *store,
+                                    const struct kz_node_identity *node, struct kz_error *error)
 {
     char file[NAME_SIZE];
     enum kz_status status = KZ_OK;

@@ -59,8 +59,8 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
  *   KZ_IO, KZ_NO_SPACE  The directory cannot be read or written.
  *   KZ_MALFORMED        A saved cluster file is invalid.
  */
-enum kz_status kz_trust_store_check(struct kz_trust_store *store, const struct kz_node_identity *node,
-                                    struct kz_error *error);
+enum kz_status kz_trust_store_check(struct kz_trust_store *store,
+                                    const struct kz_node_identity *node, struct kz_error *error);
 
 /* Adds NODE, which a trusted node has reported. Writes the cluster file if the node is new or has
  * changed. */

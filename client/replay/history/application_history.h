@@ -11,7 +11,7 @@
  * supplies the entry's index, its time and the territory's UTC offset. Both pointers are valid only
  * during the call. */
 typedef void (*kz_application_history_visit)(void *context, const struct kz_step *step,
-                               const struct kz_move *move);
+                                             const struct kz_move *move);
 
 /* Calls VISIT for each move of APPLICATION in the entries up to the index TO. It reads every queue
  * that the application has been in from the beginning, so the cost is O(steps of these queues).

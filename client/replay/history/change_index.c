@@ -26,7 +26,7 @@
 /* The maximum number of seals to try, newest first, to find one that matches the ledger. */
 #define SEALS_MAX 64
 
-struct header {
+struct index_header {
     char name[8];
     struct kz_ledger_binding ledger;
     uint64_t zero;
@@ -40,7 +40,7 @@ struct seal {
     struct kz_hash128 record;
 };
 
-_Static_assert(sizeof(struct header) == ROW_SIZE && sizeof(struct seal) == ROW_SIZE,
+_Static_assert(sizeof(struct index_header) == ROW_SIZE && sizeof(struct seal) == ROW_SIZE,
                "headers and seals have the size of a row");
 _Static_assert(offsetof(struct seal, index) == offsetof(struct kz_step, index),
                "the binary search reads the index of seals too");
@@ -172,7 +172,7 @@ static enum kz_status truncate_to_valid_seal(struct kz_change_index *changes, st
  * Errors: KZ_MISMATCH if it is empty, belongs to another ledger or is not a change index, and KZ_IO
  * or KZ_NO_MEMORY if it cannot be read. */
 static enum kz_status read_rows(struct kz_change_index *changes, const char *path,
-                                const struct header *header, struct kz_log *log,
+                                const struct index_header *header, struct kz_log *log,
                                 struct kz_error *error)
 {
     struct stat file;
@@ -261,7 +261,7 @@ static enum kz_status open_file(const char *path, int *out_file, struct kz_error
 
 /* Replaces the content of the file at PATH with HEADER. */
 static enum kz_status reset(struct kz_change_index *changes, const char *path,
-                            const struct header *header, struct kz_error *error)
+                            const struct index_header *header, struct kz_error *error)
 {
     unmap(changes);
     if (ftruncate(changes->file, 0) != 0) return kz_file_fail("write", path, error);
@@ -277,7 +277,7 @@ static enum kz_status reset(struct kz_change_index *changes, const char *path,
 enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
                                     struct kz_change_index *out_changes, struct kz_error *error)
 {
-    struct header header = {.name = NAME};
+    struct index_header header = {.name = NAME};
     struct kz_change_index changes = {.file = -1};
     char path[KZ_PATH_SIZE];
     enum kz_status status = kz_ledger_binding_read(data, &header.ledger, error);

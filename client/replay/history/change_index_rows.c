@@ -13,7 +13,8 @@ static bool is_same(struct kz_queue_id a, struct kz_queue_id b)
 }
 
 /* Returns the slot of QUEUE, or the free slot in which it would be inserted. */
-static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists, struct kz_queue_id queue)
+static struct kz_change_row_list *find_slot(const struct kz_change_rows *lists,
+                                            struct kz_queue_id queue)
 {
     uint64_t key =
         (uint64_t)queue.territory << 32 | (uint32_t)queue.birth_year << 8 | (uint32_t)queue.kind;
@@ -66,7 +67,7 @@ void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row)
 }
 
 const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
-                                          struct kz_queue_id queue)
+                                                     struct kz_queue_id queue)
 {
     if (lists->capacity == 0 || queue.territory == 0) return NULL;
     const struct kz_change_row_list *list = find_slot(lists, queue);

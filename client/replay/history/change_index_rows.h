@@ -31,7 +31,7 @@ void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row);
 /* Returns the list of QUEUE, or NULL if the queue has never had a step. The list is valid until the
  * table is next changed. */
 const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
-                                          struct kz_queue_id queue);
+                                                     struct kz_queue_id queue);
 
 void kz_change_rows_finish(struct kz_change_rows *lists);
 

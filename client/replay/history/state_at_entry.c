@@ -30,7 +30,8 @@ static enum kz_status apply(struct kz_machine *machine, uint64_t index,
 }
 
 static enum kz_status apply_batch(struct kz_machine *machine, const struct kz_batch *batch,
-                                  kz_history_state_visit visit, void *context, struct kz_error *error)
+                                  kz_history_state_visit visit, void *context,
+                                  struct kz_error *error)
 {
     struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status status = KZ_OK;

@@ -36,7 +36,8 @@ bool kz_history_state_near(const char *data, struct kz_log *log, uint64_t at,
 /* The callback that receives each entry after it was applied. Any result other than KZ_OK stops the
  * replay. */
 typedef enum kz_status (*kz_history_state_visit)(void *context, const struct kz_machine *machine,
-                                        const struct kz_entry *entry, struct kz_error *error);
+                                                 const struct kz_entry *entry,
+                                                 struct kz_error *error);
 
 /* Applies the entries of LOG that follow STATE, up to and including the index TO. VISIT may be
  * NULL.

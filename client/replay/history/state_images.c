@@ -10,7 +10,7 @@
 #define TAG_HEADER 0x32434c50U /* "PLC2" */
 #define TAG_TILES  0x31534c54U /* "TLS1" */
 
-struct header {
+struct mirror_image_header {
     struct kz_ledger_binding ledger;
     uint64_t index;
     uint64_t term;
@@ -42,10 +42,10 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 {
     const struct kz_history_image *image = what;
     struct kz_image_writer writer;
-    struct header header = {.ledger = image->ledger,
-                            .index = image->index,
-                            .term = image->term,
-                            .record = image->record};
+    struct mirror_image_header header = {.ledger = image->ledger,
+                                         .index = image->index,
+                                         .term = image->term,
+                                         .record = image->record};
     kz_machine_digest(image->machine, header.state);
     kz_image_writer_init(&writer, context, write, image->seed);
     kz_image_write(&writer, TAG_HEADER, &header, sizeof header);
@@ -58,8 +58,8 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 /* ---- Opening ---- */
 
 /* Returns true if HEADER matches the ledger LOG in the directory DATA, and its entry INDEX. */
-static bool matches_ledger(const struct header *header, const char *data, struct kz_log *log,
-                           uint64_t index, struct kz_error *error)
+static bool matches_ledger(const struct mirror_image_header *header, const char *data,
+                           struct kz_log *log, uint64_t index, struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
     struct kz_ledger_binding ledger;
@@ -98,7 +98,7 @@ static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_
     return true;
 }
 
-static bool open_machine(struct kz_image_reader *reader, const struct header *header,
+static bool open_machine(struct kz_image_reader *reader, const struct mirror_image_header *header,
                          struct kz_arena *arena, struct kz_history_image *image)
 {
     uint8_t state[KZ_ID_SIZE];
@@ -118,7 +118,7 @@ static bool open_image(const char *data, struct kz_log *log, uint64_t index, str
     if (kz_image_files_read(data, index, arena, &file, error) != KZ_OK ||
         kz_image_reader_init(&reader, file.area, file.size, &image->seed) != KZ_OK)
         return false;
-    const struct header *header = kz_image_read(&reader, TAG_HEADER, sizeof *header);
+    const struct mirror_image_header *header = kz_image_read(&reader, TAG_HEADER, sizeof *header);
     if (header == NULL || !matches_ledger(header, data, log, index, error)) return false;
     image->index = index;
     image->term = header->term;

@@ -24,7 +24,7 @@
  * memory for as long as the child runs. */
 #define LOW_NICE 10
 
-static struct output {
+static struct child_output {
     size_t size; /* The number of bytes in the buffer. */
     size_t unsynced;
     int64_t begun_ns; /* The time at which writing of the unsynced bytes began. */

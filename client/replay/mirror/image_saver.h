@@ -6,8 +6,8 @@
  * Invariants:
  * 1. Only one image is written at a time. It is kept once the child has exited successfully and the
  *    image's last entry is stored in the ledger.
- * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second one is removed and the
- *    interval doubles. Every second image is also removed when the disk is short of space.
+ * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second one is removed
+ * and the interval doubles. Every second image is also removed when the disk is short of space.
  */
 #ifndef KZ_MIRROR_IMAGE_SAVER_H
 #define KZ_MIRROR_IMAGE_SAVER_H

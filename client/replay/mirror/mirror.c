@@ -98,7 +98,8 @@ static void on_difference(void *data, const struct kz_divergence_report *differe
 
 /* Handles nodes that lack the mirror's last entry. The mirror's data is left unchanged, because it
  * may be the only copy of the entries that the nodes have lost. */
-static void on_apart(void *data, uint64_t ledger_end, const struct kz_divergence_report *difference)
+static void on_cluster_mismatch(void *data, uint64_t ledger_end,
+                                const struct kz_divergence_report *difference)
 {
     struct kz_mirror *mirror = data;
     const char *directory = mirror->options.data;
@@ -215,7 +216,8 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
                                 const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
-    const struct kz_verified_checkpoint *verified = kz_checkpoint_verifier_last_with_positions(mirror->replica.verifier);
+    const struct kz_verified_checkpoint *verified =
+        kz_checkpoint_verifier_last_with_positions(mirror->replica.verifier);
     (void)data;
     mirror->rebuild_count--;
     if (mirror->is_closing) {
@@ -236,7 +238,8 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
-    const struct kz_verified_checkpoint *verified = kz_checkpoint_verifier_last_with_positions(replica->verifier);
+    const struct kz_verified_checkpoint *verified =
+        kz_checkpoint_verifier_last_with_positions(replica->verifier);
     if (!mirror->receiver.is_current || verified->entry <= mirror->prover.entry ||
         mirror->prover.is_busy || mirror->rebuild_count > 0)
         return;
@@ -302,9 +305,9 @@ static void on_batch(void *data, struct kz_batch *batch, const uint8_t *results)
     prove_positions(mirror);
     if (status != KZ_OK) {
         roll_back(mirror);
-    } else if (!mirror->is_closing &&
-               (kz_mirror_writer_bytes(&mirror->writer) > UNSTORED_MAX ||
-                kz_change_index_reserve(&mirror->directory.changes, RESERVED_STEPS, &error) != KZ_OK)) {
+    } else if (!mirror->is_closing && (kz_mirror_writer_bytes(&mirror->writer) > UNSTORED_MAX ||
+                                       kz_change_index_reserve(&mirror->directory.changes,
+                                                               RESERVED_STEPS, &error) != KZ_OK)) {
         pause_receiving(mirror);
         if (error.status != KZ_OK) receive(mirror);
     }
@@ -391,8 +394,8 @@ static void proceed_closing(struct kz_mirror *mirror)
     bool is_reading = kz_mirror_reader_stop(&mirror->reader);
     bool is_receiving = kz_receiver_finish(&mirror->receiver);
     bool is_writing = kz_mirror_writer_drain(&mirror->writer);
-    if (is_reading || is_receiving || is_writing || mirror->prover.is_busy || mirror->rebuild_count > 0 ||
-        mirror->handles > 0)
+    if (is_reading || is_receiving || is_writing || mirror->prover.is_busy ||
+        mirror->rebuild_count > 0 || mirror->handles > 0)
         return;
     kz_image_saver_finish(&mirror->saver);
     uv_handle_t *handles[] = {(uv_handle_t *)&mirror->timer, (uv_handle_t *)&mirror->writer.timer,
@@ -514,8 +517,8 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
     mirror->timer.data = mirror;
     mirror->on_ended = on_ended;
     struct kz_error warning = {.status = KZ_OK};
-    kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log, &mirror->directory.changes,
-                    &warning);
+    kz_replica_init(&mirror->replica, mirror->options.data, mirror->directory.log,
+                    &mirror->directory.changes, &warning);
     if (warning.status != KZ_OK) kz_mirror_note_disk_error(mirror, &warning);
     mirror->replica.data = mirror;
     kz_mirror_writer_start(&mirror->writer, loop, mirror->directory.log, on_stored, mirror);
@@ -523,7 +526,7 @@ static void begin(struct kz_mirror *mirror, uv_loop_t *loop)
                                             .on_batch = on_batch,
                                             .on_current = on_current,
                                             .on_difference = on_difference,
-                                            .on_cluster_mismatch = on_apart,
+                                            .on_cluster_mismatch = on_cluster_mismatch,
                                             .on_event = log_event,
                                             .on_closed = on_ended,
                                             .data = mirror};

@@ -120,8 +120,8 @@ void kz_mirror_cancel(struct kz_mirror *mirror, const void *data);
 /* Calls VISIT for each change to APPLICATION and each move of its position, up to the last applied
  * entry. Returns false if there is no such application. The cost is O(steps of its queue), a few
  * milliseconds for 100,000 steps. */
-bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_application_history_visit visit,
-                       void *context);
+bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
+                       kz_application_history_visit visit, void *context);
 
 /* Stores all steps of QUEUE, in order, in OUT_STEPS, for charts and forecasts. They are valid until
  * the next call. Returns false if the queue has no steps. The cost is O(steps). */
@@ -131,7 +131,7 @@ bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
 /* The callback that receives an earlier state. MACHINE is valid only during the call. After a
  * failure, MACHINE is NULL and ERROR gives the reason. */
 typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *machine,
-                                     const struct kz_error *error);
+                                         const struct kz_error *error);
 
 /* Rebuilds the state after the entry AT on the thread pool, and then calls CALLBACK, possibly after
  * kz_mirror_close() was called. AT must not exceed kz_mirror_stored(). This takes a few tenths of a
@@ -139,7 +139,7 @@ typedef void (*kz_mirror_state_callback)(void *data, const struct kz_machine *ma
  * client/replay/history/state_query.h to run queries on the state.
  * Errors: CALLBACK receives those of kz_history_state_open(). */
 void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
-                      void *data);
+                        void *data);
 
 /* Returns the last verified checkpoint. Its `entry` is 0 if there is none yet. The pointer is valid
  * until control returns to the event loop. */

@@ -37,7 +37,7 @@ enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const 
     return mirror->cluster_mismatch.status;
 }
 
-struct request {
+struct state_request {
     kz_mirror_state_callback callback;
     void *data;
 };
@@ -46,7 +46,7 @@ static void on_state_rebuilt(void *context, void *data, struct kz_history_state 
                              const struct kz_error *error)
 {
     struct kz_mirror *mirror = context;
-    struct request request = *(struct request *)data;
+    struct state_request request = *(struct state_request *)data;
     free(data);
     mirror->rebuild_count--;
     request.callback(request.data, state->machine, error);
@@ -54,18 +54,18 @@ static void on_state_rebuilt(void *context, void *data, struct kz_history_state 
 }
 
 void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_callback callback,
-                      void *data)
+                        void *data)
 {
-    struct request *request = malloc(sizeof *request);
+    struct state_request *request = malloc(sizeof *request);
     KZ_ASSERT(request != NULL);
-    *request = (struct request){callback, data};
+    *request = (struct state_request){callback, data};
     mirror->rebuild_count++;
     kz_history_worker_begin(mirror->timer.loop, mirror->options.data, mirror->directory.log, at,
                             on_state_rebuilt, mirror, request);
 }
 
-bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application, kz_application_history_visit visit,
-                       void *context)
+bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
+                       kz_application_history_visit visit, void *context)
 {
     return kz_application_history_read(&mirror->directory.changes, application, UINT64_MAX, visit,
                                        context);
@@ -101,7 +101,8 @@ enum kz_status kz_mirror_prove_entry(struct kz_mirror *mirror, uint64_t index,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error)
 {
-    const struct kz_verified_checkpoint *vouched = kz_checkpoint_verifier_last_trusted(mirror->replica.verifier);
+    const struct kz_verified_checkpoint *vouched =
+        kz_checkpoint_verifier_last_trusted(mirror->replica.verifier);
     if (vouched->checkpoint.at > mirror->writer.stored || vouched->entry == 0)
         return kz_error_set(error, KZ_NOT_FOUND, "no checkpoint is available for a proof yet");
     return kz_prove_entry(mirror->directory.log, mirror->replica.tiles, vouched->cluster,

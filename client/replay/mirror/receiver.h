@@ -32,7 +32,7 @@ struct kz_receiver {
     /* Called when the nodes lack the mirror's last entry. If DIFFERENCE is NULL, their ledger ends
      * at LEDGER_END. Otherwise, they have a different entry at that index. */
     void (*on_cluster_mismatch)(void *data, uint64_t ledger_end,
-                     const struct kz_divergence_report *difference);
+                                const struct kz_divergence_report *difference);
     void (*on_event)(void *data, enum kz_logger_level level, const char *text);
     /* Called when the last connection has closed after kz_receiver_finish(). */
     void (*on_closed)(void *data);

@@ -58,8 +58,8 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
 /* Returns the replica's own version of the entry INDEX, for which the node's version SENT failed
  * verification. The record is written to BUFFER. */
 struct kz_divergence_side kz_replica_own(const struct kz_replica *replica, uint64_t index,
-                                 const struct kz_divergence_side *sent,
-                                 uint8_t buffer[static KZ_RECORD_SIZE_MAX]);
+                                         const struct kz_divergence_side *sent,
+                                         uint8_t buffer[static KZ_RECORD_SIZE_MAX]);
 
 /* Returns the content for a state image. BATCH must end with the last applied entry. */
 struct kz_history_image kz_replica_image(const struct kz_replica *replica,

@@ -15,7 +15,7 @@
  * earlier one if the leader changed in between. */
 #define POINTS_KEPT 4
 
-struct member {
+struct signing_member {
     uint64_t id;
     uint8_t key[KZ_PUBLIC_KEY_SIZE];
     bool votes;
@@ -23,11 +23,11 @@ struct member {
 
 struct members {
     uint64_t count;
-    struct member items[KZ_MEMBERS_MAX];
+    struct signing_member items[KZ_MEMBERS_MAX];
 };
 
 /* The Merkle root and the members as of a `barrier` entry. */
-struct point {
+struct checkpoint_point {
     uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     uint8_t root[KZ_HASH_SIZE];
     struct members members;
@@ -36,7 +36,7 @@ struct point {
 struct kz_checkpoint_verifier {
     const struct kz_trusted_cluster *cluster_file;
     struct kz_digests *digests;
-    struct point points[POINTS_KEPT];
+    struct checkpoint_point points[POINTS_KEPT];
     unsigned next_point;
     uint8_t cluster[KZ_ID_SIZE]; /* The current cluster id. */
     struct members members;      /* The current members. */
@@ -46,7 +46,8 @@ struct kz_checkpoint_verifier {
     /* The last checkpoint that is valid according to the ledger's own keys. */
     struct kz_verified_checkpoint last;
     struct kz_verified_checkpoint trusted; /* The last valid checkpoint that is also trusted. */
-    struct kz_verified_checkpoint with_positions;  /* The last trusted checkpoint that includes positions. */
+    struct kz_verified_checkpoint
+        with_positions; /* The last trusted checkpoint that includes positions. */
 };
 
 struct kz_checkpoint_verifier *
@@ -103,7 +104,7 @@ kz_checkpoint_verifier_last_with_positions(const struct kz_checkpoint_verifier *
 
 /* ---- 1. The signatures ---- */
 
-static bool is_same(const struct member *member, uint64_t id,
+static bool is_same(const struct signing_member *member, uint64_t id,
                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     return member->id == id && memcmp(member->key, key, KZ_PUBLIC_KEY_SIZE) == 0;
@@ -114,7 +115,7 @@ static bool has_voter(const struct members *members, uint64_t id,
                       const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
     for (unsigned i = 0; i < members->count; i++) {
-        const struct member *member = &members->items[i];
+        const struct signing_member *member = &members->items[i];
         if (member->votes && is_same(member, id, key)) return true;
     }
     return false;
@@ -127,7 +128,7 @@ static struct kz_signers count_signers(const struct members *members,
 {
     struct kz_signers signers = {0};
     for (unsigned i = 0; i < members->count; i++) {
-        const struct member *member = &members->items[i];
+        const struct signing_member *member = &members->items[i];
         const struct kz_node_signature *signature = checkpoint->signatures;
         const struct kz_node_signature *end = signature + checkpoint->count;
         if (!member->votes) continue;
@@ -191,7 +192,8 @@ static enum kz_status report_root_mismatch(const struct kz_checkpoint_verifier *
                         from, at < index ? at : index, index);
 }
 
-static const struct point *find_point(const struct kz_checkpoint_verifier *verifier, uint64_t at)
+static const struct checkpoint_point *find_point(const struct kz_checkpoint_verifier *verifier,
+                                                 uint64_t at)
 {
     for (unsigned i = 0; i < POINTS_KEPT; i++) {
         if (verifier->points[i].at == at) return &verifier->points[i];
@@ -204,7 +206,7 @@ static const struct point *find_point(const struct kz_checkpoint_verifier *verif
 static void record_expected(struct kz_checkpoint_verifier *verifier,
                             const struct kz_digest_value *value)
 {
-    const struct point *point = find_point(verifier, value->at);
+    const struct checkpoint_point *point = find_point(verifier, value->at);
     struct kz_checkpoint_fields *expected = &verifier->expected;
     expected->at = value->at;
     expected->version = value->version;
@@ -226,13 +228,13 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
     enum kz_digest_outcome result = kz_digests_check(verifier->digests, claimed, &expected);
     record_expected(verifier, &expected);
     switch (result) {
-    case KZ_DIGEST_RIGHT: return KZ_OK;
+    case KZ_DIGEST_MATCH: return KZ_OK;
     case KZ_DIGEST_UNKNOWN:
         return kz_error_set(error, KZ_CORRUPT,
                             "entry %" PRIu64 " is bad: it is a digest of entry %" PRIu64
                             ", which cannot have a digest at this point",
                             index, claimed->at);
-    case KZ_DIGEST_WRONG: break;
+    case KZ_DIGEST_MISMATCH: break;
     }
     const char *what = "results up to";
     if (memcmp(expected.state, claimed->state, KZ_ID_SIZE) != 0) what = "state for";
@@ -255,7 +257,7 @@ static bool is_successor(const struct members *before, const struct members *now
     unsigned changes = 0;
     unsigned voters_now = 0;
     for (unsigned i = 0; i < before->count; i++) {
-        const struct member *member = &before->items[i];
+        const struct signing_member *member = &before->items[i];
         bool votes = has_voter(now, member->id, member->key);
         voters += votes;
         changes += votes != member->votes;
@@ -268,7 +270,8 @@ static bool is_successor(const struct members *before, const struct members *now
 /* Returns true if the valid checkpoint CANDIDATE is trusted: it was signed by a majority of the
  * cluster file's nodes, or of the learned voters, or of the voters that succeeded those by one
  * change. */
-static bool is_trusted(const struct kz_checkpoint_verifier *verifier, struct kz_verified_checkpoint *candidate)
+static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
+                       struct kz_verified_checkpoint *candidate)
 {
     const struct kz_trusted_cluster *cluster_file = verifier->cluster_file;
     if (cluster_file == NULL) return true;
@@ -286,8 +289,8 @@ static bool is_trusted(const struct kz_checkpoint_verifier *verifier, struct kz_
  * learned members. The members of a later `membership` entry do not, because no checkpoint covers
  * that entry yet. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
-                         const struct point *point, const struct kz_checkpoint_fields *checkpoint,
-                         struct kz_signers signers)
+                         const struct checkpoint_point *point,
+                         const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
 {
     struct kz_verified_checkpoint *last = &verifier->last;
     last->entry = index;
@@ -308,7 +311,7 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
 {
     struct kz_signers signers;
     struct kz_checkpoint_fields *expected = &verifier->expected;
-    const struct point *point = find_point(verifier, checkpoint->at);
+    const struct checkpoint_point *point = find_point(verifier, checkpoint->at);
 
     enum kz_status status = check_signatures(verifier, index, checkpoint, &signers, error);
     if (status != KZ_OK) return status;
@@ -334,16 +337,17 @@ static void record_members(struct kz_checkpoint_verifier *verifier,
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
         verifier->members.items[i] =
-            (struct member){.id = member->id, .votes = member->role == KZ_VOTER};
+            (struct signing_member){.id = member->id, .votes = member->role == KZ_VOTER};
         memcpy(verifier->members.items[i].key, member->key, KZ_PUBLIC_KEY_SIZE);
     }
 }
 
-static void record_point(struct kz_checkpoint_verifier *verifier, const struct kz_verifier_entry *entry)
+static void record_point(struct kz_checkpoint_verifier *verifier,
+                         const struct kz_verifier_entry *entry)
 {
     uint8_t state[KZ_ID_SIZE];
     uint32_t rules = kz_machine_rules(entry->machine);
-    struct point *point = &verifier->points[verifier->next_point];
+    struct checkpoint_point *point = &verifier->points[verifier->next_point];
 
     kz_machine_digest(entry->machine, state);
     kz_digests_record_point(verifier->digests, rules, state);
@@ -356,7 +360,8 @@ static void record_point(struct kz_checkpoint_verifier *verifier, const struct k
 }
 
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
-                                           const struct kz_verifier_entry *entry, struct kz_error *error)
+                                           const struct kz_verifier_entry *entry,
+                                           struct kz_error *error)
 {
     const struct kz_digest_fields claimed = kz_digests_claim(entry->entry);
     enum kz_status status = KZ_OK;
@@ -419,7 +424,7 @@ bool kz_checkpoint_verifier_restore(struct kz_checkpoint_verifier *verifier,
     if (saved == NULL || saved->members.count > KZ_MEMBERS_MAX || saved->next_point >= POINTS_KEPT)
         return false;
     for (unsigned i = 0; i < POINTS_KEPT; i++) {
-        verifier->points[i] = (struct point){.at = saved->points[i]};
+        verifier->points[i] = (struct checkpoint_point){.at = saved->points[i]};
         memcpy(verifier->points[i].root, saved->roots[i], KZ_HASH_SIZE);
     }
     verifier->next_point = (unsigned)saved->next_point;

@@ -63,7 +63,8 @@ void kz_checkpoint_verifier_destroy(struct kz_checkpoint_verifier *verifier);
  * Errors: KZ_CORRUPT (verification failed; ERROR names the entry, or the range that contains it),
  * KZ_NEWER (the entry requires newer rules), KZ_NO_MEMORY. */
 enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifier,
-                                           const struct kz_verifier_entry *entry, struct kz_error *error);
+                                           const struct kz_verifier_entry *entry,
+                                           struct kz_error *error);
 
 /* Returns true if a checkpoint of the most recent entry, which is a `barrier`, would include the
  * positions. MACHINE has applied that entry. */

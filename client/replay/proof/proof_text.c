@@ -15,15 +15,15 @@
 
 /* ---- Writing ---- */
 
-struct writer {
+struct proof_writer {
     char *out;
     size_t size;
 };
 
-static void write_text(struct writer *writer, const char *format, ...)
+static void write_text(struct proof_writer *writer, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-static void write_text(struct writer *writer, const char *format, ...)
+static void write_text(struct proof_writer *writer, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -34,7 +34,7 @@ static void write_text(struct writer *writer, const char *format, ...)
     writer->size += (size_t)size;
 }
 
-static void write_base64(struct writer *writer, const uint8_t *bytes, size_t size)
+static void write_base64(struct proof_writer *writer, const uint8_t *bytes, size_t size)
 {
     KZ_ASSERT(KZ_BASE64_SIZE(size) + 1 < KZ_PROOF_TEXT_SIZE - writer->size);
     char *end = kz_base64_write(bytes, size, writer->out + writer->size);
@@ -42,14 +42,14 @@ static void write_base64(struct writer *writer, const uint8_t *bytes, size_t siz
     write_text(writer, "\n");
 }
 
-static void write_hashes(struct writer *writer, const struct kz_proof *proof)
+static void write_hashes(struct proof_writer *writer, const struct kz_proof *proof)
 {
     for (unsigned i = 0; i < proof->count; i++)
         write_base64(writer, proof->hashes[i], KZ_LEAF_HASH_SIZE);
     write_text(writer, "\n");
 }
 
-static size_t write_checkpoint(struct writer *writer, const uint8_t *cluster,
+static size_t write_checkpoint(struct proof_writer *writer, const uint8_t *cluster,
                                const struct kz_checkpoint_fields *checkpoint)
 {
     char text[KZ_SIGNED_CHECKPOINT_SIZE];
@@ -63,7 +63,7 @@ size_t kz_proof_text_of_entry(const uint8_t cluster[static KZ_ID_SIZE],
                               const struct kz_entry_proof *proof,
                               char out[static KZ_PROOF_TEXT_SIZE])
 {
-    struct writer writer = {out, 0};
+    struct proof_writer writer = {out, 0};
 
     write_text(&writer, ENTRY_LINE "extra ");
     write_base64(&writer, proof->record, proof->record_size);
@@ -77,7 +77,7 @@ size_t kz_proof_text_of_position(const uint8_t cluster[static KZ_ID_SIZE],
                                  const struct kz_position_proof *proof,
                                  char out[static KZ_PROOF_TEXT_SIZE])
 {
-    struct writer writer = {out, 0};
+    struct proof_writer writer = {out, 0};
 
     write_text(&writer, POSITION_LINE "%" PRIu64 " %" PRIu64 "\n%" PRIu64 " ", proof->application,
                proof->position, proof->queue);
@@ -121,7 +121,8 @@ static enum kz_status report_malformed(const struct kz_proof_reader *begin,
                                        const struct kz_proof_reader *end, struct kz_error *error)
 {
     bool is_ours = kz_proof_reader_starts_with(begin, POSITION_LINE) ||
-                   kz_proof_reader_starts_with(begin, ENTRY_LINE) || kz_proof_reader_starts_with(begin, "kezek/");
+                   kz_proof_reader_starts_with(begin, ENTRY_LINE) ||
+                   kz_proof_reader_starts_with(begin, "kezek/");
     unsigned line = 1;
 
     if (!is_ours)

@@ -130,7 +130,7 @@ void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
 /* ---- Verifying ---- */
 
 /* The results of verifying a checkpoint's signatures. */
-struct tally {
+struct signature_tally {
     /* The ids of the nodes whose signatures count, without duplicates. */
     uint64_t signers[KZ_TRUSTED_NODES_MAX];
     unsigned count;
@@ -140,7 +140,7 @@ struct tally {
     const struct kz_trusted_node *retired;
 };
 
-static void add_signer(struct tally *tally, uint64_t id)
+static void add_signer(struct signature_tally *tally, uint64_t id)
 {
     for (unsigned i = 0; i < tally->count; i++) {
         if (tally->signers[i] == id) return;
@@ -161,7 +161,7 @@ static bool may_sign(const struct kz_trusted_node *node, uint64_t at)
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
                                    const struct kz_trusted_cluster *cluster_file)
 {
-    struct tally tally = {.count = 0};
+    struct signature_tally tally = {.count = 0};
     struct kz_signers signers = {0};
 
     for (unsigned i = 0; i < cluster_file->count; i++) {
@@ -179,7 +179,8 @@ struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint
 /* Looks for a signature by the key of NODE and records it in TALLY. Returns false if there is one
  * and it is invalid. */
 static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char *text,
-                       size_t text_size, const struct kz_trusted_node *node, struct tally *tally)
+                       size_t text_size, const struct kz_trusted_node *node,
+                       struct signature_tally *tally)
 {
     char name[NAME_SIZE + 1];
     uint8_t key_id[KZ_KEY_ID_SIZE];
@@ -203,8 +204,8 @@ static bool check_node(const struct kz_signed_checkpoint *checkpoint, const char
 }
 
 static enum kz_status report_too_few(const struct kz_signed_checkpoint *checkpoint,
-                                     const struct tally *tally, const struct kz_signers *signers,
-                                     struct kz_error *error)
+                                     const struct signature_tally *tally,
+                                     const struct kz_signers *signers, struct kz_error *error)
 {
     char why[160] = "";
 
@@ -229,7 +230,7 @@ enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *che
                                           struct kz_signers *out_signers, struct kz_error *error)
 {
     char text[KZ_CHECKPOINT_TEXT_SIZE];
-    struct tally tally = {.count = 0};
+    struct signature_tally tally = {.count = 0};
     struct kz_signers signers = {0};
     size_t size = kz_checkpoint_text(checkpoint->cluster, &checkpoint->fields, text, sizeof text);
 

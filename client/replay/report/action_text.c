@@ -222,7 +222,8 @@ static void write_action(const struct kz_catalogue *catalogue, const struct kz_m
     add_dates(&line, catalogue, action);
     if (action->evidence != KZ_EVIDENCE_NOT_NEEDED)
         add_message(&line, catalogue,
-                    action->evidence == KZ_EVIDENCE_SHOWN ? "shown_in_line" : "missing_in_line", "", "");
+                    action->evidence == KZ_EVIDENCE_SHOWN ? "shown_in_line" : "missing_in_line", "",
+                    "");
     if (action->result == KZ_RESULT_OK) return;
     translate(catalogue, "result", kz_enum_name(&kz_result_names, action->result), phrase);
     add(&line, "%s", phrase);

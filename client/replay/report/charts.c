@@ -23,8 +23,8 @@ static void write_share(const struct kz_html *html, const char *name, uint64_t s
     (void)fprintf(html->out, " %s=\"%" PRIu64 ".%02" PRIu64 "%%\"", name, share / 100, share % 100);
 }
 
-void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count, int height,
-                  bool is_labelled)
+void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count,
+                  int height, bool is_labelled)
 {
     uint64_t sum = 0;
     uint64_t before = 0;

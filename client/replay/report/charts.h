@@ -18,8 +18,8 @@ struct kz_chart_segment {
 
 /* Draws a horizontal bar of COUNT segments that is HEIGHT pixels high. If IS_LABELLED is true, each
  * segment that is wide enough is labelled with its percentage. */
-void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count, int height,
-                  bool is_labelled);
+void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count,
+                  int height, bool is_labelled);
 
 /* Draws the small square that represents TONE in a legend. */
 void kz_chart_tone(const struct kz_html *html, int tone);

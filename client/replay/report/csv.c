@@ -14,7 +14,7 @@ void kz_csv_begin(struct kz_csv *csv, FILE *out, const struct kz_catalogue *cata
 {
     *csv = (struct kz_csv){.out = out, .catalogue = catalogue};
     kz_catalogue_format(catalogue, "table", "separator", NULL, 0, csv->separator,
-                     sizeof csv->separator);
+                        sizeof csv->separator);
     (void)fputs(BYTE_ORDER_MARK, out);
 }
 

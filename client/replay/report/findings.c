@@ -23,7 +23,7 @@ const char *kz_finding_name(enum kz_finding_kind kind)
 {
     static const char *const names[KZ_FINDING_END] = {
         [KZ_FINDING_OLD_DATE] = "old_date",
-        [KZ_FINDING_NO_PAPER] = "no_paper",
+        [KZ_FINDING_NO_EVIDENCE] = "no_paper",
         [KZ_FINDING_OFF_HOURS] = "off_hours",
         [KZ_FINDING_REDATED] = "redated",
         [KZ_FINDING_RESTORED] = "restored",
@@ -44,7 +44,7 @@ const char *kz_finding_name(enum kz_finding_kind kind)
 
 /* The context for checking one action. A failed allocation is recorded in `failed` and reported at
  * the end. */
-struct check {
+struct finding_check {
     struct kz_findings *findings;
     const struct kz_machine *machine;
     const struct kz_entry *entry;
@@ -53,13 +53,13 @@ struct check {
     bool failed;
 };
 
-static void mark(struct check *check, enum kz_finding_kind kind)
+static void mark(struct finding_check *check, enum kz_finding_kind kind)
 {
     check->kinds |= UINT32_C(1) << kind;
 }
 
 /* Sets the value of KEY to NUMBER and returns the previous value. */
-static uint32_t exchange(struct check *check, struct kz_count_map *map, uint32_t key,
+static uint32_t exchange(struct finding_check *check, struct kz_count_map *map, uint32_t key,
                          uint32_t number)
 {
     uint32_t *value = kz_count_map_at(map, key);
@@ -70,14 +70,14 @@ static uint32_t exchange(struct check *check, struct kz_count_map *map, uint32_t
     return before;
 }
 
-static uint32_t read(struct check *check, struct kz_count_map *map, uint32_t key)
+static uint32_t read(struct finding_check *check, struct kz_count_map *map, uint32_t key)
 {
     const uint32_t *value = kz_count_map_at(map, key);
     check->failed |= value == NULL;
     return value == NULL ? 0 : *value;
 }
 
-static bool is_working_time(struct check *check)
+static bool is_working_time(struct finding_check *check)
 {
     int32_t minutes = 0;
     int32_t date = kz_date_at(check->action->time, check->action->utc_offset_minutes, &minutes);
@@ -87,16 +87,16 @@ static bool is_working_time(struct check *check)
 }
 
 /* Checks the category in an `application` or `reclassify` entry, which may grant a privilege. */
-static void check_category(struct check *check)
+static void check_category(struct finding_check *check)
 {
     const struct kz_action *action = check->action;
     if (action->after == KZ_GENERAL || read(check, &check->findings->begun, action->territory) == 0)
         return;
-    if (action->evidence == KZ_EVIDENCE_MISSING) mark(check, KZ_FINDING_NO_PAPER);
+    if (action->evidence == KZ_EVIDENCE_MISSING) mark(check, KZ_FINDING_NO_EVIDENCE);
     if (!is_working_time(check)) mark(check, KZ_FINDING_OFF_HOURS);
 }
 
-static void check_application(struct check *check)
+static void check_application(struct finding_check *check)
 {
     int32_t minutes = 0;
     const struct kz_action *action = check->action;
@@ -111,7 +111,7 @@ static void check_application(struct check *check)
     check_category(check);
 }
 
-static void check_places(struct check *check)
+static void check_places(struct finding_check *check)
 {
     struct kz_findings *findings = check->findings;
     const struct kz_places_fields *places = &check->entry->places;
@@ -133,7 +133,7 @@ static void check_places(struct check *check)
 
 /* Checks a `territory` entry for a change of the UTC offset during the day. The time of day is
  * computed with the old offset, because that offset determined when the day's places opened. */
-static void check_utc_offset(struct check *check)
+static void check_utc_offset(struct finding_check *check)
 {
     int32_t minutes = 0;
     struct kz_territory_fields territory;
@@ -141,13 +141,14 @@ static void check_utc_offset(struct check *check)
     uint32_t offset = (uint32_t)(check->entry->territory.utc_offset_minutes + OFFSET_SHIFT);
     uint32_t before = exchange(check, &check->findings->offsets, check->action->territory, offset);
     if (before == 0 || before == offset) return;
-    if (!kz_machine_territory(check->machine, check->action->territory, &territory, &policy)) return;
+    if (!kz_machine_territory(check->machine, check->action->territory, &territory, &policy))
+        return;
     (void)kz_date_at(check->action->time, (int32_t)before - OFFSET_SHIFT, &minutes);
     if (minutes >= policy.morning && minutes < policy.evening)
         mark(check, KZ_FINDING_CLOCK_CHANGED);
 }
 
-static void check_decline(struct check *check)
+static void check_decline(struct finding_check *check)
 {
     struct kz_count_map *declined = &check->findings->declined;
     uint32_t count = read(check, declined, (uint32_t)check->action->application) + 1;
@@ -155,7 +156,7 @@ static void check_decline(struct check *check)
     if (count >= DECLINES_MIN) mark(check, KZ_FINDING_DECLINED);
 }
 
-static void check_accepted(struct check *check)
+static void check_accepted(struct finding_check *check)
 {
     const struct kz_calendar_fields *day = &check->entry->calendar;
     switch (check->action->type) {
@@ -178,7 +179,7 @@ static void check_accepted(struct check *check)
     }
 }
 
-static void check_action(struct check *check)
+static void check_action(struct finding_check *check)
 {
     const struct kz_action *action = check->action;
     if (action->result == KZ_RESULT_OK)
@@ -220,7 +221,7 @@ bool kz_findings_take(struct kz_findings *findings, const struct kz_machine *mac
 {
     if (!kz_actions_read(&findings->actions, machine, entry, result, writer, out_action))
         return false;
-    struct check check = {findings, machine, entry, out_action, 0, false};
+    struct finding_check check = {findings, machine, entry, out_action, 0, false};
     check_action(&check);
     bool is_kept = findings->territory == 0 || findings->territory == out_action->territory;
     for (enum kz_finding_kind kind = 0; kind < KZ_FINDING_END; kind++) {

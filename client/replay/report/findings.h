@@ -7,7 +7,8 @@
 
 #include "client/replay/report/actions.h"
 
-#define KZ_FINDING_ACTIONS_MAX 20 /* The maximum number of actions that are kept for one finding. */
+/* The maximum number of actions that are kept for one finding. \ */
+#define KZ_FINDING_ACTIONS_MAX 20
 
 /* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
  * catalogue key of each kind's description. */
@@ -15,7 +16,7 @@ enum kz_finding_kind {
     /* An application that was entered with an earlier date after its territory's import had ended.
      * The import ends with the first application that has no `applied_at`. */
     KZ_FINDING_OLD_DATE,
-    KZ_FINDING_NO_PAPER, /* A privilege that was given without a document, after the import. */
+    KZ_FINDING_NO_EVIDENCE, /* A privilege that was given without a document, after the import. */
     /* A privilege that was given outside working hours (08:00 to 20:00 on a working day), after the
      * import. */
     KZ_FINDING_OFF_HOURS,
@@ -41,7 +42,8 @@ const char *kz_finding_name(enum kz_finding_kind kind);
 struct kz_finding {
     enum kz_finding_kind kind;
     uint64_t count;
-    struct kz_action actions[KZ_FINDING_ACTIONS_MAX]; /* The first KZ_FINDING_ACTIONS_MAX of these actions. */
+    struct kz_action
+        actions[KZ_FINDING_ACTIONS_MAX]; /* The first KZ_FINDING_ACTIONS_MAX of these actions. */
 };
 
 /* The collected findings, and the state that is needed to detect them. A zeroed struct is the

@@ -11,7 +11,7 @@ static void write_message(const struct kz_html *html, const char *tag, const cha
 {
     char text[KZ_HTML_MESSAGE_SIZE];
     kz_catalogue_format(html->catalogue, group, name, filling, filling == NULL ? 0 : 1, text,
-                     sizeof text);
+                        sizeof text);
     kz_html_put(html, tag, text);
 }
 
@@ -23,7 +23,8 @@ static void write_entries(const struct kz_html *html, const struct kz_finding *f
     for (uint64_t i = 0; i < finding->count && i < KZ_FINDING_ACTIONS_MAX; i++)
         size += (size_t)snprintf(list + size, sizeof list - size, "%s%" PRIu64, i == 0 ? "" : ", ",
                                  finding->actions[i].index);
-    if (finding->count > KZ_FINDING_ACTIONS_MAX) (void)snprintf(list + size, sizeof list - size, " …");
+    if (finding->count > KZ_FINDING_ACTIONS_MAX)
+        (void)snprintf(list + size, sizeof list - size, " …");
     const struct kz_placeholder filling = {"list", list};
     write_message(html, "small", "notice", "entries", &filling);
 }

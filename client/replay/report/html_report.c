@@ -144,7 +144,7 @@ static void write_footer(const struct kz_html *html, const struct kz_report_data
 }
 
 void kz_html_report_write(const struct kz_html *html, const char *language,
-                   const struct kz_report_data *data)
+                          const struct kz_report_data *data)
 {
     write_head(html, language);
     write_verdict(html, data);

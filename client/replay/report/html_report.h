@@ -22,6 +22,6 @@ struct kz_report_data {
 /* Writes the page. LANGUAGE must be the language of the catalogue in HTML. The caller detects write
  * errors with ferror() on the output file. */
 void kz_html_report_write(const struct kz_html *html, const char *language,
-                   const struct kz_report_data *data);
+                          const struct kz_report_data *data);
 
 #endif

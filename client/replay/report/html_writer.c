@@ -21,7 +21,7 @@ void kz_html_number(const struct kz_html *html, uint64_t number, char out[static
         (void)snprintf(rest, sizeof rest, "%03u", (unsigned)(number / power % 1000));
         const struct kz_placeholder fillings[] = {{"thousands", out}, {"rest", rest}};
         kz_catalogue_format(html->catalogue, "number", "thousands", fillings, 2, longer,
-                         sizeof longer);
+                            sizeof longer);
         memcpy(out, longer, sizeof longer);
     }
 }

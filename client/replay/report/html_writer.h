@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #define KZ_HTML_MESSAGE_SIZE 1024
-#define KZ_PHRASE_SIZE   64 /* The buffer size for a formatted number, date or percentage. */
+#define KZ_PHRASE_SIZE       64 /* The buffer size for a formatted number, date or percentage. */
 
 struct kz_html {
     FILE *out;

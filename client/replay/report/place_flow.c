@@ -22,10 +22,11 @@ struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, 
     uint32_t *ordinal = kz_count_map_at(&places->territory_of, number);
     if (ordinal == NULL) return NULL;
     if (*ordinal == 0) {
-        struct kz_territory_flow *towns = extend(places->territories, places->territory_count, sizeof *towns);
-        if (towns == NULL) return NULL;
-        places->territories = towns;
-        towns[places->territory_count++] = (struct kz_territory_flow){.number = number};
+        struct kz_territory_flow *territories =
+            extend(places->territories, places->territory_count, sizeof *territories);
+        if (territories == NULL) return NULL;
+        places->territories = territories;
+        territories[places->territory_count++] = (struct kz_territory_flow){.number = number};
         *ordinal = places->territory_count;
     }
     return &places->territories[*ordinal - 1];
@@ -43,8 +44,8 @@ static bool count_kindergarten(struct kz_place_flow *places,
             extend(places->kindergartens, places->kindergarten_count, sizeof *kindergartens);
         if (kindergartens == NULL) return false;
         places->kindergartens = kindergartens;
-        kindergartens[places->kindergarten_count++] =
-            (struct kz_place_flow_kindergarten){.territory = (uint32_t)(territory - places->territories)};
+        kindergartens[places->kindergarten_count++] = (struct kz_place_flow_kindergarten){
+            .territory = (uint32_t)(territory - places->territories)};
         *ordinal = places->kindergarten_count;
     }
     struct kz_place_flow_kindergarten *kindergarten = &places->kindergartens[*ordinal - 1];

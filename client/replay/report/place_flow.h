@@ -39,7 +39,8 @@ struct kz_place_flow {
     uint32_t territory_count;
     struct kz_place_flow_kindergarten *kindergartens; /* The kindergartens, in order of creation. */
     uint32_t kindergarten_count;
-    struct kz_count_map territory_of; /* Maps a territory's number to its index in `territories`, plus 1. */
+    struct kz_count_map
+        territory_of; /* Maps a territory's number to its index in `territories`, plus 1. */
     /* Maps a kindergarten's number to its index in `kindergartens`, plus 1. */
     struct kz_count_map kindergarten_of;
     /* Maps an application to its kindergarten's index in `kindergartens`, plus 1, or to 0 if the

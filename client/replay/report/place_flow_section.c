@@ -39,7 +39,7 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
 }
 
 void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
-                     uint32_t territory)
+                               uint32_t territory)
 {
     struct kz_territory_fields fields;
     struct kz_policy_fields policy;
@@ -51,9 +51,9 @@ static void draw(const struct kz_html *html, const struct kz_flow *flow, int hei
                  bool is_labelled)
 {
     const struct kz_chart_segment parts[] = {{flow->enrolled, ENROLLED},
-                                    {flow->referred, REFERRED},
-                                    {flow->free, FREE},
-                                    {flow->returned, RETURNED}};
+                                             {flow->referred, REFERRED},
+                                             {flow->free, FREE},
+                                             {flow->returned, RETURNED}};
     kz_chart_bar(html, parts, sizeof parts / sizeof parts[0], height, is_labelled);
 }
 

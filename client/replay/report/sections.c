@@ -19,8 +19,8 @@ static const enum kz_category categories[] = {KZ_OUT_OF_TURN, KZ_FIRST_PRIORITY,
 static void write_category(const struct kz_html *html, enum kz_category category)
 {
     char text[KZ_HTML_MESSAGE_SIZE];
-    kz_catalogue_format(html->catalogue, "category", kz_enum_name(&kz_category_names, category), NULL,
-                     0, text, sizeof text);
+    kz_catalogue_format(html->catalogue, "category", kz_enum_name(&kz_category_names, category),
+                        NULL, 0, text, sizeof text);
     kz_html_put(html, "td", text);
 }
 
@@ -178,7 +178,7 @@ static void draw_calls(const struct kz_html *html, const struct kz_month months[
         if (span > 1) continue;
         (void)snprintf(number, sizeof number, "%" PRIu32, i % 12 + 1);
         kz_catalogue_format(html->catalogue, "month_short", number, NULL, 0, column->label,
-                         sizeof column->label);
+                            sizeof column->label);
     }
     uint32_t count = (last - first) / span + 1;
     const struct kz_chart_segment parts[] = {{columns[0].lower, 1}, {columns[0].upper, 5}};

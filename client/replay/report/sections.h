@@ -33,6 +33,6 @@ struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_
 
 /* Writes the name of TERRITORY. */
 void kz_section_territory_name(const struct kz_html *html, const struct kz_report_data *data,
-                     uint32_t territory);
+                               uint32_t territory);
 
 #endif

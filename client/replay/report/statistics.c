@@ -118,7 +118,8 @@ static bool count_morning(struct kz_statistics *statistics, const struct kz_mach
 {
     struct kz_territory_fields territory;
     struct kz_policy_fields policy;
-    struct kz_territory_flow *counts = kz_place_flow_territory(&statistics->places, entry->clock.territory);
+    struct kz_territory_flow *counts =
+        kz_place_flow_territory(&statistics->places, entry->clock.territory);
     if (counts == NULL) return false;
     if (!kz_machine_territory(machine, counts->number, &territory, &policy)) return true;
 

@@ -28,8 +28,8 @@ struct kz_month {
 
 /* The late mornings of one date. */
 struct kz_late_date {
-    int32_t minutes; /* The longest delay, in minutes. */
-    uint32_t territories;  /* The number of territories whose morning was late. */
+    int32_t minutes;      /* The longest delay, in minutes. */
+    uint32_t territories; /* The number of territories whose morning was late. */
 };
 
 /* The counts for the reporting period. */

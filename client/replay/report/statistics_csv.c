@@ -26,7 +26,8 @@ static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
                     {"free", flow->free},           {"returned", flow->returned}};
         struct kz_territory_fields territory = {0};
         struct kz_policy_fields policy;
-        (void)kz_machine_territory(data->machine, places->territories[i].number, &territory, &policy);
+        (void)kz_machine_territory(data->machine, places->territories[i].number, &territory,
+                                   &policy);
         for (size_t j = 0; j < sizeof rows / sizeof rows[0]; j++) {
             kz_csv_message(csv, "report", "places");
             kz_csv_text(csv, territory.name.bytes, territory.name.size);

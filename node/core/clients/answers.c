@@ -41,8 +41,8 @@ static struct kz_answer repeated(const struct kz_outcome *outcome)
                               .index = outcome->first_index};
 }
 
-bool kz_answers_find_duplicate(const struct kz_core *core, const struct kz_entry *entry, int64_t time,
-                       struct kz_answer *out_answer)
+bool kz_answers_find_duplicate(const struct kz_core *core, const struct kz_entry *entry,
+                               int64_t time, struct kz_answer *out_answer)
 {
     struct kz_outcome outcome;
     if (!kz_machine_is_duplicate(core->machine, entry, time, &outcome)) return false;

@@ -60,7 +60,8 @@ static struct kz_principal look_up(const struct kz_core *core,
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
                                                       struct kz_link_state *link)
 {
-    if (link->principal.as_of != core->actors_index) link->principal = look_up(core, link->key_hash);
+    if (link->principal.as_of != core->actors_index)
+        link->principal = look_up(core, link->key_hash);
     return &link->principal;
 }
 
@@ -69,8 +70,8 @@ static bool is_known(const struct kz_principal *principal, bool is_local)
     return principal->has_actors ? principal->actors > 0 : is_local;
 }
 
-bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
-                        bool is_local)
+bool kz_core_verifies_signatures_for(const struct kz_core *core,
+                                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE], bool is_local)
 {
     uint8_t hash[KZ_HASH_SIZE];
 
@@ -89,7 +90,7 @@ uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state
 /* ---- Queries, watches and membership changes ---- */
 
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
-                                       enum kz_right right)
+                                        enum kz_right right)
 {
     const struct kz_principal *principal = kz_authorization_principal(core, link);
     if (core->phase != KZ_RUNNING) return KZ_REASON_STARTING; /* Not all actors are known yet. */
@@ -146,8 +147,8 @@ static bool needs_code(const struct kz_entry *entry)
 /* Checks the family code of ENTRY. If the application does not exist yet, the command is refused
  * without an entry. The application might otherwise exist by the time the entry is applied, and its
  * code would never have been checked. */
-static struct kz_denial check_family_code(const struct kz_core *core,
-                                             const struct kz_entry *entry, const uint8_t *code)
+static struct kz_denial check_family_code(const struct kz_core *core, const struct kz_entry *entry,
+                                          const uint8_t *code)
 {
     uint8_t secret[KZ_ID_SIZE]; /* The first bytes of the family code's hash. */
     uint8_t hash[KZ_SHA256_SIZE];
@@ -160,7 +161,7 @@ static struct kz_denial check_family_code(const struct kz_core *core,
 }
 
 static struct kz_denial check_actor(const struct kz_core *core, const struct kz_link_state *link,
-                                       const struct kz_entry *entry, const uint8_t *code)
+                                    const struct kz_entry *entry, const uint8_t *code)
 {
     const struct kz_signature *signature = &entry->signature;
     struct kz_actor_fields actor;
@@ -179,9 +180,10 @@ static struct kz_denial check_actor(const struct kz_core *core, const struct kz_
     }
 }
 
-struct kz_denial kz_authorization_check_command(const struct kz_core *core, struct kz_link_state *link,
-                                          const struct kz_submitted *submitted,
-                                          const struct kz_entry *entry)
+struct kz_denial kz_authorization_check_command(const struct kz_core *core,
+                                                struct kz_link_state *link,
+                                                const struct kz_submitted *submitted,
+                                                const struct kz_entry *entry)
 {
     const struct kz_principal *principal = kz_authorization_principal(core, link);
     struct kz_denial denial = allowed;
@@ -205,9 +207,9 @@ void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* The same prefix as in `kezek actor list`. */
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
-                   (unsigned long long)refused->unlogged_count, actor, key, link->is_local ? "yes" : "no",
-                   kz_reason_text((uint8_t)reason));
+                "asker_refused times=%llu actor=%u key=%s local=%s why=\"%s\"",
+                (unsigned long long)refused->unlogged_count, actor, key,
+                link->is_local ? "yes" : "no", kz_reason_text((uint8_t)reason));
     refused->unlogged_count = 0;
     refused->next_log_ms = core->now_ms + KZ_REFUSED_AGAIN_MS;
 }

@@ -30,7 +30,7 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
  * KZ_REASON_STARTING if the node cannot decide yet. Otherwise it counts a refusal and returns its
  * reason. */
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
-                                       enum kz_right right);
+                                        enum kz_right right);
 
 /* Returns how much of LIMIT, which all clients share, may be in use for LINK to add to it. This is
  * the whole limit for a known client, and a quarter for an unknown one, so that unknown clients
@@ -51,9 +51,10 @@ struct kz_denial {
 /* Checks whether the client on LINK may submit the command SUBMITTED, whose decoded form is ENTRY.
  * Returns the denial, whose result is KZ_RESULT_OK if the client may. The rules check the command
  * separately. */
-struct kz_denial kz_authorization_check_command(const struct kz_core *core, struct kz_link_state *link,
-                                          const struct kz_submitted *submitted,
-                                          const struct kz_entry *entry);
+struct kz_denial kz_authorization_check_command(const struct kz_core *core,
+                                                struct kz_link_state *link,
+                                                const struct kz_submitted *submitted,
+                                                const struct kz_entry *entry);
 
 /* The state of the rate limit on log messages about refused requests, which keeps clients from
  * flooding the service log. */

@@ -30,9 +30,9 @@ static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
     if (core->is_ledger_size_logged || last_index <= core->options.entries_max / 2) return;
     core->is_ledger_size_logged = true;
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "ledger_large last_index=%llu max=%llu hint=\"at the maximum, the ledger "
-                   "accepts no more entries\"",
-                   (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
+                "ledger_large last_index=%llu max=%llu hint=\"at the maximum, the ledger "
+                "accepts no more entries\"",
+                (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
 }
 
 /* Returns the gate according to the conditions that block the current leader's writes and that

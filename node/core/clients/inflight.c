@@ -17,7 +17,8 @@ static uint64_t hash_of(const struct kz_inflight *inflight, const uint8_t *reque
 
 bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE])
 {
-    struct kz_index_search search = kz_index_begin_search(&inflight->slots, hash_of(inflight, request));
+    struct kz_index_search search =
+        kz_index_begin_search(&inflight->slots, hash_of(inflight, request));
     uint32_t slot;
     while ((slot = kz_index_next(&search)) != KZ_NO_SLOT)
         if (memcmp(inflight->ring[slot].request, request, KZ_ID_SIZE) == 0) return true;

@@ -175,13 +175,13 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
         return retry_later(KZ_ANSWER_BUSY, KZ_REASON_PENDING);
 
     bool is_clock_change = change->what == KZ_CHANGE_CLOCK;
-    reason =
-        kz_authorization_require(core, link, is_clock_change ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
+    reason = kz_authorization_require(core, link,
+                                      is_clock_change ? KZ_MAY_ACCEPT_CLOCKS : KZ_MAY_CHANGE);
     if (reason != KZ_REASON_NONE) return refused(reason, KZ_RESULT_NOT_ALLOWED);
 
     const struct kz_principal *principal = kz_authorization_principal(core, link);
-    uint32_t actor =
-        principal->operator_number != 0 ? principal->operator_number : principal->administrator_number;
+    uint32_t actor = principal->operator_number != 0 ? principal->operator_number
+                                                     : principal->administrator_number;
     if (is_clock_change) return accept_clock(core, actor);
 
     struct kz_membership_check_result validation;
@@ -196,12 +196,14 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
     return done(kz_driver_membership_index(core->driver));
 }
 
-void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
+                           const struct kz_frame *frame)
 {
     struct kz_changes *changes = &core->changes;
     struct kz_change change;
     if (kz_change_decode(frame, &change) != KZ_OK) {
-        kz_sessions_disconnect(core, link, "the CHANGE is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link,
+                               "the CHANGE is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_change_waiting request = {
@@ -251,7 +253,8 @@ void kz_changes_complete(struct kz_core *core)
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS) {
         entry.type = KZ_VERSION_ENTRY;
         entry.version.rules = KZ_RULES_WITH_CHECKPOINTS;
-        if (core->applied == kz_driver_last_index(core->driver)) kz_proposals_propose_alone(core, &entry);
+        if (core->applied == kz_driver_last_index(core->driver))
+            kz_proposals_propose_alone(core, &entry);
     } else if (kz_driver_membership_index(core->driver) <= core->applied) {
         entry.type = KZ_MEMBERSHIP;
         entry.membership = *kz_driver_membership(core->driver);

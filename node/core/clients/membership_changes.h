@@ -33,7 +33,7 @@ struct kz_changes {
 };
 
 void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
-                     const struct kz_frame *frame);
+                           const struct kz_frame *frame);
 /* Responds to the waiting changes whose outcome is known. LOST is true if this node has just lost
  * its leadership, and therefore cannot learn the outcome of uncommitted changes. */
 void kz_changes_settle(struct kz_core *core, bool lost);

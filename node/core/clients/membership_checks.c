@@ -220,8 +220,8 @@ static void add_again(const struct validation *context)
 }
 
 /* Allows a voter to be added or removed only after a checkpoint covers the current membership
- * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS, so that a
- * cluster that cannot produce checkpoints remains repairable. */
+ * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS,
+ * so that a cluster that cannot produce checkpoints remains repairable. */
 static bool check_signed(const struct validation *context)
 {
     const struct kz_core *core = context->core;

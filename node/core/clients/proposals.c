@@ -55,7 +55,7 @@
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
 {
     core->submits = kz_memory_reserve(core->submits, core->submit_count, &core->submit_capacity,
-                                   sizeof(core->submits[0]));
+                                      sizeof(core->submits[0]));
     core->submits[core->submit_count++] = submit;
 }
 
@@ -130,7 +130,7 @@ bool kz_proposals_propose_alone(struct kz_core *core, const struct kz_entry *ent
 /* ---- Checking one command ---- */
 
 /* A command that is being checked. */
-struct command {
+struct proposed_command {
     struct kz_submitted submitted;
     enum kz_status status; /* The status of decoding the command's record. */
     struct kz_link_state *link;
@@ -149,7 +149,8 @@ static struct kz_answer answer_with(enum kz_answer_code code, enum kz_reason rea
 }
 
 static struct kz_answer append_command(struct kz_core *core, struct proposal *proposal,
-                                       const struct command *command, const struct kz_entry *entry)
+                                       const struct proposed_command *command,
+                                       const struct kz_entry *entry)
 {
     append(proposal, command->submitted.command.record, command->submitted.command.size);
     struct kz_waiter waiter = {
@@ -169,7 +170,7 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
  * all entries in flight if REPEATS says that it duplicates one of them, or if any of them is an
  * `actor` entry, which may change the client's rights. */
 static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
-                              const struct command *command, bool repeats)
+                              const struct proposed_command *command, bool repeats)
 {
     uint64_t index = kz_driver_commit_index(core->driver);
     if (repeats || core->inflight.actors > 0) index = proposal->last_index;
@@ -189,8 +190,8 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
 
 /* Returns the reason to refuse COMMAND, from authorization or, for an independent command, from the
  * rules. */
-static struct kz_denial find_denial(struct kz_core *core, const struct command *command,
-                                       const struct kz_entry *entry)
+static struct kz_denial find_denial(struct kz_core *core, const struct proposed_command *command,
+                                    const struct kz_entry *entry)
 {
     const struct kz_submitted *submitted = &command->submitted;
     struct kz_denial denial = kz_authorization_check_command(core, command->link, submitted, entry);
@@ -198,7 +199,7 @@ static struct kz_denial find_denial(struct kz_core *core, const struct command *
     return (struct kz_denial){KZ_REASON_NONE, kz_machine_validate(core->machine, entry), true};
 }
 
-static struct kz_answer refused(struct kz_core *core, const struct command *command,
+static struct kz_answer refused(struct kz_core *core, const struct proposed_command *command,
                                 const struct kz_entry *entry, struct kz_denial denial)
 {
     core->metrics.refused_without_entry++;
@@ -221,7 +222,7 @@ static struct kz_answer busy_answer(struct kz_core *core)
 /* Returns the answer to COMMAND according to the table at the top of this file, or `later` if the
  * command has to wait. */
 static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
-                               const struct command *command, const struct kz_entry *entry)
+                               const struct proposed_command *command, const struct kz_entry *entry)
 {
     struct kz_inflight *inflight = &core->inflight;
     if (kz_inflight_count(inflight) >=
@@ -262,7 +263,7 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
 
 /* Checks COMMAND and answers it, unless it has to wait. */
 static void process_command(struct kz_core *core, struct proposal *proposal,
-                            const struct command *command, const struct kz_entry *entry)
+                            const struct proposed_command *command, const struct kz_entry *entry)
 {
     const struct kz_answer answer = decide(core, proposal, command, entry);
     if (answer.code != later.code)
@@ -270,7 +271,7 @@ static void process_command(struct kz_core *core, struct proposal *proposal,
 }
 
 /* Decodes COMMAND into an entry with the timestamp TIME. */
-static void decode(struct command *command, int64_t time, struct kz_entry *out_entry)
+static void decode(struct proposed_command *command, int64_t time, struct kz_entry *out_entry)
 {
     const struct kz_command *given = &command->submitted.command;
     command->status = given->size > KZ_RECORD_SIZE_MAX
@@ -282,13 +283,13 @@ static void decode(struct command *command, int64_t time, struct kz_entry *out_e
 
 /* ---- SUBMIT frames ---- */
 
-/* Checks all commands of a SUBMIT. They are decoded in groups of KZ_DECODE_AHEAD, so that the state that
- * they access can be prefetched. */
+/* Checks all commands of a SUBMIT. They are decoded in groups of KZ_DECODE_AHEAD, so that the state
+ * that they access can be prefetched. */
 static void process_commands(struct kz_core *core, struct proposal *proposal,
                              struct kz_submission *submission, struct kz_command_reader *reader,
                              struct kz_link_state *link, const uint8_t *signature_checks)
 {
-    struct command commands[KZ_DECODE_AHEAD];
+    struct proposed_command commands[KZ_DECODE_AHEAD];
     struct kz_entry entries[KZ_DECODE_AHEAD];
     while (reader->taken < reader->count) { /* The last answer frees SUBMISSION. */
         uint32_t count;
@@ -297,7 +298,7 @@ static void process_commands(struct kz_core *core, struct proposal *proposal,
             if (!kz_command_next(reader, &next.command)) break;
             next.checked = signature_checks != NULL ? (enum kz_check)signature_checks[next.slot]
                                                     : KZ_CHECK_END;
-            commands[count] = (struct command){.submitted = next, .link = link};
+            commands[count] = (struct proposed_command){.submitted = next, .link = link};
             decode(&commands[count], proposal->time, &entries[count]);
         }
         kz_machine_prefetch(core->machine, entries, count);
@@ -335,7 +336,8 @@ static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct
     struct kz_link_state *link = kz_links_find(&core->links, submit->link);
     if (link == NULL) return;
     if (kz_submit_decode(&submit->frame, &commands) != KZ_OK) {
-        kz_sessions_disconnect(core, link, "the SUBMIT is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link,
+                               "the SUBMIT is malformed: see docs/reference/protocol.md");
         return;
     }
     struct kz_submission *submission =
@@ -364,7 +366,7 @@ static void take_deferred(struct kz_core *core, struct proposal *proposal)
     while (inflight->deferred > 0 && is_confirmed(core, proposal, inflight->first_deferred)) {
         struct kz_deferred *deferred = kz_inflight_pop_deferred(inflight);
         const struct kz_submitted *submitted = &deferred->submitted;
-        struct command command = {
+        struct proposed_command command = {
             .submitted = *submitted,
             .link = kz_links_find(&core->links, submitted->submission->link),
             .confirmed = true,

@@ -149,8 +149,9 @@ void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_
         return;
     }
     enum kz_right right = query.what == KZ_QUERY_MEMBERS ? KZ_MAY_SEE_MEMBERS : KZ_MAY_QUERY;
-    enum kz_reason reason =
-        query.what == KZ_QUERY_STATUS ? KZ_REASON_NONE : kz_authorization_require(core, link, right);
+    enum kz_reason reason = query.what == KZ_QUERY_STATUS
+                                ? KZ_REASON_NONE
+                                : kz_authorization_require(core, link, right);
     if (reason == KZ_REASON_NONE) {
         const struct kz_answer_header header = {.code = KZ_ANSWER_APPLIED, .what = query.what};
         reply(core, link, tag, header, &query);

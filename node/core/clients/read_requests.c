@@ -90,11 +90,13 @@ static bool add(struct kz_core *core, struct kz_read_queue *queue, struct kz_lin
     return true;
 }
 
-void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame)
+void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
+                       const struct kz_frame *frame)
 {
     struct kz_query query;
     if (kz_query_decode(frame, &query) != KZ_OK) {
-        kz_sessions_disconnect(core, link, "the QUERY is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link,
+                               "the QUERY is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!query.local && core->phase != KZ_RUNNING) {

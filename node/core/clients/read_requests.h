@@ -62,7 +62,8 @@ struct kz_reads {
 
 void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
-void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link, const struct kz_frame *frame);
+void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
+                       const struct kz_frame *frame);
 /* Finds out whether the entry that the watcher on LINK already has can still reach this node. It
  * cannot once this node has applied every entry that any client could have seen. `watch.is_sure` is
  * then set. */

@@ -59,7 +59,7 @@ static void welcome(struct kz_core *core, struct kz_link_state *link, uint64_t t
 }
 
 void kz_sessions_on_hello(struct kz_core *core, struct kz_link_state *link,
-                       const struct kz_frame *frame)
+                          const struct kz_frame *frame)
 {
     struct kz_hello hello;
     if (kz_hello_decode(frame, &hello) != KZ_OK) {
@@ -69,10 +69,10 @@ void kz_sessions_on_hello(struct kz_core *core, struct kz_link_state *link,
     if (kz_has_request(hello.cluster) &&
         memcmp(hello.cluster, core->identity.cluster, KZ_ID_SIZE) != 0) {
         kz_sessions_disconnect(core, link,
-                            "this node belongs to another cluster, not the requested one");
+                               "this node belongs to another cluster, not the requested one");
         return;
     }
-    link->greeted = true;
+    link->has_hello = true;
     link->version = hello.version;
     welcome(core, link, frame->tag);
 }
@@ -81,7 +81,7 @@ void kz_sessions_welcome_all(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->links.count; i++) {
         struct kz_link_state *link = core->links.all[i];
-        if (link->kind == KZ_LINK_CLIENT && link->greeted) welcome(core, link, 0);
+        if (link->kind == KZ_LINK_CLIENT && link->has_hello) welcome(core, link, 0);
     }
 }
 
@@ -101,7 +101,8 @@ void kz_sessions_run(struct kz_core *core)
 {
     if (core->phase != KZ_RUNNING) return;
     bool is_behind = kz_health_is_behind(core);
-    bool has_changed = is_behind != core->notified_behind || core->notified_members_index != core->members_index;
+    bool has_changed =
+        is_behind != core->notified_behind || core->notified_members_index != core->members_index;
     core->notified_behind = is_behind;
     core->notified_members_index = core->members_index;
     if (has_changed) kz_sessions_welcome_all(core);
@@ -110,6 +111,6 @@ void kz_sessions_run(struct kz_core *core)
     for (uint32_t i = core->links.count; i > 0;
          i--) { /* Iterate backwards, because the last link moves into the slot of a closed one. */
         struct kz_link_state *link = core->links.all[i - 1];
-        if (link->kind == KZ_LINK_CLIENT && link->greeted) refresh_principal(core, link);
+        if (link->kind == KZ_LINK_CLIENT && link->has_hello) refresh_principal(core, link);
     }
 }

@@ -10,7 +10,7 @@ struct kz_link_state;
 
 /* Handles the first message on LINK, which must be a HELLO. */
 void kz_sessions_on_hello(struct kz_core *core, struct kz_link_state *link,
-                       const struct kz_frame *frame);
+                          const struct kz_frame *frame);
 /* Sends a GOODBYE with MESSAGE, and closes LINK. */
 void kz_sessions_disconnect(struct kz_core *core, struct kz_link_state *link, const char *message);
 /* Returns true if the client on LINK may have the watch with TAG. Otherwise it sends the reason and

@@ -29,12 +29,13 @@
 #define WATCHER_COST 64 /* The fixed cost of one frame, measured in entries. */
 
 void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
-                      const struct kz_frame *frame)
+                          const struct kz_frame *frame)
 {
     uint64_t first;
     const uint8_t *last;
     if (kz_watch_decode(frame, &first, &last) != KZ_OK) {
-        kz_sessions_disconnect(core, link, "the WATCH is malformed: see docs/reference/protocol.md");
+        kz_sessions_disconnect(core, link,
+                               "the WATCH is malformed: see docs/reference/protocol.md");
         return;
     }
     if (!kz_sessions_admit_watch(core, link, frame->tag)) return;
@@ -127,9 +128,9 @@ static void load(struct kz_core *core, struct kz_link_state *link)
         .purpose = KZ_LOAD_WATCH,
         .link = link->number,
         .request = {.first = next,
-                  .count_max = left < LOAD_COUNT ? (uint32_t)left : LOAD_COUNT,
-                  .size_max = LOAD_SIZE,
-                  .with_results = true}};
+                    .count_max = left < LOAD_COUNT ? (uint32_t)left : LOAD_COUNT,
+                    .size_max = LOAD_SIZE,
+                    .with_results = true}};
     link->watch.load = kz_storage_load(core, &request);
 }
 

@@ -10,7 +10,7 @@
 struct kz_link_state;
 
 void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
-                      const struct kz_frame *frame);
+                          const struct kz_frame *frame);
 void kz_watchers_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                            struct kz_batch *batch, const uint8_t *results);
 void kz_watchers_run(struct kz_core *core);

@@ -223,9 +223,9 @@ static void log_waiting(struct kz_core *core)
     if (core->is_join_logged) return;
     core->is_join_logged = true;
     kz_core_log(core, KZ_LEVEL_INFO,
-                   "waiting_to_be_added hint=\"run: kezek member add %llu=%.*s --client %.*s\"",
-                   (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
-                   (int)self->client.size, self->client.bytes);
+                "waiting_to_be_added hint=\"run: kezek member add %llu=%.*s --client %.*s\"",
+                (unsigned long long)core->options.id, (int)self->peer.size, self->peer.bytes,
+                (int)self->client.size, self->client.bytes);
 }
 
 void kz_bootstrap_run(struct kz_core *core)

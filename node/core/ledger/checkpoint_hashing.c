@@ -7,8 +7,8 @@
 #include "node/core/limits.h"
 
 enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
-                               struct kz_tree *tree, const atomic_bool *is_stopping,
-                               struct kz_hashes *out_hashes, struct kz_error *error)
+                                         struct kz_tree *tree, const atomic_bool *is_stopping,
+                                         struct kz_hashes *out_hashes, struct kz_error *error)
 {
     uint8_t leaves[KZ_HASHED_AT_ONCE][KZ_HASH_SIZE];
     struct kz_hashes hashes = {.at = request->at, .queues = request->waiting.count};

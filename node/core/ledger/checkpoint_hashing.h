@@ -15,7 +15,7 @@
  * Errors: the same as for kz_log_read_leaves(). OUT_HASHES then has the first index that was not
  * hashed. */
 enum kz_status kz_checkpoint_hashing_run(struct kz_hash_request *request, struct kz_log *log,
-                               struct kz_tree *tree, const atomic_bool *is_stopping,
-                               struct kz_hashes *out_hashes, struct kz_error *error);
+                                         struct kz_tree *tree, const atomic_bool *is_stopping,
+                                         struct kz_hashes *out_hashes, struct kz_error *error);
 
 #endif

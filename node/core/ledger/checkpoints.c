@@ -59,9 +59,9 @@ static void begin_point(struct kz_core *core)
     struct kz_checkpoints *checkpoints = &core->checkpoints;
     if (is_overdue(core))
         kz_core_log(core, KZ_LEVEL_WARNING,
-                       "checkpoint_missing at=%llu hint=\"a new checkpoint has been started; if "
-                       "this repeats, look for hash_failed in the nodes' logs\"",
-                       (unsigned long long)checkpoints->point);
+                    "checkpoint_missing at=%llu hint=\"a new checkpoint has been started; if "
+                    "this repeats, look for hash_failed in the nodes' logs\"",
+                    (unsigned long long)checkpoints->point);
     checkpoints->point = core->applied;
     checkpoints->point_ms = core->now_ms;
     checkpoints->unproven_ms = 0;
@@ -129,8 +129,8 @@ void kz_checkpoints_on_unread(struct kz_core *core, uint64_t first)
     const struct kz_pending_load load = {
         .purpose = KZ_LOAD_HASH,
         .request = {.first = first,
-                  .count_max = KZ_HASHED_AT_ONCE,
-                  .size_max = (size_t)KZ_HASHED_AT_ONCE * KZ_RECORD_SIZE_MAX}};
+                    .count_max = KZ_HASHED_AT_ONCE,
+                    .size_max = (size_t)KZ_HASHED_AT_ONCE * KZ_RECORD_SIZE_MAX}};
     if (core->checkpoints.load == 0) core->checkpoints.load = kz_storage_load(core, &load);
 }
 

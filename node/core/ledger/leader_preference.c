@@ -67,7 +67,8 @@ void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node)
 
 bool kz_leader_preference_keeps_leader(const struct kz_core *core)
 {
-    return core->leader_preference.moved_to != 0 && core->now_ms < core->leader_preference.moved_until;
+    return core->leader_preference.moved_to != 0 &&
+           core->now_ms < core->leader_preference.moved_until;
 }
 
 static bool is_pinned_by_operator(const struct kz_core *core)

@@ -7,12 +7,13 @@
 #include "node/core/core.h"
 
 struct kz_leader_preference {
-    uint64_t pause_ms; /* The current back-off between two transfers to a preferred node. */
+    uint64_t pause_ms;         /* The current back-off between two transfers to a preferred node. */
     uint64_t next_transfer_ms; /* The earliest time for the next transfer to a preferred node. */
     /* The node to which an operator moved the leadership from this node, or 0 if there is none. */
     uint64_t moved_to;
     uint64_t moved_until; /* The time until which the leadership stays on that node. */
-    uint64_t next_yield_ms; /* The earliest time at which kz_leader_preference_yield() tries again. */
+    uint64_t
+        next_yield_ms; /* The earliest time at which kz_leader_preference_yield() tries again. */
 };
 
 /* Returns the best voter to succeed this leader, or 0 if there is none. A candidate must be able to

@@ -36,9 +36,9 @@ static void load_next(struct kz_core *core)
     const struct kz_pending_load load = {
         .purpose = KZ_LOAD_REPLAY,
         .request = {.first = next,
-                  .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
-                  .size_max = CHUNK_SIZE,
-                  .with_results = with_results}};
+                    .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
+                    .size_max = CHUNK_SIZE,
+                    .with_results = with_results}};
     if (left == 0) return;
     uint64_t ticket = kz_storage_load(core, &load);
     KZ_ASSERT(ticket != 0);
@@ -47,7 +47,7 @@ static void load_next(struct kz_core *core)
 static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 {
     replay->tail = kz_memory_reserve(replay->tail, replay->tail_count, &replay->tail_capacity,
-                                  sizeof(struct kz_batch *));
+                                     sizeof(struct kz_batch *));
     replay->tail[replay->tail_count++] = kz_batch_retain(batch);
 }
 
@@ -90,7 +90,7 @@ static void finish_replay(struct kz_core *core)
         .tail_count = replay->tail_count,
     };
     kz_core_log(core, KZ_LEVEL_INFO, "replayed applied=%llu last=%llu",
-                   (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
+                (unsigned long long)core->applied, (unsigned long long)ledger->last_index);
     kz_bootstrap_start_raft(core, &start);
     kz_startup_replay_finish(core);
 }
@@ -103,8 +103,8 @@ static void log_progress(struct kz_core *core)
 
     core->replay.logged_ms = core->now_ms;
     kz_core_log(core, KZ_LEVEL_INFO, "replaying applied=%llu last=%llu percent=%llu",
-                   (unsigned long long)core->applied, (unsigned long long)last,
-                   (unsigned long long)(100 * core->applied / last));
+                (unsigned long long)core->applied, (unsigned long long)last,
+                (unsigned long long)(100 * core->applied / last));
 }
 
 void kz_startup_replay_on_loaded(struct kz_core *core, struct kz_batch *batch,
@@ -153,7 +153,8 @@ void kz_startup_replay_run(struct kz_core *core)
         replay->logged_ms = core->now_ms;
         load_next(core);
     }
-    if (!have_peers_responded(core) || !kz_core_check(core, core->rollback_report.status, &core->rollback_report))
+    if (!have_peers_responded(core) ||
+        !kz_core_check(core, core->rollback_report.status, &core->rollback_report))
         return;
     if (replay->next > core->options.ledger.last_index) finish_replay(core);
 }

@@ -9,7 +9,7 @@ struct kz_startup_replay {
     /* The index of the next entry to load, or 0 if the replay has not begun. */
     uint64_t next;
     uint64_t begun_ms;      /* The time at which the replay began. */
-    uint64_t logged_ms;       /* The time of the last log message about the replay's progress. */
+    uint64_t logged_ms;     /* The time of the last log message about the replay's progress. */
     struct kz_batch **tail; /* The entries after the applied index, which are passed to Raft. */
     uint32_t tail_count;
     uint32_t tail_capacity;

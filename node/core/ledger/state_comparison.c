@@ -119,11 +119,11 @@ static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_e
     enum kz_digest_outcome outcome = kz_digests_check(comparison->digests, claim, &own);
     if (outcome == KZ_DIGEST_UNKNOWN) {
         kz_core_log(core, KZ_LEVEL_WARNING, "digest_not_compared entry=%llu at=%llu",
-                       (unsigned long long)index, (unsigned long long)claim->at);
+                    (unsigned long long)index, (unsigned long long)claim->at);
         return true;
     }
     const struct kz_digest_value claimed = value_of(entry, claim, own.since);
-    if (outcome == KZ_DIGEST_WRONG) {
+    if (outcome == KZ_DIGEST_MISMATCH) {
         halt_against(core, &own, &claimed);
         return false;
     }
@@ -137,7 +137,8 @@ bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const str
     struct kz_digests *digests = core->comparison.digests;
     const struct kz_digest_fields claim = kz_digests_claim(entry);
     if (claim.at > 0 && !verify_entry(core, index, entry, &claim)) return false;
-    core->comparison.needs_evaluation |= entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
+    core->comparison.needs_evaluation |=
+        entry->type == KZ_MEMBERSHIP; /* The voters may have changed. */
     kz_digests_record(digests, index, entry->type, result);
     kz_checkpoints_applied(core, entry);
     if (!kz_digests_is_point(digests, kz_machine_rules(core->machine))) return true;
@@ -161,7 +162,8 @@ static bool is_voter(const struct kz_core *core, uint64_t id)
 static const struct kz_digest_value *difference(const struct kz_core *core,
                                                 const struct kz_peer *peer)
 {
-    const struct kz_digest_value *candidates[] = {&core->comparison.own, &core->comparison.verified};
+    const struct kz_digest_value *candidates[] = {&core->comparison.own,
+                                                  &core->comparison.verified};
     for (int i = 0; i < 2 && peer->reported.at != 0; i++) {
         if (kz_digest_values_match(&peer->reported, candidates[i]))
             return kz_digest_values_equal(&peer->reported, candidates[i]) ? NULL : candidates[i];
@@ -193,10 +195,9 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
     core->comparison.needs_evaluation = true;
     const struct kz_digest_value *own = difference(core, peer);
     if (own == NULL) return;
-    kz_core_log(core, KZ_LEVEL_ERROR,
-                   "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
-                   (unsigned long long)reported.at, (unsigned long long)peer->id,
-                   describe(own).text, describe(&reported).text);
+    kz_core_log(core, KZ_LEVEL_ERROR, "digest_differs at=%llu peer=%llu here=\"%s\" there=\"%s\"",
+                (unsigned long long)reported.at, (unsigned long long)peer->id, describe(own).text,
+                describe(&reported).text);
 }
 
 /* Sends this node's value and signature to PEER, if it is a voter and has not yet received them on
@@ -239,16 +240,16 @@ void kz_state_comparison_run(struct kz_core *core)
 /* ---- Evaluating reports ---- */
 
 /* The voters' values that can be compared with this node's, including its own. */
-struct tally {
+struct digest_tally {
     const struct kz_digest_value *values[KZ_MEMBERS_MAX];
     unsigned voters;
     unsigned reported;
 };
 
-static struct tally count_reports(struct kz_core *core)
+static struct digest_tally count_reports(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
-    struct tally tally = {.voters = 0};
+    struct digest_tally tally = {.voters = 0};
     for (unsigned i = 0; i < members->count; i++) {
         if (members->members[i].role != KZ_VOTER) continue;
         tally.voters++;
@@ -264,7 +265,7 @@ static struct tally count_reports(struct kz_core *core)
 }
 
 /* Returns the value that more than half of all voters have reported, or NULL if there is none. */
-static const struct kz_digest_value *majority_of(const struct tally *tally)
+static const struct kz_digest_value *majority_of(const struct digest_tally *tally)
 {
     for (unsigned i = 0; i < tally->reported; i++) {
         unsigned equal = 0;
@@ -282,7 +283,7 @@ void kz_state_comparison_evaluate(struct kz_core *core)
     comparison->needs_evaluation = false;
     if (comparison->own.at == 0 || !is_voter(core, core->options.id)) return;
 
-    struct tally tally = count_reports(core);
+    struct digest_tally tally = count_reports(core);
     const struct kz_digest_value *majority = majority_of(&tally);
     comparison->agreed = majority != NULL && kz_digest_values_equal(majority, &comparison->own);
     if (comparison->agreed && core->role == KZ_LEADER)

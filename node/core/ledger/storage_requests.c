@@ -49,10 +49,11 @@ void kz_storage_begin_step(struct kz_core *core)
 void kz_storage_write(struct kz_core *core, uint64_t drop_from, struct kz_batch *batch)
 {
     struct kz_storage *storing = &core->storage;
-    storing->write_requests = kz_memory_reserve(storing->write_requests, storing->write_request_count,
-                                     &storing->write_request_capacity, sizeof(storing->write_requests[0]));
+    storing->write_requests =
+        kz_memory_reserve(storing->write_requests, storing->write_request_count,
+                          &storing->write_request_capacity, sizeof(storing->write_requests[0]));
     storing->writes = kz_memory_reserve(storing->writes, storing->write_count,
-                                     &storing->write_capacity, sizeof(storing->writes[0]));
+                                        &storing->write_capacity, sizeof(storing->writes[0]));
     if (batch != NULL) kz_batch_retain(batch);
     uint64_t ticket = ++storing->last_ticket;
     storing->write_requests[storing->write_request_count++] =
@@ -126,10 +127,10 @@ static void check_memory(struct kz_core *core)
     core->own.memory_full = full;
     if (full) {
         kz_core_log(core, KZ_LEVEL_ERROR,
-                       "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
-                       "but other commands still work: give this machine more memory, or raise "
-                       "--state-memory\"",
-                       (unsigned long long)used, (unsigned long long)max);
+                    "memory_full state_bytes=%llu max=%llu hint=\"new applications are refused, "
+                    "but other commands still work: give this machine more memory, or raise "
+                    "--state-memory\"",
+                    (unsigned long long)used, (unsigned long long)max);
     } else {
         kz_core_log(core, KZ_LEVEL_INFO, "memory_has_room");
     }

@@ -96,7 +96,8 @@ int64_t kz_timestamps_clock_offset(const struct kz_core *core)
 }
 
 /* Returns true once per episode, when the condition HOLDS and has held for PERSIST_MS. */
-static bool has_persisted(const struct kz_core *core, struct kz_persistent_condition *condition, bool holds)
+static bool has_persisted(const struct kz_core *core, struct kz_persistent_condition *condition,
+                          bool holds)
 {
     if (!holds) *condition = (struct kz_persistent_condition){0};
     if (!holds || condition->is_logged) return false;
@@ -111,16 +112,16 @@ static void log_clock_offsets(struct kz_core *core)
     int64_t off = kz_timestamps_clock_offset(core);
     if (has_persisted(core, &core->ledger_ahead, ahead != 0)) {
         kz_core_log(core, KZ_LEVEL_ERROR,
-                       "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now. "
-                       "Until they reach the last entry's time, new entries repeat that time and "
-                       "no publication or morning becomes due: run `kezek clock show`\"",
-                       (long long)ahead / 1000);
+                    "ledger_ahead by_s=%lld hint=\"the clocks were ahead, or are behind now. "
+                    "Until they reach the last entry's time, new entries repeat that time and "
+                    "no publication or morning becomes due: run `kezek clock show`\"",
+                    (long long)ahead / 1000);
     }
     if (has_persisted(core, &core->clock_off, off != 0)) {
         kz_core_log(core, KZ_LEVEL_WARNING,
-                       "clock_off ahead_s=%lld hint=\"this node's clock differs from the majority: "
-                       "run `kezek clock show`, and correct the clocks that are wrong\"",
-                       (long long)off / 1000);
+                    "clock_off ahead_s=%lld hint=\"this node's clock differs from the majority: "
+                    "run `kezek clock show`, and correct the clocks that are wrong\"",
+                    (long long)off / 1000);
     }
 }
 
@@ -133,8 +134,8 @@ void kz_timestamps_check(struct kz_core *core)
     log_clock_offsets(core);
     if (core->clock_trouble == KZ_REASON_CLOCK_STEP && before != KZ_REASON_CLOCK_STEP) {
         kz_core_log(core, KZ_LEVEL_ERROR, "clock_step last=%lld now=%lld hint=\"%s\"",
-                       (long long)kz_timestamps_last(core), (long long)core->wall_ms,
-                       kz_reason_text(KZ_REASON_CLOCK_STEP));
+                    (long long)kz_timestamps_last(core), (long long)core->wall_ms,
+                    kz_reason_text(KZ_REASON_CLOCK_STEP));
     }
     if (core->role != KZ_LEADER || core->clock_trouble != KZ_REASON_CLOCK) {
         core->untrusted_since_ms = 0;
@@ -144,5 +145,5 @@ void kz_timestamps_check(struct kz_core *core)
     if (core->now_ms - core->untrusted_since_ms < UNTRUSTED_MS) return;
     if (kz_leader_preference_yield(core))
         kz_core_log(core, KZ_LEVEL_ERROR, "clock_untrusted handing_over=yes hint=\"%s\"",
-                       kz_reason_text(KZ_REASON_CLOCK));
+                    kz_reason_text(KZ_REASON_CLOCK));
 }

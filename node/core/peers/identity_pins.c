@@ -60,7 +60,8 @@ static uint64_t owner_of(const struct kz_core *core, const uint8_t key[static KZ
 }
 
 bool kz_pins_match(const struct kz_core *core, uint64_t id,
-                   const uint8_t key[static KZ_PUBLIC_KEY_SIZE], char why[static KZ_PINS_WHY_SIZE])
+                   const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+                   char why[static KZ_PINS_REASON_SIZE])
 {
     const uint8_t *expected = kz_pins_key(core, id);
     if (expected == NULL || memcmp(key, expected, KZ_PUBLIC_KEY_SIZE) == 0) return true;
@@ -70,12 +71,12 @@ bool kz_pins_match(const struct kz_core *core, uint64_t id,
     unsigned long long own = core->options.id;
     unsigned long long other = id;
     unsigned long long owner = owner_of(core, key);
-    int size = snprintf(why, KZ_PINS_WHY_SIZE,
+    int size = snprintf(why, KZ_PINS_REASON_SIZE,
                         "node %llu knows node %llu by the key %s…, but the node that claims to be "
                         "node %llu has the key %s…",
                         own, other, kz_hex_write(expected, KEY_SHOWN_SIZE, known), other,
                         kz_hex_write(key, KEY_SHOWN_SIZE, seen));
-    size_t capacity = KZ_PINS_WHY_SIZE - (size_t)size;
+    size_t capacity = KZ_PINS_REASON_SIZE - (size_t)size;
     if (owner != 0) {
         snprintf(why + size, capacity,
                  ", which is node %llu's: an address or a key file is used twice", owner);

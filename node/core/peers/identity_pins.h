@@ -53,12 +53,13 @@ bool kz_pins_add(struct kz_core *core, uint64_t id, const uint8_t incarnation[st
 /* Returns the public key that node ID must have, or NULL if any key is acceptable. */
 const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id);
 
-#define KZ_PINS_WHY_SIZE 384
+#define KZ_PINS_REASON_SIZE 384
 
 /* Returns true if KEY, which authenticated a link to or from node ID, is the key that this node
  * must have. Otherwise WHY receives a message that names both keys and says what to do. */
 bool kz_pins_match(const struct kz_core *core, uint64_t id,
-                   const uint8_t key[static KZ_PUBLIC_KEY_SIZE], char why[static KZ_PINS_WHY_SIZE]);
+                   const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
+                   char why[static KZ_PINS_REASON_SIZE]);
 
 bool kz_pins_is_marked(const struct kz_core *core);
 void kz_pins_mark(struct kz_core *core);

@@ -43,8 +43,8 @@ void kz_links_finish(struct kz_links *links)
 struct kz_link_state *kz_links_add(struct kz_links *links, kz_link number, enum kz_link_kind kind)
 {
     KZ_ASSERT(kz_links_find(links, number) == NULL);
-    links->all =
-        kz_memory_reserve(links->all, links->count, &links->capacity, sizeof(struct kz_link_state *));
+    links->all = kz_memory_reserve(links->all, links->count, &links->capacity,
+                                   sizeof(struct kz_link_state *));
     struct kz_link_state *link = kz_memory_resize(NULL, sizeof(*link));
     *link = (struct kz_link_state){.number = number, .kind = kind, .slot = links->count};
     links->all[links->count++] = link;
@@ -86,8 +86,9 @@ void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t
 {
     uint32_t place = link->watch.slot;
     if (link->watch.next == 0) {
-        links->watching = kz_memory_reserve(links->watching, links->watchers,
-                                         &links->watching_capacity, sizeof(struct kz_link_state *));
+        links->watching =
+            kz_memory_reserve(links->watching, links->watchers, &links->watching_capacity,
+                              sizeof(struct kz_link_state *));
         place = links->watchers++;
         links->watching[place] = link;
     }
@@ -117,7 +118,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
     if (link->dirty > 0) return;
 
     links->dirty = kz_memory_reserve(links->dirty, links->dirty_count, &links->dirty_capacity,
-                                  sizeof(struct kz_link_state *));
+                                     sizeof(struct kz_link_state *));
     links->dirty[links->dirty_count++] = link;
     link->dirty = links->dirty_count;
 }
@@ -125,7 +126,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
 static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
 {
     links->outgoing = kz_memory_reserve(links->outgoing, links->outgoing_count,
-                                     &links->outgoing_capacity, sizeof(links->outgoing[0]));
+                                        &links->outgoing_capacity, sizeof(links->outgoing[0]));
     links->outgoing[links->outgoing_count++] =
         (struct kz_outgoing){link->number, link->bytes, link->size, link->report_drained};
     link->bytes = NULL;
@@ -137,7 +138,7 @@ static void move_to_outgoing(struct kz_links *links, struct kz_link_state *link)
 void kz_links_close(struct kz_links *links, struct kz_link_state *link)
 {
     links->closes = kz_memory_reserve(links->closes, links->close_count, &links->close_capacity,
-                                   sizeof(links->closes[0]));
+                                      sizeof(links->closes[0]));
     links->closes[links->close_count++] = link->number;
     if (link->dirty > 0) move_to_outgoing(links, link);
     kz_links_remove(links, link);

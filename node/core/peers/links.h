@@ -25,7 +25,7 @@ struct kz_watch {
     uint64_t tag;
     uint64_t load;  /* The ticket of the load in progress, or 0 if there is none. */
     bool caught_up; /* True if the client was notified that it has caught up. */
-    uint32_t slot; /* The index of this link in kz_links.watching. */
+    uint32_t slot;  /* The index of this link in kz_links.watching. */
     /* True if the client already has the entry `next`, whose leaf hash is `last`. The hashes are
      * compared once this node has that entry. */
     bool has_next;
@@ -63,10 +63,11 @@ struct kz_link_state {
     bool is_local;                  /* True if the remote side is on this machine. */
     uint8_t key_hash[KZ_HASH_SIZE]; /* The hash of `key`, in the form that an `actor` entry uses. */
     struct kz_principal principal;
-    struct kz_principal reported_principal; /* The principal that the last WELCOME reported to the client. */
+    struct kz_principal
+        reported_principal; /* The principal that the last WELCOME reported to the client. */
     /* True if the remote side's hello was accepted or, on a dialed link, if this node's hello was
      * sent. */
-    bool greeted;
+    bool has_hello;
     /* On a client's link, the newest message version that the client supports. */
     uint32_t version;
     bool report_drained;

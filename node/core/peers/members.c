@@ -86,9 +86,11 @@ static void dial(struct kz_core *core, const struct kz_membership_fields *member
 }
 
 void kz_members_on_reported(struct kz_core *core, uint64_t index,
-                        const struct kz_membership_fields *members)
+                            const struct kz_membership_fields *members)
 {
-    if (members->count == 0 || index <= core->members_index || index <= core->reported_members_index) return;
+    if (members->count == 0 || index <= core->members_index ||
+        index <= core->reported_members_index)
+        return;
 
     struct kz_membership_fields next = *members;
     add_missing(&next, &core->dialed.fields);

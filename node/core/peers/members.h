@@ -43,7 +43,7 @@ void kz_members_on_applied(struct kz_core *core, uint64_t index,
 /* Handles a peer's report of MEMBERS, the content of entry INDEX. If the membership is new to this
  * node, its members are dialed. */
 void kz_members_on_reported(struct kz_core *core, uint64_t index,
-                        const struct kz_membership_fields *members);
+                            const struct kz_membership_fields *members);
 /* Dials MEMBER for DURATION_MS, because an operator wants to add it to this leader's cluster. */
 void kz_members_dial_candidate(struct kz_core *core, const struct kz_member *member,
                                uint64_t duration_ms);

@@ -36,11 +36,11 @@ struct kz_peer *kz_peers_find_or_add(struct kz_core *core, uint64_t id)
 
 void kz_peers_on_dialed(struct kz_core *core, struct kz_link_state *link, uint64_t id)
 {
-    char why[KZ_PINS_WHY_SIZE];
+    char why[KZ_PINS_REASON_SIZE];
     bool has_expected_key = kz_pins_match(core, id, link->key, why);
     if (!has_expected_key) {
         kz_core_log(core, KZ_LEVEL_ERROR, "peer_not_greeted peer=%llu why=\"%s\"",
-                       (unsigned long long)id, why);
+                    (unsigned long long)id, why);
     }
     struct kz_peer *peer = kz_peers_find_or_add(core, id);
     if (peer != NULL) peer->has_other_key = !has_expected_key;
@@ -73,7 +73,7 @@ bool kz_peers_refuse(struct kz_core *core, struct kz_link_state *link, enum kz_r
 
     if (why != KZ_REFUSED_STARTING) {
         kz_core_log(core, KZ_LEVEL_WARNING, "peer_refused peer=%llu why=\"%s\"",
-                       (unsigned long long)link->peer, message);
+                    (unsigned long long)link->peer, message);
     }
     struct kz_writer writer = kz_links_writer(link, KZ_PEER_SMALL_SIZE_MAX);
     kz_peer_refused_encode(&writer, why, message);
@@ -113,7 +113,7 @@ bool kz_peers_is_connected(struct kz_core *core, uint64_t id)
 bool kz_peers_send(struct kz_core *core, uint64_t id, const uint8_t *frame, size_t size)
 {
     const struct kz_peer *peer = kz_peers_find(core, id);
-    if (peer == NULL || peer->dialed == NULL || !peer->dialed->greeted) return false;
+    if (peer == NULL || peer->dialed == NULL || !peer->dialed->has_hello) return false;
 
     struct kz_writer writer = kz_links_writer(peer->dialed, size);
     kz_write_bytes(&writer, frame, size);

@@ -133,9 +133,9 @@ static void warn_if_congested(struct kz_core *core, struct kz_peer *peer)
     if (now_ms < CONGESTED_MS / 2) distance->congested_checks = 0;
     if (now_ms < CONGESTED_MS || ++distance->congested_checks != CONGESTED_CHECKS) return;
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "link_full peer=%llu round_trip_ms=%u hint=\"the link between this node and "
-                   "node %llu is congested, so the follower receives entries late. Add bandwidth\"",
-                   (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
+                "link_full peer=%llu round_trip_ms=%u hint=\"the link between this node and "
+                "node %llu is congested, so the follower receives entries late. Add bandwidth\"",
+                (unsigned long long)peer->id, now_ms, (unsigned long long)peer->id);
 }
 
 /* Warns if an election would need the vote of a distant node. Only the leader logs this, so that
@@ -149,12 +149,11 @@ static void warn_if_voter_far(struct kz_core *core)
     if (core->role != KZ_LEADER || core->is_far_voter_logged || needed_ms <= least_ms) return;
     core->is_far_voter_logged = true;
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
-                   "need the vote of node %llu, and writes stop for about %u.%u s. With more "
-                   "voters near each other, this takes less than 1 s\"",
-                   (unsigned long long)last->id, last->distance.usual_ms,
-                   (unsigned long long)last->id, (2 * least_ms + needed_ms) / 1000,
-                   (2 * least_ms + needed_ms) / 100 % 10);
+                "voter_far peer=%llu round_trip_ms=%u hint=\"if the leader is lost, the others "
+                "need the vote of node %llu, and writes stop for about %u.%u s. With more "
+                "voters near each other, this takes less than 1 s\"",
+                (unsigned long long)last->id, last->distance.usual_ms, (unsigned long long)last->id,
+                (2 * least_ms + needed_ms) / 1000, (2 * least_ms + needed_ms) / 100 % 10);
 }
 
 void kz_round_trip_evaluate(struct kz_core *core, struct kz_peer *peer)

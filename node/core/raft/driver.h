@@ -121,7 +121,8 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
 
 /* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    /* The latest timestamp for an entry that is more than KZ_TIME_GAP_MS_MAX after the previous one. */
+    /* The latest timestamp for an entry that is more than KZ_TIME_GAP_MS_MAX after the previous
+     * one. */
     int64_t time_max;
     uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };

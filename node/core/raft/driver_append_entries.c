@@ -94,7 +94,8 @@ void kz_feeds_reset(struct kz_driver *driver)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         struct kz_feed *feed = &driver->feeds[i];
-        *feed = (struct kz_feed){.peer = feed->peer, .received_ms = feed->received_ms, .broken = true};
+        *feed =
+            (struct kz_feed){.peer = feed->peer, .received_ms = feed->received_ms, .broken = true};
     }
 }
 

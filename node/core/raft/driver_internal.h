@@ -33,8 +33,8 @@ struct kz_feed {
     uint64_t start;
     uint64_t next;
     uint64_t end;
-    uint64_t loading; /* The first index of the load in progress, or 0 if there is none. */
-    uint64_t received_ms;   /* The time of the last message from the follower. */
+    uint64_t loading;     /* The first index of the load in progress, or 0 if there is none. */
+    uint64_t received_ms; /* The time of the last message from the follower. */
     /* True if sent entries may have been lost. The feed then restarts at the next range that
      * libraft names. */
     bool broken;
@@ -47,7 +47,7 @@ struct kz_driver {
     uint64_t ticked;              /* The time of the last RAFT_TIMEOUT event. */
     uint32_t election_timeout_ms; /* The minimum election timeout. libraft holds the current one. */
     uint64_t commit;              /* The highest commit index seen. */
-    uint64_t leader_commit;         /* The commit index in the latest message from a leader. */
+    uint64_t leader_commit;       /* The commit index in the latest message from a leader. */
     /* The term in which this node is the leader, or 0 if it is not the leader. */
     uint64_t led_term;
     /* The index of the first entry of `led_term`, or 0 if there is none yet. */

@@ -66,10 +66,10 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
     }
     const struct kz_pending_load load = {
         .request = {.first = fetch.index,
-                  .count_max = fetch.count,
-                  .size_max = (size_t)fetch.count * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX),
-                  .with_results = fetch.results,
-                  .is_quiet = !fetch.results},
+                    .count_max = fetch.count,
+                    .size_max = (size_t)fetch.count * (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_SIZE_MAX),
+                    .with_results = fetch.results,
+                    .is_quiet = !fetch.results},
         .purpose = KZ_LOAD_PEER,
         .peer = peer->id,
         .fetch = fetch};
@@ -171,16 +171,16 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
         .fault = *fault, .begun_ms = core->now_ms, .logged_ms = core->now_ms};
     core->metrics.damaged++;
     kz_core_log(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
-                   (unsigned long long)fault->index, damage_name(repair));
+                (unsigned long long)fault->index, damage_name(repair));
 
     /* If the entry is still in this node's cache, the cached copy serves as a response. */
     if (core->phase != KZ_RUNNING || is_results_repair(repair)) return;
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
-    repair->responses[0] =
-        (struct kz_repair_response){.peer = core->options.id,
-                         .state = KZ_COPY_RECEIVED,
-                         .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
+    repair->responses[0] = (struct kz_repair_response){
+        .peer = core->options.id,
+        .state = KZ_COPY_RECEIVED,
+        .entry = kz_batch_slice(cached, fault->index, fault->index + 1)};
 }
 
 void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
@@ -280,7 +280,7 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
 /* ---- Choosing a copy ---- */
 
 /* The other voters' responses about a corrupted entry, counted by kind. */
-struct tally {
+struct response_tally {
     unsigned voters; /* The number of voters, including this node. */
     unsigned silent;
     unsigned given;
@@ -290,8 +290,8 @@ struct tally {
 };
 
 /* Returns true if B holds the same copy as A. A must hold a copy. */
-static bool has_same_copy(const struct kz_current_repair *repair, const struct kz_repair_response *a,
-                          const struct kz_repair_response *b)
+static bool has_same_copy(const struct kz_current_repair *repair,
+                          const struct kz_repair_response *a, const struct kz_repair_response *b)
 {
     if (b->state != KZ_COPY_RECEIVED) return false;
     if (is_results_repair(repair)) return memcmp(a->results, b->results, repair->fault.count) == 0;
@@ -300,10 +300,11 @@ static bool has_same_copy(const struct kz_current_repair *repair, const struct k
 }
 
 /* Counts the voters' responses, and the copies that equal LIKE. LIKE may be NULL. */
-static struct tally count_responses(const struct kz_core *core, struct kz_current_repair *repair,
-                                    const struct kz_repair_response *like)
+static struct response_tally count_responses(const struct kz_core *core,
+                                             struct kz_current_repair *repair,
+                                             const struct kz_repair_response *like)
 {
-    struct tally tally = {0};
+    struct response_tally tally = {0};
     const struct kz_membership_fields *members = members_of(core);
     for (unsigned i = 0; i < members->count; i++) {
         const struct kz_member *member = &members->members[i];
@@ -322,12 +323,13 @@ static struct tally count_responses(const struct kz_core *core, struct kz_curren
 }
 
 /* Returns a response whose copy can be accepted, or NULL if there is none yet. */
-static const struct kz_repair_response *choose(const struct kz_core *core, struct kz_current_repair *repair)
+static const struct kz_repair_response *choose(const struct kz_core *core,
+                                               struct kz_current_repair *repair)
 {
     for (unsigned i = 0; i < KZ_MEMBERS_MAX; i++) {
         const struct kz_repair_response *help = &repair->responses[i];
         if (help->state != KZ_COPY_RECEIVED) continue;
-        const struct tally responses = count_responses(core, repair, help);
+        const struct response_tally responses = count_responses(core, repair, help);
         bool is_over = responses.silent == 0 || core->now_ms - repair->begun_ms >= GRACE_MS;
         if (responses.alike > responses.voters / 2 ||
             (responses.alike == responses.given && is_over))
@@ -350,7 +352,7 @@ static void request_write(struct kz_core *core, struct kz_current_repair *repair
 /* Returns true if so many voters lack the entry that no majority can have stored it, which means
  * that it was never committed. */
 static bool was_never_committed(const struct kz_core *core, const struct kz_current_repair *repair,
-                                const struct tally *responses)
+                                const struct response_tally *responses)
 {
     return !is_results_repair(repair) && repair->fault.index > kz_extent_committed(core) &&
            2 * responses->absent >= responses->voters;
@@ -359,7 +361,7 @@ static bool was_never_committed(const struct kz_core *core, const struct kz_curr
 /* Returns true if further waiting cannot help. Voters that lack the results will compute them, as
  * long as a majority of the voters can continue. */
 static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
-                        const struct tally *responses)
+                        const struct response_tally *responses)
 {
     if (responses->voters == 0) return false;
     if (was_never_committed(core, repair, responses)) return true;
@@ -370,7 +372,7 @@ static bool is_hopeless(const struct kz_core *core, const struct kz_current_repa
 /* Returns true once the repair has been hopeless for GRACE_MS. The halt is delayed because a node
  * that connects late needs this node's response, or it would wait for ever. */
 static bool is_given_up(const struct kz_core *core, struct kz_current_repair *repair,
-                        const struct tally *responses)
+                        const struct response_tally *responses)
 {
     if (!is_hopeless(core, repair, responses)) {
         repair->hopeless_ms = 0;
@@ -381,7 +383,7 @@ static bool is_given_up(const struct kz_core *core, struct kz_current_repair *re
 }
 
 static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair,
-                          const struct tally *responses)
+                          const struct response_tally *responses)
 {
     unsigned long long index = repair->fault.index;
     if (responses->given > 0) {
@@ -409,17 +411,17 @@ static void halt_hopeless(struct kz_core *core, struct kz_current_repair *repair
 
 /* Logs what the repair is waiting for, once every LOG_MS. */
 static void log_waiting(struct kz_core *core, struct kz_current_repair *repair,
-                        const struct tally *responses)
+                        const struct response_tally *responses)
 {
     if (core->now_ms - repair->logged_ms < LOG_MS) return;
     repair->logged_ms = core->now_ms;
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
-                   (unsigned long long)repair->fault.index, damage_name(repair), responses->silent,
-                   responses->absent, responses->damaged,
-                   responses->silent > 0
-                       ? "the repair needs a copy from another node: start the nodes that are down"
-                       : "the other nodes have not stored these results yet");
+                "entry_awaited index=%llu place=%s silent=%u absent=%u damaged=%u hint=\"%s\"",
+                (unsigned long long)repair->fault.index, damage_name(repair), responses->silent,
+                responses->absent, responses->damaged,
+                responses->silent > 0
+                    ? "the repair needs a copy from another node: start the nodes that are down"
+                    : "the other nodes have not stored these results yet");
 }
 
 void kz_repair_run(struct kz_core *core)
@@ -427,7 +429,7 @@ void kz_repair_run(struct kz_core *core)
     struct kz_current_repair *repair = &core->repairing.repair;
     if (repair->fault.index == 0 || repair->is_writing) return;
     const struct kz_repair_response *help = choose(core, repair);
-    const struct tally responses = count_responses(core, repair, NULL);
+    const struct response_tally responses = count_responses(core, repair, NULL);
     if (help != NULL) {
         request_write(core, repair, help);
     } else if (is_given_up(core, repair, &responses)) {
@@ -448,8 +450,8 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
     switch (event->status) {
     case KZ_OK:
         kz_core_log(core, KZ_LEVEL_WARNING, "entry_repaired index=%llu place=%s from=%llu",
-                       (unsigned long long)repair->fault.index, damage_name(repair),
-                       (unsigned long long)repair->source);
+                    (unsigned long long)repair->fault.index, damage_name(repair),
+                    (unsigned long long)repair->source);
         core->metrics.repaired++;
         end_repair(core);
         break;

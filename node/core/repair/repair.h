@@ -44,10 +44,10 @@ struct kz_current_repair {
     /* The corruption being repaired. Its index is 0 if no repair is in progress. */
     struct kz_fault fault;
     bool is_writing; /* True while the host is writing the repair. */
-    uint64_t source;  /* The id of the node whose copy is being written. */
+    uint64_t source; /* The id of the node whose copy is being written. */
     uint64_t begun_ms;
-    uint64_t asked_ms; /* The time of the last request to the peers, or 0 if none was sent. */
-    uint64_t logged_ms;  /* The time of the last log message about this repair. */
+    uint64_t asked_ms;  /* The time of the last request to the peers, or 0 if none was sent. */
+    uint64_t logged_ms; /* The time of the last log message about this repair. */
     /* The time since which further waiting cannot help, or 0 if it still can. */
     uint64_t hopeless_ms;
     struct kz_repair_response responses[KZ_MEMBERS_MAX];

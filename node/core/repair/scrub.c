@@ -33,9 +33,9 @@ void kz_scrub_run(struct kz_core *core)
     const struct kz_pending_load load = {
         .purpose = KZ_LOAD_SCRUB,
         .request = {.first = scrub->next,
-                  .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
-                  .size_max = CHUNK_SIZE,
-                  .with_results = true}};
+                    .count_max = left < CHUNK_COUNT ? (uint32_t)left : CHUNK_COUNT,
+                    .size_max = CHUNK_SIZE,
+                    .with_results = true}};
     scrub->ticket = kz_storage_load(core, &load);
     if (scrub->ticket == 0) scrub->due_ms = core->now_ms + RETRY_MS;
 }

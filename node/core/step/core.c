@@ -127,8 +127,8 @@ void kz_core_destroy(struct kz_core *core)
 static void on_leader_found(struct kz_core *core)
 {
     if (core->leader != core->leader_preference.moved_to) core->leader_preference.moved_to = 0;
-    kz_core_log(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu",
-                   (unsigned long long)core->leader, (unsigned long long)core->term);
+    kz_core_log(core, KZ_LEVEL_INFO, "leader id=%llu term=%llu", (unsigned long long)core->leader,
+                (unsigned long long)core->term);
     char elsewhere[KZ_ELSEWHERE_SIZE];
     kz_members_elsewhere(core, elsewhere);
     if (elsewhere[0] != '\0')
@@ -159,9 +159,9 @@ static void warn_if_leaderless(struct kz_core *core)
     struct kz_health health;
     kz_core_health(core, &health);
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
-                   "lost, see docs/operating/backup-and-recovery.md\"",
-                   (unsigned long long)(core->now_ms - core->led_ms), health.text);
+                "no_leader since_ms=%llu hint=\"%s. If more than half of the voting nodes are "
+                "lost, see docs/operating/backup-and-recovery.md\"",
+                (unsigned long long)(core->now_ms - core->led_ms), health.text);
 }
 
 static void track_leadership(struct kz_core *core)
@@ -174,8 +174,7 @@ static void track_leadership(struct kz_core *core)
     bool moved = won || leader != core->leader;
 
     if (leader == 0 && core->leader != 0)
-        kz_core_log(core, KZ_LEVEL_INFO, "leader_lost id=%llu",
-                       (unsigned long long)core->leader);
+        kz_core_log(core, KZ_LEVEL_INFO, "leader_lost id=%llu", (unsigned long long)core->leader);
     core->role = role;
     core->term = term;
     core->leader = leader;

@@ -115,7 +115,7 @@ static void on_peer_frame(struct kz_core *core, struct kz_link_state *link,
         return;
     }
     link->numbered++;
-    if (link->greeted)
+    if (link->has_hello)
         on_admitted_frame(core, link, frame);
     else if (frame->type == KZ_PEER_HELLO)
         kz_peer_admission_on_hello(core, link, frame);
@@ -127,7 +127,7 @@ static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
                             const struct kz_event *event)
 {
     const struct kz_frame *frame = &event->frame;
-    if (!link->greeted) {
+    if (!link->has_hello) {
         kz_sessions_on_hello(core, link, frame);
         return;
     }
@@ -136,7 +136,9 @@ static void on_client_frame(struct kz_core *core, struct kz_link_state *link,
     case KZ_MESSAGE_QUERY: kz_reads_on_query(core, link, frame); break;
     case KZ_MESSAGE_WATCH: kz_watchers_on_watch(core, link, frame); break;
     case KZ_MESSAGE_CHANGE: kz_changes_on_request(core, link, frame); break;
-    default: kz_sessions_disconnect(core, link, "a node does not accept messages of this type"); break;
+    default:
+        kz_sessions_disconnect(core, link, "a node does not accept messages of this type");
+        break;
     }
 }
 

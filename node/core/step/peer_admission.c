@@ -113,10 +113,10 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
     unsigned long long own = core->options.id;
     unsigned long long other = hello->id;
     kz_core_log(core, KZ_LEVEL_WARNING,
-                   "peer_unknown peer=%llu hint=\"the peer claims that it was added while node "
-                   "%llu was offline; unless a member known to node %llu confirms this, start node "
-                   "%llu with --cluster %llu=%.*s#KEY, where KEY is the key of node %llu\"",
-                   other, own, own, own, other, (int)hello->peer.size, hello->peer.bytes, other);
+                "peer_unknown peer=%llu hint=\"the peer claims that it was added while node "
+                "%llu was offline; unless a member known to node %llu confirms this, start node "
+                "%llu with --cluster %llu=%.*s#KEY, where KEY is the key of node %llu\"",
+                other, own, own, own, other, (int)hello->peer.size, hello->peer.bytes, other);
     return kz_peers_refuse(core, link, KZ_REFUSED_STARTING, "node %llu does not know node %llu yet",
                            own, other);
 }
@@ -166,7 +166,8 @@ static bool is_admitted(struct kz_core *core, struct kz_link_state *link,
     return true;
 }
 
-struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core, const struct kz_peer *peer)
+struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core,
+                                                     const struct kz_peer *peer)
 {
     struct kz_durable reported = peer->state.durable;
     if (core->phase != KZ_RUNNING) return reported;
@@ -226,7 +227,7 @@ static bool may_supply_ledger(struct kz_core *core, struct kz_link_state *link,
 static bool may_admit(struct kz_core *core, struct kz_link_state *link,
                       const struct kz_peer_hello *hello)
 {
-    char why[KZ_PINS_WHY_SIZE];
+    char why[KZ_PINS_REASON_SIZE];
     if (!is_same_cluster(core, link, hello)) return false;
     const struct kz_pinned_peer *pinned = kz_pins_find(core, hello->id);
     if (pinned != NULL && memcmp(pinned->incarnation, hello->incarnation, KZ_ID_SIZE) != 0) {
@@ -278,7 +279,7 @@ static void admit(struct kz_core *core, struct kz_link_state *link,
         peer->clock_asked_ms = 0;
         peer->reported.at = 0;
     }
-    link->greeted = true;
+    link->has_hello = true;
     peer->state = hello->state;
     peer->first_due = hello->state.empty;
     peer->peer.bytes = memcpy(peer->addresses[0], hello->peer.bytes, hello->peer.size);
@@ -290,7 +291,7 @@ static void admit(struct kz_core *core, struct kz_link_state *link,
 }
 
 void kz_peer_admission_on_hello(struct kz_core *core, struct kz_link_state *link,
-                            const struct kz_frame *frame)
+                                const struct kz_frame *frame)
 {
     struct kz_peer_hello hello;
     if (kz_peer_hello_decode(frame, &hello) != KZ_OK) {
@@ -339,10 +340,10 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
 {
     if (peer->has_answered) {
         kz_core_log(core, KZ_LEVEL_ERROR,
-                       "peer_contradicts_itself peer=%llu hint=\"the peer accepted this node's "
-                       "hello earlier; check node %llu\" why=\"%.*s\"",
-                       (unsigned long long)peer->id, (unsigned long long)peer->id,
-                       (int)message.size, message.bytes);
+                    "peer_contradicts_itself peer=%llu hint=\"the peer accepted this node's "
+                    "hello earlier; check node %llu\" why=\"%.*s\"",
+                    (unsigned long long)peer->id, (unsigned long long)peer->id, (int)message.size,
+                    message.bytes);
         return;
     }
     peer->reports_rollback = true;
@@ -351,7 +352,8 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
         kz_error_set(&core->rollback_report, KZ_MISMATCH, "node %llu refuses this node: %.*s",
                      (unsigned long long)peer->id, (int)message.size, message.bytes);
     }
-    if (core->phase != KZ_REPLAYING) kz_core_check(core, core->rollback_report.status, &core->rollback_report);
+    if (core->phase != KZ_REPLAYING)
+        kz_core_check(core, core->rollback_report.status, &core->rollback_report);
 }
 
 /* A refusal counts only if this node has sent its hello on LINK. Until then the remote side may be
@@ -361,7 +363,7 @@ void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_sta
 {
     enum kz_refusal why;
     struct kz_text message;
-    if (!link->greeted || kz_peer_refused_decode(frame, &why, &message) != KZ_OK) return;
+    if (!link->has_hello || kz_peer_refused_decode(frame, &why, &message) != KZ_OK) return;
     struct kz_peer *peer = kz_peers_find(core, link->peer);
     if (why == KZ_REFUSED_STARTING || peer == NULL) return;
 
@@ -373,7 +375,7 @@ void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_sta
     } else {
         if (why == KZ_REFUSED_REMOVED) on_removed(core, message);
         kz_core_log(core, KZ_LEVEL_ERROR, "refused_by peer=%llu why=\"%.*s\"",
-                       (unsigned long long)link->peer, (int)message.size, message.bytes);
+                    (unsigned long long)link->peer, (int)message.size, message.bytes);
     }
 }
 
@@ -423,9 +425,9 @@ static void send_hello(struct kz_core *core, struct kz_peer *peer)
     struct kz_writer writer = kz_writer_init(frame, sizeof(frame));
     make_hello(core, peer->id, &writer);
     uint64_t hash = kz_checksum(frame, kz_writer_size(&writer));
-    if (peer->dialed->greeted && peer->dialed->hello_hash == hash) return;
+    if (peer->dialed->has_hello && peer->dialed->hello_hash == hash) return;
 
-    peer->dialed->greeted = true;
+    peer->dialed->has_hello = true;
     peer->dialed->hello_hash = hash;
     kz_peers_send(core, peer->id, frame, kz_writer_size(&writer));
 }
@@ -447,7 +449,8 @@ static void disconnect_removed(struct kz_core *core)
 
 void kz_peer_admission_run(struct kz_core *core)
 {
-    bool is_due = core->phase != KZ_RUNNING || core->now_ms - core->hellos_checked_ms >= HELLO_INTERVAL_MS;
+    bool is_due =
+        core->phase != KZ_RUNNING || core->now_ms - core->hellos_checked_ms >= HELLO_INTERVAL_MS;
     if (is_due) {
         core->hellos_checked_ms = core->now_ms;
         disconnect_removed(core);
@@ -458,7 +461,7 @@ void kz_peer_admission_run(struct kz_core *core)
         if (peer->dialed == NULL || peer->id == core->candidate) continue;
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;
-        if (is_due || !peer->dialed->greeted) send_hello(core, peer);
+        if (is_due || !peer->dialed->has_hello) send_hello(core, peer);
         if (peer->first_due) kz_bootstrap_send_first_entry(core, peer);
         if (!asks) continue;
         kz_peers_send_pair(core, peer->id, KZ_PEER_CLOCK, (struct kz_peer_pair){core->now_ms, 0});

@@ -10,7 +10,7 @@
 
 #define READ_SIZE 1024
 
-struct connection {
+struct admin_connection {
     uv_tcp_t tcp;
     uv_timer_t timer;
     uv_write_t write;
@@ -22,14 +22,14 @@ struct connection {
     char input[READ_SIZE];
     char head[256]; /* The status line and the headers of the response. */
     char *body;     /* The body of the response, allocated with malloc(). */
-    LIST_ENTRY(connection) list_entry;
+    LIST_ENTRY(admin_connection) list_entry;
 };
 
 /* ---- Closing a connection ---- */
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    struct connection *connection = handle->data;
+    struct admin_connection *connection = handle->data;
 
     if (--connection->handles > 0) return;
     LIST_REMOVE(connection, list_entry);
@@ -38,7 +38,7 @@ static void on_handle_closed(uv_handle_t *handle)
     free(connection);
 }
 
-static void close_connection(struct connection *connection)
+static void close_connection(struct admin_connection *connection)
 {
     if (uv_is_closing((uv_handle_t *)&connection->tcp)) return;
     uv_close((uv_handle_t *)&connection->tcp, on_handle_closed);
@@ -79,7 +79,7 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 
 /* Sends the response. The connection is closed when the client closes its side, or when the timer
  * expires. */
-static void send_response(struct connection *connection, unsigned status, size_t body_size)
+static void send_response(struct admin_connection *connection, unsigned status, size_t body_size)
 {
     int head_size = snprintf(connection->head, sizeof connection->head,
                              "HTTP/1.1 %u %s\r\n"
@@ -99,7 +99,7 @@ static void send_response(struct connection *connection, unsigned status, size_t
 }
 
 /* Responds with the requested page if STATUS is 200, and otherwise with an error message. */
-static void respond(struct connection *connection, unsigned status)
+static void respond(struct admin_connection *connection, unsigned status)
 {
     const struct kz_admin *admin = connection->admin;
     size_t size = 0;
@@ -121,14 +121,14 @@ static void respond(struct connection *connection, unsigned status)
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)
 {
-    struct connection *connection = handle->data;
+    struct admin_connection *connection = handle->data;
     (void)suggested;
     *out_buffer = uv_buf_init(connection->input, sizeof connection->input);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
-    struct connection *connection = stream->data;
+    struct admin_connection *connection = stream->data;
 
     if (got < 0) close_connection(connection);
     if (got <= 0 || connection->is_answered) return;
@@ -141,7 +141,7 @@ static void on_connection(uv_stream_t *listener, int status)
     struct kz_admin *admin = listener->data;
     if (status < 0) return;
 
-    struct connection *connection = kz_memory_zeroed(sizeof *connection);
+    struct admin_connection *connection = kz_memory_zeroed(sizeof *connection);
     uv_tcp_init(listener->loop, &connection->tcp);
     uv_timer_init(listener->loop, &connection->timer);
     kz_admin_request_init(&connection->request);
@@ -173,7 +173,7 @@ void kz_admin_stop(struct kz_admin *admin)
 {
     if (admin->listener.data == NULL) return;
     uv_close((uv_handle_t *)&admin->listener, NULL);
-    for (struct connection *connection = LIST_FIRST(&admin->connections); connection != NULL;
+    for (struct admin_connection *connection = LIST_FIRST(&admin->connections); connection != NULL;
          connection = LIST_NEXT(connection, list_entry))
         close_connection(connection);
 }

@@ -15,7 +15,7 @@ struct kz_admin {
     /* Writes the page at PATH to OUT. Returns the HTTP status, which is 404 for an unknown path. */
     unsigned (*write_page)(void *context, const char *path, FILE *out);
     uv_tcp_t listener;
-    LIST_HEAD(connections, connection) connections;
+    LIST_HEAD(connections, admin_connection) connections;
     unsigned connection_count;
 };
 

@@ -66,7 +66,8 @@ static void write_denials(const struct kz_core_metrics *core, FILE *out)
                  "Commands, queries and membership changes that failed authorization, by reason.");
     for (unsigned i = 0; i < KZ_REASON_END; i++) {
         if (reasons[i] == NULL) continue;
-        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reasons[i], core->authorization_failures[i]);
+        fprintf(out, "%s{reason=\"%s\"} %" PRIu64 "\n", name, reasons[i],
+                core->authorization_failures[i]);
     }
 }
 

@@ -46,7 +46,8 @@ void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *healt
     bool has_started = health->ready || systemd->is_new || systemd->waited_s > WAIT_MAX_S;
     (void)snprintf(text, sizeof text, "%sSTATUS=%s\n", has_started ? "READY=1\n" : "",
                    health->text);
-    if (strcmp(text, systemd->last_message) != 0 && notify(text)) memcpy(systemd->last_message, text, sizeof text);
+    if (strcmp(text, systemd->last_message) != 0 && notify(text))
+        memcpy(systemd->last_message, text, sizeof text);
 }
 
 void kz_systemd_notify_stopping(void)

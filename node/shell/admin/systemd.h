@@ -20,7 +20,8 @@ struct kz_systemd {
  * that is still not ready some seconds after it has replayed its ledger (HAS_APPLIED). Such nodes
  * are waiting for other machines or for an operator, who may in turn be waiting for systemctl.
  */
-void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *health, bool has_applied);
+void kz_systemd_notify(struct kz_systemd *systemd, const struct kz_health *health,
+                       bool has_applied);
 
 void kz_systemd_notify_stopping(void);
 

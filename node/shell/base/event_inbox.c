@@ -14,7 +14,7 @@ void kz_inbox_add(struct kz_inbox *inbox, const struct kz_event *event)
 void kz_inbox_keep(struct kz_inbox *inbox, void *memory)
 {
     inbox->kept = kz_memory_reserve(inbox->kept, inbox->kept_count, &inbox->kept_capacity,
-                                 sizeof inbox->kept[0]);
+                                    sizeof inbox->kept[0]);
     inbox->kept[inbox->kept_count++] = memory;
 }
 

@@ -76,7 +76,7 @@ void kz_worker_finish(struct kz_worker *worker)
 /* The thread is signalled after the mutex is released. If it woke earlier, it would only block on
  * the mutex. */
 void kz_worker_submit(struct kz_worker *worker, struct kz_job *job, kz_job_callback *work,
-                    kz_job_callback *on_done)
+                      kz_job_callback *on_done)
 {
     *job = (struct kz_job){.work = work, .on_done = on_done};
     uv_mutex_lock(&worker->mutex);

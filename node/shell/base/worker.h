@@ -26,8 +26,9 @@ typedef void kz_job_callback(void *context, struct kz_job *job);
 /* The header of a job. It must be the first member of every job struct. */
 struct kz_job {
     STAILQ_ENTRY(kz_job) queue_entry;
-    kz_job_callback *work;    /* Runs on the worker thread. */
-    kz_job_callback *on_done; /* Runs afterwards on the loop thread, which then owns the job again. */
+    kz_job_callback *work; /* Runs on the worker thread. */
+    kz_job_callback
+        *on_done; /* Runs afterwards on the loop thread, which then owns the job again. */
 };
 
 STAILQ_HEAD(kz_jobs, kz_job);
@@ -55,7 +56,7 @@ void kz_worker_start(struct kz_worker *worker, uv_loop_t *loop, const char *name
 void kz_worker_finish(struct kz_worker *worker);
 
 void kz_worker_submit(struct kz_worker *worker, struct kz_job *job, kz_job_callback *work,
-                    kz_job_callback *on_done);
+                      kz_job_callback *on_done);
 
 /* Passes JOB to the loop thread, which calls its `on_done`. A running job can use this to send an
  * interim report. */

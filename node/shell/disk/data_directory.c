@@ -23,7 +23,7 @@ static void generate_incarnation(struct kz_identity *identity)
 }
 
 /* Creates the identity of a new node, for a directory that has no ledger. */
-static enum kz_status make_identity(const struct kz_options *options,
+static enum kz_status make_identity(const struct kz_node_options *options,
                                     struct kz_directory *directory, struct kz_error *error)
 {
     if (options->id == 0 || !kz_has_request(options->cluster_id)) {
@@ -41,7 +41,7 @@ static enum kz_status make_identity(const struct kz_options *options,
 
 /* Assigns the id from --id to a ledger that `kezek-audit found` bootstrapped. This happens on the
  * node's first start. */
-static enum kz_status assign_id(const struct kz_options *options, struct kz_identity *identity,
+static enum kz_status assign_id(const struct kz_node_options *options, struct kz_identity *identity,
                                 struct kz_error *error)
 {
     if (!kz_has_request(identity->cluster)) {
@@ -62,7 +62,7 @@ static enum kz_status assign_id(const struct kz_options *options, struct kz_iden
     return KZ_OK;
 }
 
-static enum kz_status check_cluster(const struct kz_options *options, bool has_ledger,
+static enum kz_status check_cluster(const struct kz_node_options *options, bool has_ledger,
                                     const struct kz_identity *identity, struct kz_error *error)
 {
     char stored[HEX_SIZE];
@@ -88,7 +88,7 @@ static enum kz_status check_cluster(const struct kz_options *options, bool has_l
 /* Writes the instructions for replacing this node. The suggested new id is one more than the
  * highest id among this node and all nodes that it knows. The options supply the values that
  * IDENTITY lacks. */
-static void make_hint(const struct kz_options *options, const struct kz_identity *identity,
+static void make_hint(const struct kz_node_options *options, const struct kz_identity *identity,
                       char out[static KZ_REPLACEMENT_HINT_SIZE])
 {
     const uint8_t *cluster =
@@ -106,8 +106,8 @@ static void make_hint(const struct kz_options *options, const struct kz_identity
 /* Refuses to start a node whose identity file is unusable. The vote was stored in that file, so the
  * node could vote twice in one term (Raft thesis, section 3.8). PROBLEM is "missing" or
  * "damaged". */
-static enum kz_status refuse_lost_identity(const struct kz_options *options, const char *problem,
-                                           struct kz_error *error)
+static enum kz_status refuse_lost_identity(const struct kz_node_options *options,
+                                           const char *problem, struct kz_error *error)
 {
     char hint[KZ_REPLACEMENT_HINT_SIZE];
     const struct kz_identity none = {.id = 0};
@@ -118,7 +118,7 @@ static enum kz_status refuse_lost_identity(const struct kz_options *options, con
                         options->data, problem, hint);
 }
 
-static enum kz_status open_identity(const struct kz_options *options, bool has_ledger,
+static enum kz_status open_identity(const struct kz_node_options *options, bool has_ledger,
                                     struct kz_directory *directory, struct kz_error *error)
 {
     struct kz_identity *identity = &directory->identity;
@@ -149,7 +149,7 @@ static enum kz_status open_identity(const struct kz_options *options, bool has_l
 }
 
 /* Appends recovery instructions to ERROR, which explains why the ledger cannot be opened. */
-static enum kz_status refuse_corrupted_ledger(const struct kz_options *options,
+static enum kz_status refuse_corrupted_ledger(const struct kz_node_options *options,
                                               struct kz_error *error)
 {
     char hint[KZ_REPLACEMENT_HINT_SIZE];
@@ -164,8 +164,8 @@ static enum kz_status refuse_corrupted_ledger(const struct kz_options *options,
 
 /* Opens the ledger and the identity. An existing ledger is opened first. A new ledger is created
  * last, after all checks have passed. */
-static enum kz_status open_parts(const struct kz_options *options, struct kz_directory *directory,
-                                 struct kz_error *error)
+static enum kz_status open_parts(const struct kz_node_options *options,
+                                 struct kz_directory *directory, struct kz_error *error)
 {
     enum kz_status status = kz_probe_ledger(options->data, options->map_size, error);
     if (status == KZ_OK)
@@ -177,7 +177,7 @@ static enum kz_status open_parts(const struct kz_options *options, struct kz_dir
     if (status != KZ_OK && !is_new) return status;
 
     bool has_ledger = !is_new && kz_log_last_index(directory->log) > 0;
-    status = has_ledger ? KZ_OK : kz_options_check_cluster(options, error);
+    status = has_ledger ? KZ_OK : kz_node_options_check_cluster(options, error);
     if (status == KZ_OK) status = open_identity(options, has_ledger, directory, error);
     /* The identity file is rewritten at every start. This allocates its space before the disk can
      * fill up, and ensures that both of its copies are intact. */
@@ -217,7 +217,7 @@ enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
     return status;
 }
 
-enum kz_status kz_directory_open(const struct kz_options *options,
+enum kz_status kz_directory_open(const struct kz_node_options *options,
                                  struct kz_directory *out_directory, struct kz_error *error)
 {
     struct kz_directory directory = {0};

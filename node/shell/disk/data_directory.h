@@ -33,7 +33,7 @@ enum kz_status kz_directory_find_key(const char *data, struct kz_key **out_key,
  * - KZ_LOCKED, KZ_NEWER, KZ_CORRUPT, KZ_IO, KZ_NO_SPACE, KZ_MALFORMED or KZ_NO_MEMORY if its files
  *   cannot be opened.
  */
-enum kz_status kz_directory_open(const struct kz_options *options,
+enum kz_status kz_directory_open(const struct kz_node_options *options,
                                  struct kz_directory *out_directory, struct kz_error *error);
 
 void kz_directory_close(struct kz_directory *directory);

@@ -9,7 +9,7 @@
 
 /* ---- Entries ---- */
 
-struct load {
+struct load_job {
     struct kz_job job;
     struct kz_load_request request;
     enum kz_status status;
@@ -22,7 +22,7 @@ struct load {
 
 /* Locates the corruption that made LOAD fail. It examines only as many entries as could have fit
  * into the load's size limit. */
-static void examine(struct kz_log *log, struct load *load)
+static void examine(struct kz_log *log, struct load_job *load)
 {
     const struct kz_load_request *request = &load->request;
     uint64_t fits = request->size_max / (KZ_ENTRY_PREFIX_SIZE + KZ_RECORD_HEADER_SIZE) + 1;
@@ -38,7 +38,7 @@ static void examine(struct kz_log *log, struct load *load)
 static void read_entries(void *context, struct kz_job *job)
 {
     const struct kz_loader *loader = context;
-    struct load *load = (struct load *)job;
+    struct load_job *load = (struct load_job *)job;
     const struct kz_load_request *request = &load->request;
 
     load->status = kz_log_read(loader->log, request->first, request->count_max, request->size_max,
@@ -57,7 +57,7 @@ static void read_entries(void *context, struct kz_job *job)
 static void on_loaded(void *context, struct kz_job *job)
 {
     struct kz_loader *loader = context;
-    struct load *load = (struct load *)job;
+    struct load_job *load = (struct load_job *)job;
 
     if (load->status != KZ_OK && load->status != KZ_NOT_FOUND) {
         loader->failures++;
@@ -77,7 +77,7 @@ static void on_loaded(void *context, struct kz_job *job)
 
 void kz_loader_submit(struct kz_loader *loader, const struct kz_load_request *request)
 {
-    struct load *load =
+    struct load_job *load =
         kz_memory_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
 
     load->request = *request;
@@ -100,8 +100,8 @@ static void hash(void *context, struct kz_job *job)
     struct hashing *hashing = (struct hashing *)job;
 
     hashing->status =
-        kz_checkpoint_hashing_run(&hashing->request, loader->log, &loader->tree, &loader->hasher.is_stopping,
-                        &hashing->hashes, &hashing->error);
+        kz_checkpoint_hashing_run(&hashing->request, loader->log, &loader->tree,
+                                  &loader->hasher.is_stopping, &hashing->hashes, &hashing->error);
 }
 
 static void on_hashed(void *context, struct kz_job *job)

@@ -197,7 +197,8 @@ static void write_group(void *context, struct kz_job *job)
     free(write->request.results);
 }
 
-void kz_ledger_writer_submit(struct kz_ledger_writer *writer, const struct kz_write_request *request)
+void kz_ledger_writer_submit(struct kz_ledger_writer *writer,
+                             const struct kz_write_request *request)
 {
     struct write *write = kz_memory_resize(NULL, sizeof *write);
 
@@ -238,7 +239,8 @@ static void on_repaired(void *context, struct kz_job *job)
     free(maintenance);
 }
 
-void kz_ledger_writer_repair(struct kz_ledger_writer *writer, const struct kz_repair_request *request)
+void kz_ledger_writer_repair(struct kz_ledger_writer *writer,
+                             const struct kz_repair_request *request)
 {
     struct maintenance *maintenance = kz_memory_zeroed(sizeof *maintenance);
 
@@ -279,7 +281,7 @@ void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer)
     if (writer->is_flushing) return;
     writer->is_flushing = true;
     kz_worker_submit(&writer->worker, kz_memory_zeroed(sizeof(struct maintenance)), flush_wal,
-                   on_flushed);
+                     on_flushed);
 }
 
 bool kz_ledger_writer_finish(struct kz_ledger_writer *writer)

@@ -54,6 +54,7 @@ void kz_ledger_writer_flush_wal(struct kz_ledger_writer *writer);
 
 /* Queues a write, and takes ownership of the results in REQUEST. The core still owns the batch, and
  * must keep it until KZ_EVENT_STORED. */
-void kz_ledger_writer_submit(struct kz_ledger_writer *writer, const struct kz_write_request *request);
+void kz_ledger_writer_submit(struct kz_ledger_writer *writer,
+                             const struct kz_write_request *request);
 
 #endif

@@ -79,7 +79,7 @@ static enum kz_status parse_demo_clock(const struct kz_option *option, const cha
 /* ---- The table ---- */
 
 /* Sets OPTIONS to the defaults, and prepares PARSER to change them. */
-static void init_parser(struct kz_option_parser *parser, struct kz_options *options)
+static void init_parser(struct kz_option_parser *parser, struct kz_node_options *options)
 {
     const struct kz_option table[] = {
         {"--id", kz_option_number, &options->id, .min = 1, .max = KZ_NODE_ID_MAX, .value_name = "N",
@@ -148,7 +148,7 @@ static void init_parser(struct kz_option_parser *parser, struct kz_options *opti
          .help = "Print the version and exit"},
     };
 
-    *options = (struct kz_options){0};
+    *options = (struct kz_node_options){0};
     kz_option_parser_init(parser, "kezekd --help", table, sizeof table / sizeof table[0], 0);
 }
 
@@ -156,7 +156,7 @@ static void init_parser(struct kz_option_parser *parser, struct kz_options *opti
 
 struct reading {
     struct kz_option_parser parser;
-    struct kz_options *options;
+    struct kz_node_options *options;
     struct kz_roster section; /* The nodes in the [cluster] section. */
     unsigned section_line;    /* The line of the first of them. */
 };
@@ -208,8 +208,9 @@ static enum kz_status finish_file(struct reading *reading, const char *path, str
     return KZ_OK;
 }
 
-enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *out_options,
-                                     struct kz_error *error)
+enum kz_status kz_node_options_parse_file(FILE *file, const char *path,
+                                          struct kz_node_options *out_options,
+                                          struct kz_error *error)
 {
     struct reading reading = {.options = out_options};
 
@@ -233,37 +234,38 @@ static enum kz_status read_file(struct reading *reading, struct kz_error *error)
 /* ---- All options together ---- */
 
 /* Puts the configuration file and LINE before the message in ERROR, unless LINE is 0. */
-static enum kz_status locate(const struct kz_options *options, unsigned line,
+static enum kz_status locate(const struct kz_node_options *options, unsigned line,
                              struct kz_error *error)
 {
     return line == 0 ? KZ_USAGE : kz_config_file_locate(options->config, line, error);
 }
 
-enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error)
+enum kz_status kz_node_options_check_cluster(const struct kz_node_options *options,
+                                             struct kz_error *error)
 {
-    if (kz_options_validate_cluster(options, error) == KZ_OK) return KZ_OK;
+    if (kz_node_options_validate_cluster(options, error) == KZ_OK) return KZ_OK;
     return locate(options, options->cluster_line, error);
 }
 
 static enum kz_status validate(const struct reading *reading, struct kz_error *error)
 {
-    const struct kz_options *options = reading->options;
+    const struct kz_node_options *options = reading->options;
 
     if (kz_option_parser_check_required(&reading->parser, error) != KZ_OK) return KZ_USAGE;
-    if (kz_options_validate(options, error) != KZ_OK) {
+    if (kz_node_options_validate(options, error) != KZ_OK) {
         size_t key_size = strcspn(error->text, ":");
         return locate(options, kz_option_parser_line(&reading->parser, error->text, key_size),
                       error);
     }
-    return options->check_config ? kz_options_check_cluster(options, error) : KZ_OK;
+    return options->check_config ? kz_node_options_check_cluster(options, error) : KZ_OK;
 }
 
-enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
-                               struct kz_error *error)
+enum kz_status kz_node_options_read(int argc, char *const *argv,
+                                    struct kz_node_options *out_options, struct kz_error *error)
 {
     struct reading reading = {.options = out_options};
     struct kz_option_parser *parser = &reading.parser;
-    struct kz_options *options = out_options;
+    struct kz_node_options *options = out_options;
     bool is_key = argc > 1 && strcmp(argv[1], "key") == 0;
     int skipped = is_key ? 2 : 1;
 
@@ -284,10 +286,10 @@ enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *o
     return kz_error_set(error, KZ_USAGE, "--data is missing; it names the directory of the key");
 }
 
-void kz_options_print_help(FILE *out)
+void kz_node_options_print_help(FILE *out)
 {
     struct kz_option_parser parser;
-    struct kz_options defaults;
+    struct kz_node_options defaults;
 
     init_parser(&parser, &defaults);
     (void)fputs("kezekd " KZ_VERSION ": a node of a Kezek cluster\n\n"

@@ -28,7 +28,7 @@ struct kz_demo_clock {
 };
 
 /* An option that was not given and has no default is zero or empty. */
-struct kz_options {
+struct kz_node_options {
     uint64_t id;
     char data[KZ_PATH_SIZE];
     struct kz_address client;
@@ -64,29 +64,32 @@ struct kz_options {
  * Errors:
  * - KZ_USAGE: an option is wrong. The message names the option, and its line if it is in the file.
  * - KZ_IO: the file cannot be read. */
-enum kz_status kz_options_read(int argc, char *const *argv, struct kz_options *out_options,
-                               struct kz_error *error);
+enum kz_status kz_node_options_read(int argc, char *const *argv,
+                                    struct kz_node_options *out_options, struct kz_error *error);
 
 /* Sets OUT_OPTIONS to the defaults and the settings in FILE, without checking their consistency.
  * The errors are those of kz_config_file_parse(). */
-enum kz_status kz_options_parse_file(FILE *file, const char *path, struct kz_options *out_options,
-                                     struct kz_error *error);
+enum kz_status kz_node_options_parse_file(FILE *file, const char *path,
+                                          struct kz_node_options *out_options,
+                                          struct kz_error *error);
 
 /* Checks that the list of nodes, if there is one, agrees with this node's ID and addresses. Errors:
  * KZ_USAGE, with the file and line if the list is in the configuration file. */
-enum kz_status kz_options_check_cluster(const struct kz_options *options, struct kz_error *error);
+enum kz_status kz_node_options_check_cluster(const struct kz_node_options *options,
+                                             struct kz_error *error);
 
-void kz_options_print_help(FILE *out);
+void kz_node_options_print_help(FILE *out);
 
 /* ---- validation.c ---- */
 
 /* Checks that the options are consistent with each other. Errors: KZ_USAGE, with a message that
  * begins with the key of the wrong option and a colon. */
-enum kz_status kz_options_validate(const struct kz_options *options, struct kz_error *error);
+enum kz_status kz_node_options_validate(const struct kz_node_options *options,
+                                        struct kz_error *error);
 
 /* Checks the list of nodes against this node's ID and addresses, with errors of the same form. */
-enum kz_status kz_options_validate_cluster(const struct kz_options *options,
-                                           struct kz_error *error);
+enum kz_status kz_node_options_validate_cluster(const struct kz_node_options *options,
+                                                struct kz_error *error);
 
 /* ---- demo_clock.c ---- */
 

@@ -16,7 +16,7 @@ static enum kz_status check_loopback(const struct kz_address *address, const cha
 }
 
 /* Checks an address that is announced to clients or peers, who cannot connect to a wildcard. */
-static enum kz_status check_announced(const struct kz_options *options,
+static enum kz_status check_announced(const struct kz_node_options *options,
                                       const struct kz_address *address, const char *name,
                                       struct kz_error *error)
 {
@@ -37,7 +37,7 @@ static bool is_same(const struct kz_address *one, const struct kz_address *other
 }
 
 /* Checks that ADDRESS, the value of the option NAME, is not one of the node's other addresses. */
-static enum kz_status check_distinct(const struct kz_options *options,
+static enum kz_status check_distinct(const struct kz_node_options *options,
                                      const struct kz_address *address, const char *name,
                                      struct kz_error *error)
 {
@@ -52,7 +52,8 @@ static enum kz_status check_distinct(const struct kz_options *options,
                         address->text, taken);
 }
 
-enum kz_status kz_options_validate_cluster(const struct kz_options *options, struct kz_error *error)
+enum kz_status kz_node_options_validate_cluster(const struct kz_node_options *options,
+                                                struct kz_error *error)
 {
     if (options->cluster.count == 0) return KZ_OK;
     if (options->id == 0)
@@ -78,7 +79,8 @@ enum kz_status kz_options_validate_cluster(const struct kz_options *options, str
     return status;
 }
 
-enum kz_status kz_options_validate(const struct kz_options *options, struct kz_error *error)
+enum kz_status kz_node_options_validate(const struct kz_node_options *options,
+                                        struct kz_error *error)
 {
     enum kz_status status = check_loopback(
         &options->admin, "admin", "this port has neither encryption nor authentication", error);

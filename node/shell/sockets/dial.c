@@ -18,7 +18,7 @@
 /* A host name lookup, which runs on a detached thread. A name server can take half a minute to time
  * out, and the node must be able to serve and to exit during that time. libuv's resolver is not
  * suitable, because libuv joins its threads when the process exits. */
-struct lookup {
+struct peer_lookup {
     char host[KZ_ADDRESS_SIZE_MAX + 1];
     const char *port; /* The port, which points into `host`. */
     unsigned turn;
@@ -29,14 +29,14 @@ struct lookup {
     struct sockaddr_storage found;
 };
 
-static void release(struct lookup *lookup)
+static void release(struct peer_lookup *lookup)
 {
     if (lookup != NULL && atomic_fetch_sub(&lookup->holders, 1) == 1) free(lookup);
 }
 
 static void *look_up(void *context)
 {
-    struct lookup *lookup = context;
+    struct peer_lookup *lookup = context;
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct addrinfo *found = NULL;
 
@@ -55,9 +55,9 @@ static void *look_up(void *context)
 
 /* Starts to resolve ADDRESS. If the name has several addresses, TURN selects one of them
  * round-robin. Returns NULL if the thread cannot be created. */
-static struct lookup *begin_lookup(const struct kz_address *address, unsigned turn)
+static struct peer_lookup *begin_lookup(const struct kz_address *address, unsigned turn)
 {
-    struct lookup *lookup = kz_memory_zeroed(sizeof *lookup);
+    struct peer_lookup *lookup = kz_memory_zeroed(sizeof *lookup);
     pthread_t thread;
 
     memcpy(lookup->host, address->text, sizeof lookup->host);
@@ -76,7 +76,7 @@ static struct lookup *begin_lookup(const struct kz_address *address, unsigned tu
 
 static void collect_lookup(const struct dialed_peer *peer, struct target *target)
 {
-    struct lookup *lookup = target->lookup;
+    struct peer_lookup *lookup = target->lookup;
 
     if (lookup == NULL || !atomic_load(&lookup->has_ended)) return;
     if (lookup->failure == 0) {

@@ -82,7 +82,7 @@ struct link {
     uint64_t opened_ms; /* The time at which TCP connected, or 0 before that. */
     uint64_t state_ms;  /* The time at which the link entered LINK_CONNECTING or LINK_ENDING. */
     uint64_t active_ms; /* The time at which bytes were last sent or received. */
-    uint64_t acknowledged_ms;  /* For a peer, the last time at which TCP was not retransmitting. */
+    uint64_t acknowledged_ms; /* For a peer, the last time at which TCP was not retransmitting. */
     /* The time since which a frame or TLS record has been incomplete, or 0 if none is. */
     uint64_t partial_ms;
     uint64_t full_ms; /* The time at which `is_full` was set. */
@@ -96,7 +96,7 @@ struct link {
 struct target {
     struct kz_address address;
     /* The pending lookup of the host name, or NULL. An earlier attempt may have started it. */
-    struct lookup *lookup;
+    struct peer_lookup *lookup;
     uint64_t lookup_ms; /* The time at which the lookup started. */
     /* The last resolved address. Its family is AF_UNSPEC until a lookup succeeds. */
     struct sockaddr_storage found;
@@ -153,7 +153,7 @@ struct kz_sockets {
 /* The functions below are grouped by source file. Each file calls only the files listed before
  * it. */
 
-/* ---- address_limits.c ---- */
+/* ---- remote_address.c ---- */
 /* Returns the key of LINK's remote address for the per-address limits. It is never 0. */
 uint64_t kz_remote_address_of(const struct link *link);
 /* Returns true if the other side is on this machine, which means that its address is a loopback
@@ -162,7 +162,8 @@ bool kz_remote_address_is_local(const struct link *link);
 /* The buffer size for kz_remote_address_text(), which writes the remote address and port to OUT and
  * returns OUT. */
 #define KZ_REMOTE_ADDRESS_TEXT_SIZE 64
-const char *kz_remote_address_text(const struct link *link, char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE]);
+const char *kz_remote_address_text(const struct link *link,
+                                   char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE]);
 
 /* ---- link.c ---- */
 /* Creates a link in the state LINK_CONNECTING. Returns NULL if no slot is free. */

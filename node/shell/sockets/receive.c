@@ -106,7 +106,8 @@ void kz_link_receive(struct link *link, const uint8_t *bytes, size_t size)
         free(memory);
     }
     sockets->metrics.bytes_in += plain_size;
-    if (inbox->frames_size >= KZ_TURN_SIZE) sockets->options.on_inbox_full(sockets->options.context);
+    if (inbox->frames_size >= KZ_TURN_SIZE)
+        sockets->options.on_inbox_full(sockets->options.context);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *out_buffer)

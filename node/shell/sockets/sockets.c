@@ -38,7 +38,7 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections)
 }
 
 enum kz_status kz_sockets_reserve_descriptors(uint32_t connections, uint32_t *out_connections,
-                                struct kz_error *error)
+                                              struct kz_error *error)
 {
     struct rlimit limit = {0, 0};
     rlim_t wanted = (rlim_t)KZ_DESCRIPTORS_RESERVED + kz_sockets_clients_size(connections);
@@ -67,10 +67,10 @@ enum kz_status kz_sockets_reserve_descriptors(uint32_t connections, uint32_t *ou
 
 /* ---- All links ---- */
 
-/* Returns true if TCP has been retransmitting to a peer for longer than KZ_PEER_UNACKNOWLEDGED_MS. The
- * node then reconnects, because TCP's exponential backoff recovers slowly: after an outage of 14 s,
- * the next retransmission comes 13 s later. TCP_USER_TIMEOUT is not suitable, because it would also
- * close the connection to a peer that is merely slow to read. */
+/* Returns true if TCP has been retransmitting to a peer for longer than KZ_PEER_UNACKNOWLEDGED_MS.
+ * The node then reconnects, because TCP's exponential backoff recovers slowly: after an outage of
+ * 14 s, the next retransmission comes 13 s later. TCP_USER_TIMEOUT is not suitable, because it
+ * would also close the connection to a peer that is merely slow to read. */
 static bool is_unreachable(struct link *link, uint64_t now)
 {
     struct tcp_info info = {.tcpi_retransmits = 0};

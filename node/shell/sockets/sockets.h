@@ -70,7 +70,7 @@ uint32_t kz_sockets_clients_fitting(uint64_t limit, uint32_t connections);
  * number of clients that the limit allows. A warning is logged if it is less than CONNECTIONS.
  * Errors: KZ_USAGE if the limit allows no client at all. */
 enum kz_status kz_sockets_reserve_descriptors(uint32_t connections, uint32_t *out_connections,
-                                struct kz_error *error);
+                                              struct kz_error *error);
 
 struct kz_sockets *kz_sockets_create(const struct kz_sockets_options *options);
 

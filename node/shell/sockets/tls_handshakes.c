@@ -80,8 +80,9 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
     uv_read_stop(stream);
     if (handshake->tls == NULL && handshake->arrived[0] != TLS_HANDSHAKE) {
         refuse(link, "the other side does not use TLS");
-        kz_link_send_goodbye(link, "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
-                          "or a later version");
+        kz_link_send_goodbye(link,
+                             "this node requires TLS 1.3: connect with kezek or libkezek 1.0, "
+                             "or a later version");
         kz_link_end(link);
         return;
     }

@@ -75,8 +75,7 @@ struct kz_changed ask_as(uint32_t actor, uint64_t at, enum kz_change_what what, 
     kz_sim_connect_as(&sim, &client, at, actor, false);
     bool came = kz_sim_await_changed(&client, kz_sim_change(&client, &change), 5000, &changed);
     assert_true(came);
-    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size,
-             changed.message.bytes);
+    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size, changed.message.bytes);
     changed.message.size = 0;
     kz_sim_disconnect(&client);
     return changed;

@@ -149,8 +149,7 @@ static struct kz_changed move(uint64_t node, const char *peer, const char *clien
                                      .client = {client_address, (uint16_t)strlen(client_address)}};
     kz_sim_connect(&sim, &client, kz_sim_elect(&sim, 5000));
     assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &change), 5000, &changed));
-    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size,
-             changed.message.bytes);
+    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size, changed.message.bytes);
     kz_sim_disconnect(&client);
     return changed;
 }

@@ -19,8 +19,7 @@ static struct kz_changed add_without_key(uint64_t node)
     memset(add.key, 0, KZ_PUBLIC_KEY_SIZE);
     kz_sim_connect(&sim, &client, kz_sim_leader(&sim));
     assert_true(kz_sim_await_changed(&client, kz_sim_change(&client, &add), 5000, &changed));
-    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size,
-             changed.message.bytes);
+    snprintf(sentence, sizeof(sentence), "%.*s", (int)changed.message.size, changed.message.bytes);
     kz_sim_disconnect(&client);
     return changed;
 }

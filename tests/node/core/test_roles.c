@@ -436,7 +436,8 @@ static void a_node_that_reads_its_ledger_refuses_nobody_for_good(void **state)
 
 static bool is_checked_for(uint32_t actor, bool is_local)
 {
-    return kz_core_verifies_signatures_for(sim.nodes[leader].core, kz_sim_actor_key(actor), is_local);
+    return kz_core_verifies_signatures_for(sim.nodes[leader].core, kz_sim_actor_key(actor),
+                                           is_local);
 }
 
 static void whom_nobody_knows_costs_no_check(void **state)

@@ -248,9 +248,9 @@ static void what_does_not_fit_waits_until_it_has_drained(void **state)
         kz_sim_crash(&sim, id);
         assert_int_equal(sim.nodes[id].disk.last, first - 1);
         kz_sim_disk_write(&sim.nodes[id].disk, &(struct kz_write_request){.batch = batch,
-                                                                        .result_first = first,
-                                                                        .results = results,
-                                                                        .result_count = COUNT});
+                                                                          .result_first = first,
+                                                                          .results = results,
+                                                                          .result_count = COUNT});
     }
     kz_batch_release(batch);
     kz_sim_start_all(&sim);

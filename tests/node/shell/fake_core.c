@@ -83,8 +83,8 @@ void kz_core_destroy(struct kz_core *core)
     free(core);
 }
 
-bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
-                        bool is_local)
+bool kz_core_verifies_signatures_for(const struct kz_core *core,
+                                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE], bool is_local)
 {
     (void)core, (void)key, (void)is_local;
     return false;
@@ -149,9 +149,9 @@ static void order_load(struct kz_core *core, struct kz_update *update, const str
     core->loads[ticket % PENDING_SIZE] = (struct pending){event->link, event->frame.tag, 0};
     core->load_orders[update->load_count++] =
         (struct kz_load_request){.ticket = ticket,
-                               .first = kz_get_u64(event->frame.body),
-                               .count_max = 1000,
-                               .size_max = 1 << 20};
+                                 .first = kz_get_u64(event->frame.body),
+                                 .count_max = 1000,
+                                 .size_max = 1 << 20};
 }
 
 static void pour(struct kz_core *core, struct kz_update *update)

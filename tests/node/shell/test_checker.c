@@ -105,8 +105,8 @@ static void what_is_not_signed_is_wrong(void **state)
 #define SUBMITS 7
 
 /* Stands for the core: it knows whoever is on this machine. */
-bool kz_core_verifies_signatures_for(const struct kz_core *core, const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
-                        bool is_local)
+bool kz_core_verifies_signatures_for(const struct kz_core *core,
+                                     const uint8_t key[static KZ_PUBLIC_KEY_SIZE], bool is_local)
 {
     (void)core, (void)key;
     return is_local;

@@ -34,8 +34,8 @@ static int end(void **state)
 static void give(uint64_t ticket, uint64_t first)
 {
     kz_loader_submit(&loader,
-                   &(struct kz_load_request){
-                       .ticket = ticket, .first = first, .count_max = 3, .size_max = 65536});
+                     &(struct kz_load_request){
+                         .ticket = ticket, .first = first, .count_max = 3, .size_max = 65536});
 }
 
 static void wait_for(uint32_t count)

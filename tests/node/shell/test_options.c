@@ -19,7 +19,7 @@
 static char *strings[FLAGS_MAX];
 
 /* Reads the flags of TEXTS (up to NULL) behind NEEDED. */
-static enum kz_status read_flags(const char *const *texts, struct kz_options *options,
+static enum kz_status read_flags(const char *const *texts, struct kz_node_options *options,
                                  struct kz_error *error)
 {
     static const char *const needed[] = {"kezekd", NEEDED};
@@ -29,7 +29,7 @@ static enum kz_status read_flags(const char *const *texts, struct kz_options *op
         strings[count++] = strdup(needed[i]);
     for (; *texts != NULL; texts++)
         strings[count++] = strdup(*texts);
-    enum kz_status status = kz_options_read(count, strings, options, error);
+    enum kz_status status = kz_node_options_read(count, strings, options, error);
     for (int i = 0; i < count; i++)
         free(strings[i]);
     return status;
@@ -37,7 +37,7 @@ static enum kz_status read_flags(const char *const *texts, struct kz_options *op
 
 static void what_is_not_given_has_its_default(void **state)
 {
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     (void)state;
 
@@ -59,7 +59,7 @@ static void flags_take_their_value_behind_a_space_or_an_equals_sign(void **state
 {
     const char *const flags[] = {"--id=7", "--heartbeat", "60",
                                  "--cluster-id=000102030405060708090A0b0c0d0e0f", NULL};
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     (void)state;
 
@@ -91,7 +91,7 @@ static void sizes_have_a_suffix_and_a_range(void **state)
     (void)state;
 
     for (size_t i = 0; i < COUNT(table); i++) {
-        struct kz_options options;
+        struct kz_node_options options;
         struct kz_error error;
         enum kz_status status =
             read_flags((const char *const[]){table[i].flag, NULL}, &options, &error);
@@ -116,7 +116,7 @@ static void a_node_prefers_to_lead_or_never_does(void **state)
     (void)state;
 
     for (size_t i = 0; i < COUNT(table); i++) {
-        struct kz_options options;
+        struct kz_node_options options;
         struct kz_error error = {.text = "must be prefer or never"};
         enum kz_status status =
             read_flags((const char *const[]){table[i].flag, NULL}, &options, &error);
@@ -127,7 +127,7 @@ static void a_node_prefers_to_lead_or_never_does(void **state)
 }
 
 /* Writes TEXT into a file of its own and reads it with FLAG behind. */
-static enum kz_status read_file(const char *text, const char *flag, struct kz_options *options,
+static enum kz_status read_file(const char *text, const char *flag, struct kz_node_options *options,
                                 struct kz_error *error)
 {
     char path[] = "/tmp/kezek-test-XXXXXX";
@@ -144,7 +144,7 @@ static enum kz_status read_file(const char *text, const char *flag, struct kz_op
 
 static void a_flag_wins_over_the_file_and_the_file_over_the_default(void **state)
 {
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     (void)state;
 
@@ -157,7 +157,7 @@ static void a_flag_wins_over_the_file_and_the_file_over_the_default(void **state
 
 static void a_wrong_value_in_the_file_is_told_even_when_a_flag_wins(void **state)
 {
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     (void)state;
 
@@ -170,7 +170,7 @@ static void a_wrong_value_in_the_file_is_told_even_when_a_flag_wins(void **state
 static void the_section_gives_the_nodes_unless_a_flag_does(void **state)
 {
     const char *file = "id = 2\n[cluster]\n1 = 127.0.0.1:9\n2 = 127.0.0.1:2\n";
-    struct kz_options options;
+    struct kz_node_options options;
     struct kz_error error;
     (void)state;
 
@@ -206,10 +206,10 @@ static void a_failed_read_is_neither_the_end_of_the_file_nor_a_mistake(void **st
     for (size_t length = 0; length < sizeof whole; length++) {
         char part[sizeof whole] = "";
         const char *text = memcpy(part, whole, length);
-        struct kz_options options = {0};
+        struct kz_node_options options = {0};
         struct kz_error error;
         FILE *file = fopencookie(&text, "r", (cookie_io_functions_t){.read = read_then_fail});
-        assert_int_equal(kz_options_parse_file(file, "FILE", &options, &error), KZ_IO);
+        assert_int_equal(kz_node_options_parse_file(file, "FILE", &options, &error), KZ_IO);
         assert_string_equal(error.text, "config: cannot read FILE: Input/output error");
         assert_int_equal(fclose(file), 0);
     }

@@ -86,10 +86,10 @@ static void give(struct fixture *fixture, uint64_t drop_from, uint64_t first, ui
     fixture->given[fixture->given_count++] = batch;
 
     struct kz_write_request order = {.ticket = fixture->next_ticket++,
-                                   .drop_from = drop_from,
-                                   .batch = batch,
-                                   .result_first = result_first,
-                                   .result_count = result_count};
+                                     .drop_from = drop_from,
+                                     .batch = batch,
+                                     .result_first = result_first,
+                                     .result_count = result_count};
     if (result_count > 0) {
         order.results = malloc(result_count);
         for (uint32_t i = 0; i < result_count; i++)

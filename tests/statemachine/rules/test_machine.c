@@ -65,7 +65,8 @@ static void a_repeat_names_the_entry_that_it_repeats(void **state)
     assert_int_equal(outcome.result, KZ_RESULT_REPEATED);
     assert_int_equal(outcome.first_index, first);
     assert_int_equal(outcome.first_result, KZ_RESULT_UNKNOWN_APPLICATION);
-    assert_false(kz_machine_is_duplicate(town.machine, &entry, town.time + 400 * DAY + 1, &outcome));
+    assert_false(
+        kz_machine_is_duplicate(town.machine, &entry, town.time + 400 * DAY + 1, &outcome));
 
     assert_int_equal(town_apply(&town, entry), KZ_RESULT_REPEATED);
     assert_int_equal(town.outcome.first_index, first);

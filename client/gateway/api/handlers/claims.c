@@ -79,7 +79,7 @@ static void succeed(struct claim *claim, unsigned at, uint64_t index)
     bool is_still_referred = application.state == KZ_REFERRED && application.referral == index;
     if (is_still_referred && application.kindergarten != kindergarten) {
         kz_write_reply_error(finish(claim), "conflict",
-                            "Idempotency-Key: already used with different kindergartens");
+                             "Idempotency-Key: already used with different kindergartens");
         return;
     }
     json_t *response = json_pack(
@@ -159,7 +159,7 @@ static void refuse_wish(struct claim *claim, const char *code)
 static void give_up(struct claim *claim)
 {
     kz_write_reply_error(finish(claim), "unknown",
-                        "the cluster stored the entry, but the gateway has not received it yet");
+                         "the cluster stored the entry, but the gateway has not received it yet");
 }
 
 static void on_claim_applied(void *data, bool is_applied)
@@ -294,7 +294,7 @@ int kz_claims_read_wishes(const json_t *body, uint32_t out_wishes[static KZ_WISH
 }
 
 void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
-                       uint8_t out_request[static KZ_ID_SIZE])
+                          uint8_t out_request[static KZ_ID_SIZE])
 {
     uint8_t text[KZ_ID_SIZE + 1];
     uint8_t hash[KZ_SHA256_SIZE];
@@ -356,13 +356,13 @@ void kz_post_claim(struct kz_call *call)
     }
     if (!call->principal.is_family) {
         kz_reply_error(call, "unauthorized",
-                      "Authorization: Receipt followed by the family code is required");
+                       "Authorization: Receipt followed by the family code is required");
         return;
     }
     int count = kz_claims_read_wishes(call->body, wishes);
     if (count <= 0) {
         kz_reply_error(call, "invalid",
-                      "kindergartens: must be an array of 1 to 5 distinct numbers");
+                       "kindergartens: must be an array of 1 to 5 distinct numbers");
         return;
     }
     struct kz_write *write = kz_write_begin(call);

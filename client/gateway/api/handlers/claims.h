@@ -29,7 +29,7 @@ int kz_claims_read_wishes(const json_t *body, uint32_t out_wishes[static KZ_WISH
 /* Computes the request id of wish number WISH, counted from 1, of a claim with the idempotency key
  * KEY. */
 void kz_claims_request_id(const uint8_t key[static KZ_ID_SIZE], unsigned wish,
-                       uint8_t out_request[static KZ_ID_SIZE]);
+                          uint8_t out_request[static KZ_ID_SIZE]);
 
 void kz_post_claim(struct kz_call *call);
 

@@ -90,7 +90,8 @@ void kz_post_demo_staff(struct kz_call *call)
     } else if (find_same(gateway, &command, &actor)) {
         kz_reply(call, 201, kz_view_actor(&actor));
     } else {
-        struct kz_write *write = kz_write_begin_random(call, kezek_uv_client(gateway->administrator));
+        struct kz_write *write =
+            kz_write_begin_random(call, kezek_uv_client(gateway->administrator));
         command.number = write->number = next_number(gateway);
         kz_write_submit(write, &command, on_actor_added);
     }

@@ -260,7 +260,8 @@ void kz_events_add(struct kz_events *events, const struct kz_mirror_entry *entry
     kz_recent_add(events->recent, kz_mirror_machine(events->gateway->mirror), entry);
 }
 
-bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_entry_summary *out_summary)
+bool kz_events_find(const struct kz_events *events, uint64_t index,
+                    struct kz_entry_summary *out_summary)
 {
     return kz_recent_read(events->recent, events->gateway->mirror, index, out_summary, 1) == 1;
 }
@@ -290,15 +291,15 @@ void kz_get_events(struct kz_call *call)
 
     if (events->count == KZ_HTTP_LISTENERS_MAX) {
         kz_reply_error(call, "busy",
-                      "too many event streams are open; poll every 10 to 20 seconds instead");
+                       "too many event streams are open; poll every 10 to 20 seconds instead");
         return;
     }
     if (last != NULL && from > 0) {
         from = strtoull(last, NULL, 10) + 1;
         if (from > kz_mirror_applied(gateway->mirror) + 1) {
             kz_reply_error(call, "not_found",
-                          "Last-Event-ID: the ledger ends before this entry, because it was "
-                          "restored from a backup; discard your data and start again");
+                           "Last-Event-ID: the ledger ends before this entry, because it was "
+                           "restored from a backup; discard your data and start again");
             return;
         }
     }

@@ -21,7 +21,8 @@ void kz_events_destroy(struct kz_events *events);
 
 /* Gets the summary of entry INDEX. Returns false if the mirror lacks the entry or cannot read
  * it. */
-bool kz_events_find(const struct kz_events *events, uint64_t index, struct kz_entry_summary *out_summary);
+bool kz_events_find(const struct kz_events *events, uint64_t index,
+                    struct kz_entry_summary *out_summary);
 
 void kz_get_events(struct kz_call *call);
 

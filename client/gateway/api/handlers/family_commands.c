@@ -24,7 +24,7 @@ static void refund_search(const struct kz_write *write)
 
     if (call->principal.is_staff && !write->is_repeated)
         kz_rate_limit_refund(call->gateway->limits, KZ_LIMIT_MISSES, call->principal.key_hash,
-                              KZ_HASH_SIZE, uv_now(call->gateway->loop));
+                             KZ_HASH_SIZE, uv_now(call->gateway->loop));
 }
 
 static void on_created(struct kz_write *write)
@@ -89,7 +89,8 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
 
     (void)snprintf(detail, sizeof detail, "the limit is %u %s",
                    kz_rate_limit_max(gateway->limits, limit), unit);
-    if (wait_ms == 0 || kz_write_is_in_ledger(write->call, write->request, NULL, NULL)) return false;
+    if (wait_ms == 0 || kz_write_is_in_ledger(write->call, write->request, NULL, NULL))
+        return false;
     kz_write_reply_problem(write, &problem);
     return true;
 }
@@ -240,7 +241,7 @@ static void write_change(struct kz_call *call, enum kz_entry_type type,
         kz_signed_submit(call, type, on_changed);
     } else if (!call->principal.is_family) {
         kz_reply_error(call, "unauthorized",
-                      "Authorization: Receipt followed by the family code is required");
+                       "Authorization: Receipt followed by the family code is required");
     } else {
         struct kz_write *write = kz_write_begin(call);
         if (write != NULL && !kz_signed_refuse_changed(write, NULL))
@@ -291,8 +292,8 @@ void kz_post_wish(struct kz_call *call)
     }
     if (!is_signed && kz_claims_read_wishes(call->body, wishes) < 0) {
         kz_reply_error(call, "invalid",
-                      "kindergartens: must be an array of up to 5 distinct numbers in order of "
-                      "preference, or [] for none");
+                       "kindergartens: must be an array of up to 5 distinct numbers in order of "
+                       "preference, or [] for none");
         return;
     }
     struct kezek_command command = {

@@ -67,9 +67,10 @@ void kz_get_joining(struct kz_call *call)
     } else if (!read_enum(call, "category", &kz_category_names, &joining.category)) {
         kz_reply_error(call, "invalid", "category: must be out_of_turn, first_priority or general");
     } else if (!read_time(call, &view, &joining)) {
-        kz_reply_error(call, "invalid",
-                      "date: must be a date such as 2020-05-05; or give applied_ms in milliseconds "
-                      "since 1970 UTC");
+        kz_reply_error(
+            call, "invalid",
+            "date: must be a date such as 2020-05-05; or give applied_ms in milliseconds "
+            "since 1970 UTC");
     } else {
         joining.queue.birth_year = (uint16_t)birth_year;
         kz_reply_public(call, kz_view_joining(&view, &joining));

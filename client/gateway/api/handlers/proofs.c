@@ -41,11 +41,11 @@ static int64_t time_of(struct kz_gateway *gateway, uint64_t index)
 }
 
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
-                             int64_t *out_time)
+                                int64_t *out_time)
 {
-    const struct kz_verified_checkpoint *verified = view->state == KZ_WAITING
-                                            ? kz_mirror_positions_checkpoint(gateway->mirror)
-                                            : kz_mirror_checkpoint(gateway->mirror);
+    const struct kz_verified_checkpoint *verified =
+        view->state == KZ_WAITING ? kz_mirror_positions_checkpoint(gateway->mirror)
+                                  : kz_mirror_checkpoint(gateway->mirror);
     uint64_t at = verified->checkpoint.at;
 
     if (verified->entry == 0 || at < view->number) return 0;
@@ -64,10 +64,10 @@ void kz_get_checkpoint(struct kz_call *call)
     }
     size_t size = kz_signed_checkpoint_format(verified->cluster, &verified->checkpoint, text);
     kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                  .type = "text/plain; charset=utf-8",
-                                                  .headers = "Cache-Control: max-age=1\r\n",
-                                                  .body = text,
-                                                  .size = size});
+                                                    .type = "text/plain; charset=utf-8",
+                                                    .headers = "Cache-Control: max-age=1\r\n",
+                                                    .body = text,
+                                                    .size = size});
 }
 
 /* ---- Tiles ---- */
@@ -86,10 +86,10 @@ static void reply_tile(struct kz_call *call, enum kz_status status, const void *
         kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
         kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                      .type = "application/octet-stream",
-                                                      .headers = CACHE_FOREVER,
-                                                      .body = bytes,
-                                                      .size = size});
+                                                        .type = "application/octet-stream",
+                                                        .headers = CACHE_FOREVER,
+                                                        .body = bytes,
+                                                        .size = size});
     }
 }
 
@@ -112,7 +112,7 @@ void kz_get_tile(struct kz_call *call)
 
     if (!kz_tile_parse(call->texts[0], strlen(call->texts[0]), &tile)) {
         kz_reply_error(call, "not_found",
-                      "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
+                       "the path must be /tile/LEVEL/NNN, as specified by C2SP tlog-tiles");
     } else if (!tile.is_bundle) {
         enum kz_status status = kz_tiles_read(kz_mirror_tiles(mirror), &tile, hashes);
         reply_tile(call, status, hashes, (size_t)tile.width * KZ_LEAF_HASH_SIZE);
@@ -180,13 +180,13 @@ static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t t
 static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
 {
     struct kz_gateway *gateway = call->gateway;
-    const struct kz_verified_checkpoint *last = view->state == KZ_CALLED
-                                        ? kz_mirror_checkpoint(gateway->mirror)
-                                        : kz_mirror_positions_checkpoint(gateway->mirror);
+    const struct kz_verified_checkpoint *last =
+        view->state == KZ_CALLED ? kz_mirror_checkpoint(gateway->mirror)
+                                 : kz_mirror_positions_checkpoint(gateway->mirror);
 
     if (view->state != KZ_CALLED && view->state != KZ_WAITING) {
         kz_reply_error(call, "wrong_state",
-                      "the application was not waiting when the last checkpoint was signed");
+                       "the application was not waiting when the last checkpoint was signed");
         return;
     }
     kz_reply_problem(call,

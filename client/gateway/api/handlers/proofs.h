@@ -11,6 +11,6 @@
  * count. Returns 0 if the application VIEW is newer than the checkpoint, or if the time cannot be
  * read. */
 uint64_t kz_proofs_last_covered(struct kz_gateway *gateway, const struct kz_application_view *view,
-                             int64_t *out_time);
+                                int64_t *out_time);
 
 #endif

@@ -65,7 +65,7 @@ static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
     if (answer == KZ_PSEUDONYM_BUSY) batch->is_busy = true;
     if (!item->has_pseudonym)
         kz_rate_limit_refund(gateway->limits, KZ_LIMIT_PSEUDONYMS, batch->subject, KZ_HASH_SIZE,
-                              uv_now(gateway->loop));
+                             uv_now(gateway->loop));
     if (--batch->waiting == 0) reply(batch);
 }
 
@@ -79,8 +79,9 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers, cons
     batch->count = batch->waiting = count;
     for (size_t i = 0; i < count; i++) { /* The last result frees the batch. */
         batch->items[i].batch = batch;
-        kz_pseudonyms_request(call->gateway->pseudonyms, json_string_value(json_array_get(numbers, i)),
-                          on_pseudonym, &batch->items[i]);
+        kz_pseudonyms_request(call->gateway->pseudonyms,
+                              json_string_value(json_array_get(numbers, i)), on_pseudonym,
+                              &batch->items[i]);
     }
 }
 
@@ -126,7 +127,7 @@ void kz_post_pseudonyms(struct kz_call *call)
             "either Authorization: Staff followed by a JWS, or Kezek-Partner is required");
     } else if (!principal->is_partner && !kz_auth_key_has_role(call, subject, KZ_ADMINISTRATOR)) {
         kz_reply_error(call, "not_allowed",
-                      "only administrators and partners may use this endpoint");
+                       "only administrators and partners may use this endpoint");
     } else if (!is_string_list(numbers)) {
         kz_reply_error(call, "invalid", "iin: must be an array of 1 to 100 strings of 12 digits");
     } else if (call->gateway->pseudonyms == NULL) {
@@ -189,13 +190,13 @@ void kz_post_known(struct kz_call *call)
 
     if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
         kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                      "only administrators of this territory may use this endpoint");
+                       "only administrators of this territory may use this endpoint");
         return;
     }
     uint8_t *children = read_children(call, &count);
     if (children == NULL) {
         kz_reply_error(call, "invalid",
-                      "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
+                       "child: must be an array of 1 to 1000 pseudonyms of 32 hexadecimal digits");
         return;
     }
     json_t *found = json_array();

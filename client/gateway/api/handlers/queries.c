@@ -36,10 +36,10 @@ void kz_get_cluster(struct kz_call *call)
 void kz_get_openapi(struct kz_call *call)
 {
     kz_reply_bytes(call, &(struct kz_http_response){.status = 200,
-                                                  .type = "application/json",
-                                                  .headers = "Cache-Control: max-age=3600\r\n",
-                                                  .body = (const char *)openapi,
-                                                  .size = sizeof openapi});
+                                                    .type = "application/json",
+                                                    .headers = "Cache-Control: max-age=3600\r\n",
+                                                    .body = (const char *)openapi,
+                                                    .size = sizeof openapi});
 }
 
 void kz_get_config(struct kz_call *call)
@@ -102,7 +102,7 @@ void kz_get_request(struct kz_call *call)
         kz_reply_error(call, "invalid", "the key must be 32 hexadecimal digits or a UUID");
     } else if (!find_request(&view, key, &index, &result)) {
         kz_reply_error(call, "not_found",
-                      "no entry has this key; it is safe to send the request again");
+                       "no entry has this key; it is safe to send the request again");
     } else if (!kz_events_find(call->gateway->events, index, &summary)) {
         kz_reply_error(call, "busy", "cannot read the gateway's mirror of the ledger");
     } else {
@@ -147,7 +147,8 @@ static void reply_csv(struct kz_call *call, struct kz_queue_id queue,
     size_t size = 0;
 
     if (kz_load_exceeds(&gateway->load, EXPORT_BUDGET_MS)) {
-        kz_reply_error(call, "busy", "the gateway is too busy to export a whole queue; retry later");
+        kz_reply_error(call, "busy",
+                       "the gateway is too busy to export a whole queue; retry later");
         return;
     }
     char *text = kz_view_order_csv(&view, queue, catalogue, &size);
@@ -173,7 +174,8 @@ void kz_get_order(struct kz_call *call)
         call->numbers[1] <= KZ_BIRTH_YEAR_MAX &&
         kz_enum_name_find(&kz_kind_names, call->texts[2], strlen(call->texts[2]), &queue.kind);
     if (!is_queue) {
-        kz_reply_error(call, "not_found", "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
+        kz_reply_error(call, "not_found",
+                       "the path of a queue must be /queues/TERRITORY/YEAR/KIND");
         return;
     }
     queue.birth_year = (uint16_t)call->numbers[1];
@@ -216,8 +218,8 @@ void kz_get_application(struct kz_call *call)
     uint64_t number = call->numbers[0];
     bool is_anonymous = !call->principal.is_family && !call->principal.is_staff;
     char text[KZ_APPLICATION_TEXT_SIZE];
-    size_t size = kz_application_write(call, number,
-                                       !is_anonymous && kz_auth_may_see_private(call, number), text);
+    size_t size = kz_application_write(
+        call, number, !is_anonymous && kz_auth_may_see_private(call, number), text);
 
     if (size == 0) {
         kz_reply_error(call, "unknown_application", NULL);

@@ -153,7 +153,7 @@ void kz_get_own_kindergarten(struct kz_call *call)
     } else if (!kz_auth_has_role(call, KZ_ROLE_KINDERGARTEN, 0, number) &&
                !kz_auth_has_role(call, KZ_CLERK, kindergarten.territory, 0)) {
         kz_reply_error(call, "not_allowed",
-                      "only this kindergarten's staff and its department may use this endpoint");
+                       "only this kindergarten's staff and its department may use this endpoint");
     } else {
         kz_reply(call, 200, kz_view_own_kindergarten(&view, number));
     }
@@ -311,7 +311,7 @@ void kz_post_compare(struct kz_call *call)
 {
     if (!call->principal.is_family && !call->principal.is_staff) {
         kz_reply_error(call, "unauthorized",
-                      "Authorization: a family code or a staff JWS is required");
+                       "Authorization: a family code or a staff JWS is required");
     } else if (!kz_auth_may_see_private(call, call->numbers[0])) {
         kz_reply_error(call, "not_allowed", NULL);
     } else if (may_guess(call, &call->numbers[0], sizeof call->numbers[0])) {

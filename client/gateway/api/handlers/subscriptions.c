@@ -50,7 +50,7 @@ static void forward_for_family(struct kz_call *call, const char *action)
         forward(call, action);
     } else {
         kz_reply_error(call, "unauthorized",
-                      "Authorization: Receipt followed by the family code is required");
+                       "Authorization: Receipt followed by the family code is required");
     }
 }
 

@@ -20,10 +20,10 @@ static void on_simulated(void *data, int code, char *text, size_t size)
         kz_reply(call, 200, json_pack("{sn sn sn sn}", "from", "to", "was", "with"));
     } else if (code == KZ_WHATIF_REFUSED) {
         kz_reply_error(call, "invalid",
-                      "the rules refuse these settings (docs/reference/rules.md, R11)");
+                       "the rules refuse these settings (docs/reference/rules.md, R11)");
     } else {
         kz_reply_error(call, "busy",
-                      "the what-if simulation could not finish; see the gateway's log");
+                       "the what-if simulation could not finish; see the gateway's log");
     }
 }
 
@@ -53,7 +53,7 @@ void kz_post_trial(struct kz_call *call)
 
     if (!kz_auth_has_role(call, KZ_ADMINISTRATOR, (uint32_t)call->numbers[0], 0)) {
         kz_reply_error(call, call->principal.is_staff ? "not_allowed" : "unauthorized",
-                      "only administrators of this territory may use this endpoint");
+                       "only administrators of this territory may use this endpoint");
     } else if (!kz_local_read(&view, (uint32_t)call->numbers[0], &local)) {
         kz_reply_error(call, "unknown_territory", NULL);
     } else {

@@ -58,7 +58,7 @@ static struct signed_text read_case(size_t number)
 static bool is_right(const struct signed_text *text)
 {
     return kz_signature_verify(text->key, text->key_size, text->text, text->text_size,
-                                 text->signature);
+                               text->signature);
 }
 
 static void signatures_of_the_standards_are_right(void **state)

@@ -27,8 +27,8 @@ static const struct kz_machine *look(void *context, int64_t *out_now)
     return is_behind ? NULL : town.machine;
 }
 
-static void take_letter(void *context, const struct kz_notification_text *letter, kz_delivery_callback sent,
-                        void *data)
+static void take_letter(void *context, const struct kz_notification_text *letter,
+                        kz_delivery_callback sent, void *data)
 {
     (void)context;
     if (answered == KZ_DELIVERY_ACCEPTED)

@@ -53,7 +53,8 @@ bool kz_remote_address_is_local(const struct link *link)
     return is_v4 ? remote_host.s6_addr[12] == IN_LOOPBACKNET : IN6_IS_ADDR_LOOPBACK(&remote_host);
 }
 
-const char *kz_remote_address_text(const struct link *link, char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE])
+const char *kz_remote_address_text(const struct link *link,
+                                   char out[static KZ_REMOTE_ADDRESS_TEXT_SIZE])
 {
     struct sockaddr_storage address = remote_address(link);
     char host[INET6_ADDRSTRLEN] = "unknown";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The resolution of a WHEN to an entry index. A time with a UTC offset is looked up directly. A
  * local time needs a scan of the ledger, because a territory's offset can change. */
-#include "client/audit/when_option.h"
+#include "client/audit/when_to_index.h"
 
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
@@ -118,7 +118,7 @@ static void warn_if_past_end(const struct kz_source *source, const struct kz_whe
 }
 
 int kz_when_find_last(const struct kz_source *source, const struct kz_when *point,
-                       uint32_t territory, uint64_t *out_index)
+                      uint32_t territory, uint64_t *out_index)
 {
     uint64_t last = kz_log_last_index(source->log);
     if (point->index > last) {
@@ -143,7 +143,7 @@ int kz_when_find_last(const struct kz_source *source, const struct kz_when *poin
 }
 
 int kz_when_find_first(const struct kz_source *source, const struct kz_when *point,
-                        uint32_t territory, uint64_t *out_index)
+                       uint32_t territory, uint64_t *out_index)
 {
     if (point->is_time) return find(source, point, point->begin, territory, out_index);
     *out_index = point->index != 0 ? point->index : 1;
@@ -151,7 +151,7 @@ int kz_when_find_first(const struct kz_source *source, const struct kz_when *poi
 }
 
 enum kz_status kz_when_territory_of(struct kz_log *log, uint64_t number, uint32_t *out_territory,
-                                     struct kz_error *error)
+                                    struct kz_error *error)
 {
     struct kz_batch *batch = NULL;
     enum kz_status status = kz_log_read(log, number, 1, KZ_RECORD_SIZE_MAX, &batch, error);

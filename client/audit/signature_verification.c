@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Parallel verification of signatures. The signed data is copied into a batch, which is divided
  * among one thread per core. */
-#include "client/audit/signatures.h"
+#include "client/audit/signature_verification.h"
 
 #include "client/common/crypto/signature.h"
 
@@ -12,9 +12,8 @@
 #include <unistd.h>
 
 #define COUNT_MAX 4096
-#define BYTES_MAX                                                                                \
-    ((size_t)2 << 20) /* The buffer size for signed texts, keys and signatures. A text has about \
-                         150 bytes. */
+/* The buffer size for signed texts, keys and signatures. A text has about 150 bytes. */
+#define BYTES_MAX   ((size_t)2 << 20)
 #define THREADS_MAX 64
 
 /* A pending signature. Its signed text, key and signature are stored consecutively in `bytes`,
@@ -24,7 +23,7 @@ struct signature {
     uint32_t offset;
     uint16_t text_size;
     uint8_t key_size;
-    bool is_right;
+    bool is_valid;
 };
 
 struct kz_signatures {
@@ -66,8 +65,8 @@ static void *check_share(void *argument)
         struct signature *pending = &signatures->list[i];
         const uint8_t *text = signatures->bytes + pending->offset;
         const uint8_t *key = text + pending->text_size;
-        pending->is_right = kz_signature_verify(key, pending->key_size, text, pending->text_size,
-                                                  key + pending->key_size);
+        pending->is_valid = kz_signature_verify(key, pending->key_size, text, pending->text_size,
+                                                key + pending->key_size);
     }
     return NULL;
 }
@@ -99,7 +98,7 @@ enum kz_status kz_signatures_finish(struct kz_signatures *signatures, struct kz_
     signatures->count = 0;
     signatures->size = 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (signatures->list[i].is_right) continue;
+        if (signatures->list[i].is_valid) continue;
         return kz_error_set(error, KZ_CORRUPT,
                             "entry %" PRIu64 " is bad: its signature does not match its content",
                             signatures->list[i].index);

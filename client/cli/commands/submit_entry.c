@@ -101,8 +101,8 @@ static int find_territory(struct command_builder *builder)
     if (builder->has_territory) return EXIT_OK;
     int found = find_territory_number(builder, &number);
     if (found != EXIT_OK) return found;
-    enum kezek_code code = kz_cli_fetch_territory(builder->connection, builder->cli, (uint32_t)number,
-                                                &builder->territory, &error);
+    enum kezek_code code = kz_cli_fetch_territory(builder->connection, builder->cli,
+                                                  (uint32_t)number, &builder->territory, &error);
     builder->has_territory = code == KEZEK_OK;
     if (code == KEZEK_OK) return EXIT_OK;
     if (code != KEZEK_NOT_FOUND) {
@@ -126,7 +126,7 @@ static int find_kindergarten(struct command_builder *builder)
         return EXIT_USAGE;
     }
     enum kezek_code code = kz_cli_fetch_kindergarten(builder->connection, (uint32_t)number,
-                                                   &builder->kindergarten, &error);
+                                                     &builder->kindergarten, &error);
     if (code == KEZEK_OK || code == KEZEK_NOT_FOUND) return kz_cli_exit_code(code, NULL);
     return kz_cli_fail(kz_cli_exit_code(code, NULL), "%s", error.text);
 }
@@ -349,7 +349,8 @@ static void print_outcome(const struct command_builder *builder,
         outcome->text[0] == '\0' &&
         kz_cli_explain_refusal(builder->connection, &builder->command, outcome->result, why);
     (void)kz_cli_fail(EXIT_REFUSED, "%s: %s", outcome->result,
-                      is_explained ? why : kz_cli_explain_outcome(outcome, builder->self->entry_type));
+                      is_explained ? why
+                                   : kz_cli_explain_outcome(outcome, builder->self->entry_type));
 }
 
 static int report_outcome(const struct command_builder *builder,
@@ -382,7 +383,8 @@ static void warn(const struct command_builder *builder, const struct kezek_outco
     const struct kezek_command *command = &builder->command;
 
     if (builder->has_territory) kz_cli_print_register_closed(command, &builder->territory);
-    if (builder->has_territory) kz_cli_warn_of_offset_change(command, &builder->territory, outcome->time);
+    if (builder->has_territory)
+        kz_cli_warn_of_offset_change(command, &builder->territory, outcome->time);
     if (strcmp(command->type, "actor") == 0) kz_cli_warn_of_one_administrator(cli);
     kz_cli_warn_of_twin(builder->connection, command);
     /* Catch a user who enters hours instead of minutes. Every real UTC offset is a multiple of 15
