@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_library(kz_bench_draw
-    city.c draw.c execute.c histogram.c options.c
+kz_library(kz_bench_common
+    execute.c generators.c histogram.c machine_workload.c options.c
     LINKS kz_statemachine kz_process)
 
 kz_program(kezek-bench
-    append.c cluster.c figures.c load.c machine.c main.c mix.c morning.c position.c probe.c replay.c report.c rush.c
-    year.c
-    LINKS kz_bench_draw kezek_client_uv kz_log kz_json PkgConfig::jansson Threads::Threads m)
+    append.c cluster.c load.c machine.c main.c mix.c morning.c node_metrics.c position.c probe.c replay.c report.c
+    rush.c year.c
+    LINKS kz_bench_common kezek_client_uv kz_log kz_json PkgConfig::jansson Threads::Threads m)
 target_compile_definitions(kezek-bench PRIVATE
     KZ_RAFT_VERSION="${raft_VERSION}" KZ_LMDB_VERSION="${lmdb_VERSION}")

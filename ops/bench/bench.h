@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The subcommands of kezek-bench. Each returns an exit code: 0; 1 when something failed, said on
- * standard error. */
+/* The subcommands of kezek-bench. Each function runs one benchmark and returns the exit code: 0 on
+ * success, or 1 after it has printed an error message to standard error. */
 #ifndef KZ_BENCH_H
 #define KZ_BENCH_H
 
@@ -17,7 +17,8 @@ int bench_rush(const struct bench_options *options);
 int bench_probe(const struct bench_options *options);
 int bench_year(const struct bench_options *options);
 
-/* Says "kezek-bench: …" on standard error. Returns: 1, for `return bench_fail(…)`. */
+/* Prints "kezek-bench: " and the formatted message to standard error. Always returns 1, so that a
+ * caller can write `return bench_fail(…)`. */
 int bench_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

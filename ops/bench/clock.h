@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The clocks of a benchmark, in nanoseconds. */
+/* The clocks that the benchmarks use. All values are in nanoseconds. */
 #ifndef KZ_BENCH_CLOCK_H
 #define KZ_BENCH_CLOCK_H
 
@@ -13,13 +13,13 @@ static inline uint64_t clock_read(clockid_t clock)
     return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
 }
 
-/* Since some moment; never goes back. */
+/* Returns the monotonic time, which is counted from an arbitrary starting point. */
 static inline uint64_t clock_now_ns(void)
 {
     return clock_read(CLOCK_MONOTONIC);
 }
 
-/* For which this process, or this thread, had a processor. */
+/* These two functions return the CPU time that the process or the calling thread has used. */
 static inline uint64_t clock_process_ns(void)
 {
     return clock_read(CLOCK_PROCESS_CPUTIME_ID);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Preparing a cluster for a benchmark and comparing its nodes afterwards, through libkezek's
+ * blocking API. */
 #include "ops/bench/cluster.h"
 
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
-#include "ops/bench/draw.h"
+#include "ops/bench/generators.h"
 #include "ops/bench/report.h"
 #include "statemachine/base/assert.h"
 
@@ -21,7 +23,7 @@ uint64_t cluster_random(uint64_t seed)
     struct timespec now;
     (void)clock_gettime(CLOCK_REALTIME, &now);
     uint64_t state = seed ^ (uint64_t)now.tv_sec * 1000000007 ^ (uint64_t)now.tv_nsec << 20;
-    return draw(&state);
+    return random_next(&state);
 }
 
 struct kezek_connection *cluster_connect(const char *endpoints, const char *key_file)
@@ -38,7 +40,7 @@ static void must_be_ok(void *data, const struct kezek_outcome *outcome)
 {
     (void)data;
     if (outcome->code == KEZEK_OK) return;
-    (void)bench_fail("an entry that prepares the run was not accepted: %s",
+    (void)bench_fail("a setup command was not accepted: %s",
                      outcome->result != NULL ? outcome->result : outcome->text);
     exit(1);
 }
@@ -63,8 +65,8 @@ void cluster_wait(struct kezek_connection *connection)
     (void)kezek_connection_run(connection, 0, 0);
 }
 
-const struct kezek_answer *cluster_ask(struct kezek_connection *connection,
-                                       const struct kezek_question *question)
+const struct kezek_answer *cluster_query(struct kezek_connection *connection,
+                                         const struct kezek_question *question)
 {
     const struct kezek_answer *answer = kezek_ask(connection, question);
     if (answer->code != KEZEK_OK && answer->code != KEZEK_NOT_FOUND) {
@@ -73,18 +75,18 @@ const struct kezek_answer *cluster_ask(struct kezek_connection *connection,
     return answer;
 }
 
-void cluster_found(struct kezek_connection *connection, const struct bench_options *options,
-                   uint64_t *random)
+void cluster_create_territories(struct kezek_connection *connection,
+                                const struct bench_options *options, uint64_t *random)
 {
     for (uint32_t number = 1; number <= options->territories; number++) {
         struct kezek_question question = {sizeof question, .what = KEZEK_ASK_TERRITORY,
                                           .territory = number};
         struct kz_entry entry;
         char name[BENCH_NAME_SIZE];
-        if (cluster_ask(connection, &question)->code == KEZEK_OK) continue;
-        draw_territory(random, number, name, &entry);
+        if (cluster_query(connection, &question)->code == KEZEK_OK) continue;
+        generate_territory(random, number, name, &entry);
         cluster_submit(connection, &entry, NULL, NULL);
-        draw_kindergarten(random, number, name, &entry);
+        generate_kindergarten(random, number, name, &entry);
         cluster_submit(connection, &entry, NULL, NULL);
         cluster_wait(connection);
     }
@@ -95,11 +97,12 @@ void cluster_found(struct kezek_connection *connection, const struct bench_optio
 uint64_t cluster_waiting(struct kezek_connection *connection)
 {
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_STATUS};
-    return cluster_ask(connection, &question)->status->waiting;
+    return cluster_query(connection, &question)->status->waiting;
 }
 
-/* Asks each node by itself. Returns: how many answered. */
-static unsigned read_all(const char *endpoints, struct kezek_status out[static NODES_MAX])
+/* Queries the local status of each node, over a separate connection. Returns the number of nodes
+ * that responded, which is also the number of statuses stored in OUT. */
+static unsigned query_each_node(const char *endpoints, struct kezek_status out[static NODES_MAX])
 {
     unsigned reached = 0;
 
@@ -123,12 +126,12 @@ static unsigned read_all(const char *endpoints, struct kezek_status out[static N
     return reached;
 }
 
-static bool are_level(const struct kezek_status *nodes, unsigned count)
+static bool have_same_index(const struct kezek_status *nodes, unsigned count)
 {
-    bool level = count > 0;
+    bool same = count > 0;
     for (unsigned i = 1; i < count; i++)
-        level = level && nodes[i].applied_index == nodes[0].applied_index;
-    return level;
+        same = same && nodes[i].applied_index == nodes[0].applied_index;
+    return same;
 }
 
 bool cluster_agrees(const char *endpoints, json_t *report)
@@ -136,13 +139,13 @@ bool cluster_agrees(const char *endpoints, json_t *report)
     struct kezek_status nodes[NODES_MAX];
     struct timespec pause = {.tv_nsec = PAUSE_NS};
     uint64_t begun = clock_now_ns();
-    unsigned reached = read_all(endpoints, nodes);
+    unsigned reached = query_each_node(endpoints, nodes);
 
-    while (!are_level(nodes, reached) && clock_now_ns() - begun < AGREE_MAX_NS) {
+    while (!have_same_index(nodes, reached) && clock_now_ns() - begun < AGREE_MAX_NS) {
         (void)nanosleep(&pause, NULL);
-        reached = read_all(endpoints, nodes);
+        reached = query_each_node(endpoints, nodes);
     }
-    bool agree = are_level(nodes, reached);
+    bool agree = have_same_index(nodes, reached);
     for (unsigned i = 1; i < reached; i++)
         agree = agree && memcmp(nodes[i].digest, nodes[0].digest, sizeof nodes[0].digest) == 0;
     report_count(report, "nodes_reached", reached);

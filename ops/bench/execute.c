@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* Applying a group of records to the state machine. The whole group is decoded and its data is
+ * prefetched before the first entry is applied. */
 #include "ops/bench/execute.h"
 
 #include "statemachine/base/assert.h"

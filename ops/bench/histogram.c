@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The latency histogram, which maps durations to logarithmic buckets and computes quantiles. */
 #include "ops/bench/histogram.h"
 
 #include <string.h>
@@ -10,7 +11,7 @@ static unsigned bucket_of(uint64_t ns)
     return shift * HISTOGRAM_STEPS + (unsigned)(ns >> shift);
 }
 
-/* Returns: the largest value of BUCKET. */
+/* Returns the largest value that falls into BUCKET. */
 static uint64_t last_of(unsigned bucket)
 {
     if (bucket < 2 * HISTOGRAM_STEPS) return bucket;

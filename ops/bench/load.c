@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The closed-loop load generator, which runs on one libuv loop. A timer moves a run through its
+ * phases: the warm-up, the measurement, and the wait for the last responses. */
 #include "ops/bench/load.h"
 
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
-#include "ops/bench/figures.h"
+#include "ops/bench/node_metrics.h"
 #include "ops/bench/report.h"
 #include "statemachine/base/assert.h"
 
@@ -20,14 +22,14 @@
 
 struct load;
 
-struct load_lane {
+struct load_connection {
     struct load *load;
     struct kezek_uv *handle;
     struct kezek_client *client;
     struct load_slot *slots;
     struct load_slot **idle;
     uint32_t idle_count;
-    bool was_answered;
+    bool is_ready;
 };
 
 enum load_phase { LOAD_WARMS_UP, LOAD_MEASURES, LOAD_DRAINS, LOAD_OVER };
@@ -38,57 +40,59 @@ struct load {
     const struct bench_options *options;
     const struct load_work *work;
     struct load_result *result;
-    struct load_lane *lanes;
+    struct load_connection *connections;
     enum load_phase phase;
-    uint64_t unanswered;
-    uint64_t answered_lanes;
+    uint64_t in_flight;
+    uint64_t ready_connections;
     uint64_t begun_ns;
     uint64_t begun_cpu_ns;
-    uint64_t last_answer_ns;
+    uint64_t last_response_ns;
     uint64_t drain_begun_ns;
-    struct figures before, after;
+    struct cluster_metrics before, after;
 };
 
-static void on_warm(uv_timer_t *timer);
+static void on_warmed_up(uv_timer_t *timer);
 
-/* ---- Asking ---- */
+/* ---- Requests and responses ---- */
 
 static void begin(struct load *load, struct load_slot *slot)
 {
-    load->unanswered++;
+    load->in_flight++;
     load->work->begin(load->work->data, slot);
 }
 
-static void begin_all(struct load_lane *lane)
+static void begin_all(struct load_connection *connection)
 {
-    while (lane->idle_count > 0)
-        begin(lane->load, lane->idle[--lane->idle_count]);
+    while (connection->idle_count > 0)
+        begin(connection->load, connection->idle[--connection->idle_count]);
 }
 
-static void note_gap(struct load *load, uint64_t now)
+static void record_gap(struct load *load, uint64_t now)
 {
     struct load_result *result = load->result;
-    uint64_t gap = now - load->last_answer_ns;
+    uint64_t gap = now - load->last_response_ns;
 
     if (gap > result->longest_gap_ns) result->longest_gap_ns = gap;
     if (gap >= GAP_KEPT_NS && result->gap_count < LOAD_GAPS_MAX) {
-        double at_ms = (double)(load->last_answer_ns - load->begun_ns) / 1e6;
+        double at_ms = (double)(load->last_response_ns - load->begun_ns) / 1e6;
         result->gaps[result->gap_count++] = (struct load_gap){at_ms, (double)gap / 1e6};
     }
-    load->last_answer_ns = now;
+    load->last_response_ns = now;
 }
 
-/* Notes the answer and asks again. */
-static void on_answered(struct load_slot *slot, bool answered, const char *failure)
+/* Records the completion of SLOT's request. If the run is not ending, and a full batch of the
+ * connection's slots is idle, sends their next requests. */
+static void on_completed(struct load_slot *slot, bool answered, const char *failure)
 {
-    struct load_lane *lane = slot->lane;
-    struct load *load = lane->load;
+    struct load_connection *connection = slot->connection;
+    struct load *load = connection->load;
 
-    load->unanswered--;
-    /* The warm-up begins when all are connected: hundreds of handshakes take seconds. */
-    if (!lane->was_answered && ++load->answered_lanes == load->options->connections)
-        (void)uv_timer_start(&load->timer, on_warm, load->options->warmup_ms, 0);
-    lane->was_answered = true;
+    load->in_flight--;
+    /* The warm-up timer starts only when every connection has completed a request, because hundreds
+     * of TLS handshakes take seconds. */
+    if (!connection->is_ready && ++load->ready_connections == load->options->connections)
+        (void)uv_timer_start(&load->timer, on_warmed_up, load->options->warmup_ms, 0);
+    connection->is_ready = true;
     if (!answered) {
         if (load->result->failed++ == 0) {
             (void)snprintf(load->result->first_failure, sizeof load->result->first_failure, "%s",
@@ -96,60 +100,61 @@ static void on_answered(struct load_slot *slot, bool answered, const char *failu
         }
     } else if (load->phase == LOAD_MEASURES) {
         uint64_t now = clock_now_ns();
-        note_gap(load, now);
+        record_gap(load, now);
         histogram_add(&load->result->latency, now - slot->begun_ns);
         load->result->units += load->work->units;
     }
-    lane->idle[lane->idle_count++] = slot;
-    if (load->phase < LOAD_DRAINS && lane->idle_count >= load->options->batch) begin_all(lane);
+    connection->idle[connection->idle_count++] = slot;
+    if (load->phase < LOAD_DRAINS && connection->idle_count >= load->options->batch)
+        begin_all(connection);
 }
 
 static void on_outcome(void *data, const struct kezek_outcome *outcome)
 {
     struct load_slot *slot = data;
-    struct load *load = slot->lane->load;
+    struct load *load = slot->connection->load;
     if (load->phase == LOAD_OVER) return;
 
     load->result->accepted += outcome->code == KEZEK_OK;
     load->result->refused += outcome->code == KEZEK_REFUSED;
-    if (load->work->learn != NULL) load->work->learn(load->work->data, slot, outcome);
-    on_answered(slot, outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED, outcome->text);
+    if (load->work->on_result != NULL) load->work->on_result(load->work->data, slot, outcome);
+    on_completed(slot, outcome->code == KEZEK_OK || outcome->code == KEZEK_REFUSED, outcome->text);
 }
 
 static void on_answer(void *data, const struct kezek_answer *answer)
 {
     struct load_slot *slot = data;
-    if (slot->lane->load->phase == LOAD_OVER) return;
+    if (slot->connection->load->phase == LOAD_OVER) return;
 
-    bool whole = answer->code == KEZEK_OK;
-    slot->lane->load->result->accepted += whole;
-    on_answered(slot, whole, answer->text);
+    bool succeeded = answer->code == KEZEK_OK;
+    slot->connection->load->result->accepted += succeeded;
+    on_completed(slot, succeeded, answer->text);
 }
 
 void load_submit(struct load_slot *slot, const struct kz_entry *entry)
 {
     uint8_t record[KZ_RECORD_SIZE_MAX];
     struct kezek_error error;
-    struct load_lane *lane = slot->lane;
+    struct load_connection *connection = slot->connection;
     size_t size = kz_record_encode(entry, record, sizeof record);
 
     KZ_ASSERT(size > 0);
     slot->type = (uint8_t)entry->type;
     slot->begun_ns = clock_now_ns();
-    if (kezek_client_submit_record(lane->client, record, size, on_outcome, slot, &error) !=
+    if (kezek_client_submit_record(connection->client, record, size, on_outcome, slot, &error) !=
         KEZEK_OK) {
         (void)bench_fail("%s", error.text);
         abort();
     }
 }
 
-void load_ask(struct load_slot *slot, const struct kezek_question *question)
+void load_query(struct load_slot *slot, const struct kezek_question *question)
 {
     struct kezek_error error;
-    struct load_lane *lane = slot->lane;
+    struct load_connection *connection = slot->connection;
 
     slot->begun_ns = clock_now_ns();
-    if (kezek_client_ask(lane->client, question, on_answer, slot, &error) != KEZEK_OK) {
+    if (kezek_client_ask(connection->client, question, on_answer, slot, &error) != KEZEK_OK) {
         (void)bench_fail("%s", error.text);
         abort();
     }
@@ -160,17 +165,17 @@ void load_ask(struct load_slot *slot, const struct kezek_question *question)
 static void end(struct load *load)
 {
     load->phase = LOAD_OVER;
-    load->result->failed += load->unanswered;
+    load->result->failed += load->in_flight;
     uv_close((uv_handle_t *)&load->timer, NULL);
     for (uint64_t i = 0; i < load->options->connections; i++)
-        kezek_uv_close(load->lanes[i].handle, NULL, NULL);
+        kezek_uv_close(load->connections[i].handle, NULL, NULL);
 }
 
 static void on_drain_tick(uv_timer_t *timer)
 {
     struct load *load = timer->data;
     uint64_t waited_ms = (clock_now_ns() - load->drain_begun_ns) / 1000000;
-    if (load->unanswered == 0 || waited_ms > DRAIN_MAX_MS) end(load);
+    if (load->in_flight == 0 || waited_ms > DRAIN_MAX_MS) end(load);
 }
 
 static void on_measured(uv_timer_t *timer)
@@ -178,51 +183,52 @@ static void on_measured(uv_timer_t *timer)
     struct load *load = timer->data;
     uint64_t now = clock_now_ns();
 
-    note_gap(load, now);
+    record_gap(load, now);
     load->phase = LOAD_DRAINS;
     load->result->ns = now - load->begun_ns;
     load->result->client_cpu_ns = clock_process_ns() - load->begun_cpu_ns;
-    figures_read(load->options->admin, &load->after);
+    node_metrics_read(load->options->admin, &load->after);
     load->drain_begun_ns = clock_now_ns();
     (void)uv_timer_start(&load->timer, on_drain_tick, DRAIN_TICK_MS, DRAIN_TICK_MS);
 }
 
-static void on_warm(uv_timer_t *timer)
+static void on_warmed_up(uv_timer_t *timer)
 {
     struct load *load = timer->data;
 
-    figures_read(load->options->admin, &load->before);
+    node_metrics_read(load->options->admin, &load->before);
     load->phase = LOAD_MEASURES;
-    load->begun_ns = load->last_answer_ns = clock_now_ns();
+    load->begun_ns = load->last_response_ns = clock_now_ns();
     load->begun_cpu_ns = clock_process_ns();
     uv_update_time(&load->loop);
     (void)uv_timer_start(&load->timer, on_measured, load->options->seconds * 1000, 0);
 }
 
-/* ---- Making and running ---- */
+/* ---- Setting up and running a load ---- */
 
-/* Writes the endpoints with the TURN-th first, so that connections spread over them. */
-static void rotate(const char *endpoints, uint64_t turn, char *out, size_t capacity)
+/* Writes the comma-separated list ENDPOINTS to OUT, rotated left by SHIFT elements. Each connection
+ * uses a different shift, which spreads the connections over the nodes. */
+static void rotate(const char *endpoints, uint64_t shift, char *out, size_t capacity)
 {
     uint64_t count = 1;
     const char *first = endpoints;
 
     for (const char *next = endpoints; (next = strchr(next, ',')) != NULL; next++)
         count++;
-    for (uint64_t i = 0; i < turn % count; i++)
+    for (uint64_t i = 0; i < shift % count; i++)
         first = strchr(first, ',') + 1;
     int ahead = (int)(first - endpoints);
     (void)snprintf(out, capacity, "%s%s%.*s", first, ahead > 0 ? "," : "",
                    ahead > 0 ? ahead - 1 : 0, endpoints);
 }
 
-static bool open_lane(struct load *load, uint64_t number)
+static bool open_connection(struct load *load, uint64_t number)
 {
     char endpoints[1024];
     struct kezek_options options = {sizeof options, .timeout_ms = TIMEOUT_MS,
                                     .any_node = load->work->any_node};
     struct kezek_error error;
-    struct load_lane *lane = &load->lanes[number];
+    struct load_connection *connection = &load->connections[number];
     uint64_t count = load->options->outstanding;
 
     options.endpoints = load->options->endpoints;
@@ -230,18 +236,19 @@ static bool open_lane(struct load *load, uint64_t number)
         rotate(options.endpoints, number, endpoints, sizeof endpoints);
         options.endpoints = endpoints;
     }
-    lane->load = load;
-    lane->slots = calloc(count, sizeof *lane->slots);
-    lane->idle = calloc(count, sizeof(struct load_slot *));
-    if (lane->slots == NULL || lane->idle == NULL) return bench_fail("out of memory") == 0;
-    lane->handle = kezek_uv_open(&load->loop, &options, &error);
-    if (lane->handle == NULL) return bench_fail("%s", error.text) == 0;
-    lane->client = kezek_uv_client(lane->handle);
+    connection->load = load;
+    connection->slots = calloc(count, sizeof *connection->slots);
+    connection->idle = calloc(count, sizeof(struct load_slot *));
+    if (connection->slots == NULL || connection->idle == NULL)
+        return bench_fail("out of memory") == 0;
+    connection->handle = kezek_uv_open(&load->loop, &options, &error);
+    if (connection->handle == NULL) return bench_fail("%s", error.text) == 0;
+    connection->client = kezek_uv_client(connection->handle);
     for (uint64_t i = 0; i < count; i++) {
-        lane->slots[i].lane = lane;
-        lane->idle[lane->idle_count++] = &lane->slots[i];
+        connection->slots[i].connection = connection;
+        connection->idle[connection->idle_count++] = &connection->slots[i];
     }
-    begin_all(lane);
+    begin_all(connection);
     return true;
 }
 
@@ -269,16 +276,16 @@ static void report_load(const struct load *load, json_t *report)
     report_count(report, "refused", result->refused);
     report_count(report, "failed", result->failed);
     report_number(report, "client_cpu_us_per_entry", (double)result->client_cpu_ns / 1e3 / units);
-    figures_report(report, &load->before, &load->after, result->units);
+    node_metrics_report(report, &load->before, &load->after, result->units);
 }
 
-static void free_lanes(struct load *load)
+static void free_connections(struct load *load)
 {
-    for (uint64_t i = 0; load->lanes != NULL && i < load->options->connections; i++) {
-        free(load->lanes[i].slots);
-        free(load->lanes[i].idle);
+    for (uint64_t i = 0; load->connections != NULL && i < load->options->connections; i++) {
+        free(load->connections[i].slots);
+        free(load->connections[i].idle);
     }
-    free(load->lanes);
+    free(load->connections);
 }
 
 bool load_run(const struct bench_options *options, const struct load_work *work, json_t *report,
@@ -293,19 +300,19 @@ bool load_run(const struct bench_options *options, const struct load_work *work,
     (void)uv_loop_init(&load.loop);
     (void)uv_timer_init(&load.loop, &load.timer);
     load.timer.data = &load;
-    load.lanes = calloc(options->connections, sizeof *load.lanes);
-    bool opened = load.lanes != NULL;
+    load.connections = calloc(options->connections, sizeof *load.connections);
+    bool opened = load.connections != NULL;
     for (uint64_t i = 0; opened && i < options->connections; i++)
-        opened = open_lane(&load, i);
+        opened = open_connection(&load, i);
     if (opened) {
         (void)uv_run(&load.loop, UV_RUN_DEFAULT);
         report_load(&load, report);
         if (out_result->failed > 0) {
-            (void)bench_fail("%llu were not answered; the first: %s",
+            (void)bench_fail("%llu requests failed or got no response; the first error was: %s",
                              (unsigned long long)out_result->failed, out_result->first_failure);
         }
     }
-    free_lanes(&load);
+    free_connections(&load);
     (void)uv_loop_close(&load.loop);
     return opened;
 }

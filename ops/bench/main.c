@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-bench: how fast Kezek is. A table of benchmarks; each prints one JSON object on its last
- * line. */
+/* The entry point of kezek-bench, with the table of its benchmarks. Each benchmark prints its
+ * results as one JSON object on the last line of its output. */
 #include "log/files/standard_streams.h"
 #include "ops/bench/bench.h"
 
@@ -16,23 +16,24 @@ struct benchmark {
 };
 
 static const struct benchmark benchmarks[] = {
-    {"append", "applications of new children, as fast as they are acknowledged", BENCH_APPEND,
+    {"append", "Submit new applications as fast as the cluster acknowledges them", BENCH_APPEND,
      bench_append},
-    {"mix", "families: apply, change, withdraw, claim, decline, enrol; and places reported",
+    {"mix", "Submit a realistic mix of applications, changes, claims, enrolments and vacancies",
      BENCH_MIX, bench_mix},
-    {"position", "questions for positions, at once or linearizable", BENCH_POSITION,
+    {"position", "Query positions, with local or linearizable reads", BENCH_POSITION,
      bench_position},
-    {"failover", "append, and every gap between acknowledged writes while a leader is killed",
+    {"failover", "Run append, to measure the gaps between responses while you kill the leader",
      BENCH_FAILOVER, bench_failover},
-    {"rush", "the minute in which places are open to all: families claim through one portal",
-     BENCH_RUSH, bench_rush},
-    {"probe", "one client at a low rate: what it notices of what others do meanwhile", BENCH_PROBE,
-     bench_probe},
-    {"replay", "verify a ledger offline: checksums, rules", BENCH_REPLAY, bench_replay},
-    {"machine", "the state machine alone, on one core", BENCH_MACHINE, bench_machine},
-    {"morning", "the state machine alone gives a city's places by wishes", BENCH_MORNING,
-     bench_morning},
-    {"year", "what wishes bring to families: a town's year, by the leaflet and by wishes",
+    {"rush", "Let many families claim open places at the same time, through one client", BENCH_RUSH,
+     bench_rush},
+    {"probe", "Measure the latency of one client at a low, fixed rate while other loads run",
+     BENCH_PROBE, bench_probe},
+    {"replay", "Verify a ledger's checksums and results offline", BENCH_REPLAY, bench_replay},
+    {"machine", "Run the state machine on one core, without a cluster", BENCH_MACHINE,
+     bench_machine},
+    {"morning", "Measure how long the state machine takes to assign a city's places by wishes",
+     BENCH_MORNING, bench_morning},
+    {"year", "Simulate a year of one queue with and without wishes, and compare the outcomes",
      BENCH_YEAR, bench_year},
 };
 
@@ -40,15 +41,17 @@ static const struct benchmark benchmarks[] = {
 
 static void print_help(FILE *out)
 {
-    (void)fputs("kezek-bench: how fast Kezek is\n\nusage: kezek-bench BENCHMARK [--OPTION "
-                "VALUE]…\n\n",
-                out);
+    (void)fputs(
+        "kezek-bench: performance benchmarks for Kezek\n\nusage: kezek-bench BENCHMARK [--OPTION "
+        "VALUE]…\n\n",
+        out);
     for (size_t i = 0; i < BENCHMARK_COUNT; i++) {
         (void)fprintf(out, "%s: %s\n", benchmarks[i].name, benchmarks[i].help);
         bench_options_print(benchmarks[i].command, out);
     }
-    (void)fputs("\nLoads are closed loops: each of connections × outstanding asks again when it is "
-                "answered; a probe asks at its rate.\nThe last line is one JSON object.\n",
+    (void)fputs("\nThe loads append, mix, position and failover are closed loops: each connection "
+                "keeps\n--outstanding requests in flight. Only probe sends requests at a fixed "
+                "rate.\nThe last line of a benchmark's output is a JSON object with its results.\n",
                 out);
 }
 
@@ -77,7 +80,7 @@ static int run(int argc, char **argv)
         if (!bench_options_read(&options, benchmarks[i].command, argc - 2, argv + 2)) return 2;
         return benchmarks[i].run(&options);
     }
-    (void)bench_fail("\"%s\" is no benchmark; kezek-bench --help names them", argv[1]);
+    (void)bench_fail("unknown benchmark \"%s\"; see kezek-bench --help", argv[1]);
     return 2;
 }
 

@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Families as they are: each slot lives one family's life after the other.
+/* The benchmark `mix`, which submits a realistic mix of commands. Each slot of the load simulates
+ * one family after another. The next step of a family is chosen with these probabilities:
  *
- *   application → 9 reclassified, 3 corrected, 16 withdrawn, 25 claim, 47 wait   (of 100)
- *   claim       → 92 enrolled, 8 declined and withdrawn
+ *   after an application: 9 % reclassify, 3 % correct, 16 % withdraw, 25 % claim, 47 % nothing
+ *   after a claim:        92 % enrol, 8 % decline and then withdraw
  *
- * Families claim only what was open to all when the run began, so almost nothing is refused; one
- * entry in a hundred reports places, which the clock publishes and grants to those who wait. */
+ * Families claim only places that were open to all at the start of the run, so almost no command is
+ * refused. About one entry in a hundred reports new places, which the leader's clock entries then
+ * publish and grant to waiting applications.
+ */
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
 #include "ops/bench/cluster.h"
-#include "ops/bench/draw.h"
+#include "ops/bench/generators.h"
 #include "ops/bench/load.h"
 #include "ops/bench/report.h"
 
@@ -17,14 +20,15 @@
 #include <string.h>
 #include <time.h>
 
-#define VACANCY_MAX  1000 /* R19's */
+#define VACANCY_MAX  1000 /* The maximum number of places in one `vacancy` entry (R19). */
 #define VACANCY_SIZE 12
 #define PAUSE_NS     50000000
 
 struct mix {
     uint64_t random;
     uint64_t territories;
-    uint64_t (*open)[BENCH_YEARS]; /* by territory − 1 and year: places to claim */
+    /* The number of places that are left to claim, indexed by territory − 1 and by birth year. */
+    uint64_t (*open)[BENCH_YEARS];
     uint64_t counts[KZ_ENTRY_TYPE_END];
 };
 
@@ -33,12 +37,13 @@ static uint64_t *open_places(struct mix *mix, const struct load_slot *slot)
     return &mix->open[slot->territory - 1][slot->birth_year - BENCH_FIRST_YEAR];
 }
 
-/* ---- A family's life ---- */
+/* ---- A family's commands ---- */
 
-/* Draws what the family of SLOT does once it is in the queue. */
-static uint8_t draw_step(struct mix *mix, struct load_slot *slot)
+/* Chooses what the family in SLOT does after its application was accepted. Returns the type of its
+ * next entry, or 0 if it just keeps waiting. */
+static uint8_t choose_next_step(struct mix *mix, struct load_slot *slot)
 {
-    uint32_t share = draw_below(&mix->random, 100);
+    uint32_t share = random_below(&mix->random, 100);
     if (share < 9) return KZ_RECLASSIFY;
     if (share < 12) return KZ_CORRECT;
     if (share < 28) return KZ_WITHDRAW;
@@ -47,7 +52,7 @@ static uint8_t draw_step(struct mix *mix, struct load_slot *slot)
     return KZ_CLAIM;
 }
 
-static void learn(void *data, struct load_slot *slot, const struct kezek_outcome *outcome)
+static void on_result(void *data, struct load_slot *slot, const struct kezek_outcome *outcome)
 {
     struct mix *mix = data;
     uint8_t next = 0;
@@ -57,9 +62,9 @@ static void learn(void *data, struct load_slot *slot, const struct kezek_outcome
         switch (slot->type) {
         case KZ_APPLICATION:
             slot->application = outcome->index;
-            next = draw_step(mix, slot);
+            next = choose_next_step(mix, slot);
             break;
-        case KZ_CLAIM: next = draw_below(&mix->random, 100) < 92 ? KZ_ENROL : KZ_DECLINE; break;
+        case KZ_CLAIM: next = random_below(&mix->random, 100) < 92 ? KZ_ENROL : KZ_DECLINE; break;
         case KZ_DECLINE: next = KZ_WITHDRAW; break;
         default: break;
         }
@@ -67,15 +72,15 @@ static void learn(void *data, struct load_slot *slot, const struct kezek_outcome
     slot->next = next;
 }
 
-static void draw_new(struct mix *mix, struct load_slot *slot, struct kz_entry *out)
+static void generate_new(struct mix *mix, struct load_slot *slot, struct kz_entry *out)
 {
-    if (draw_below(&mix->random, 60) == 0) {
-        uint32_t number = 1 + draw_below(&mix->random, mix->territories);
-        uint16_t year = (uint16_t)(BENCH_FIRST_YEAR + draw_below(&mix->random, BENCH_YEARS));
-        draw_vacancy(&mix->random, number, year, VACANCY_SIZE, out);
+    if (random_below(&mix->random, 60) == 0) {
+        uint32_t number = 1 + random_below(&mix->random, mix->territories);
+        uint16_t year = (uint16_t)(BENCH_FIRST_YEAR + random_below(&mix->random, BENCH_YEARS));
+        generate_vacancy(&mix->random, number, year, VACANCY_SIZE, out);
         return;
     }
-    draw_application(&mix->random, mix->territories, out);
+    generate_application(&mix->random, mix->territories, out);
     slot->territory = out->application.territory;
     slot->birth_year = out->application.birth_year;
     slot->kind = out->application.kind;
@@ -87,16 +92,16 @@ static void begin(void *data, struct load_slot *slot)
     struct kz_entry entry;
 
     if (slot->next == 0) {
-        draw_new(mix, slot, &entry);
+        generate_new(mix, slot, &entry);
     } else {
-        draw_entry(&mix->random, slot->next, &entry);
+        generate_entry(&mix->random, slot->next, &entry);
         entry.application_only.application = slot->application;
         if (slot->next == KZ_CLAIM) entry.claim.kindergarten = slot->territory;
         if (slot->next == KZ_RECLASSIFY)
-            entry.reclassify.category = (uint8_t)draw_below(&mix->random, KZ_CATEGORY_END);
+            entry.reclassify.category = (uint8_t)random_below(&mix->random, KZ_CATEGORY_END);
         if (slot->next == KZ_CORRECT)
             entry.correct.birth_year =
-                (uint16_t)(BENCH_FIRST_YEAR + draw_below(&mix->random, BENCH_YEARS));
+                (uint16_t)(BENCH_FIRST_YEAR + random_below(&mix->random, BENCH_YEARS));
     }
     load_submit(slot, &entry);
 }
@@ -113,7 +118,7 @@ static void count_years(const struct kezek_answer *answer, uint64_t *years)
     }
 }
 
-/* Returns: how many places are open to all. */
+/* Queries the places that are open to all and stores their counts in MIX. Returns their total. */
 static uint64_t count_open(struct mix *mix, struct kezek_connection *connection)
 {
     uint64_t all = 0;
@@ -122,15 +127,16 @@ static uint64_t count_open(struct mix *mix, struct kezek_connection *connection)
                                           .territory = number};
         uint64_t *years = mix->open[number - 1];
         memset(years, 0, sizeof mix->open[0]);
-        count_years(cluster_ask(connection, &question), years);
+        count_years(cluster_query(connection, &question), years);
         for (unsigned year = 0; year < BENCH_YEARS; year++)
             all += years[year];
     }
     return all;
 }
 
-/* Reports the places, and waits until an evening and a morning have opened them: nobody waits in
- * their queues yet, so nobody is called. */
+/* Reports the initial places, and waits up to --open-wait seconds until the next evening and
+ * morning have opened them to all. The queues are still empty, so no application is called for
+ * these places. Returns the number of open places. */
 static uint64_t open_all(struct mix *mix, struct kezek_connection *connection,
                          const struct bench_options *options)
 {
@@ -139,8 +145,8 @@ static uint64_t open_all(struct mix *mix, struct kezek_connection *connection,
             for (uint64_t left = options->places; left > 0;) {
                 struct kz_entry entry;
                 uint64_t places = left < VACANCY_MAX ? left : VACANCY_MAX;
-                draw_vacancy(&mix->random, number, (uint16_t)(BENCH_FIRST_YEAR + year),
-                             (int32_t)places, &entry);
+                generate_vacancy(&mix->random, number, (uint16_t)(BENCH_FIRST_YEAR + year),
+                                 (int32_t)places, &entry);
                 cluster_submit(connection, &entry, NULL, NULL);
                 left -= places;
             }
@@ -174,13 +180,13 @@ int bench_mix(const struct bench_options *options)
 {
     static struct load_result result;
     struct mix mix = {.random = cluster_random(options->seed), .territories = options->territories};
-    struct load_work work = {.data = &mix, .begin = begin, .learn = learn, .units = 1};
+    struct load_work work = {.data = &mix, .begin = begin, .on_result = on_result, .units = 1};
     struct kezek_connection *connection = cluster_connect(options->endpoints, NULL);
     if (connection == NULL) return 1;
     mix.open = calloc(options->territories, sizeof *mix.open);
     if (mix.open == NULL) abort();
 
-    cluster_found(connection, options, &mix.random);
+    cluster_create_territories(connection, options, &mix.random);
     json_t *report = report_create("mix");
     report_count(report, "places_open_at_first", open_all(&mix, connection, options));
     bool good = load_run(options, &work, report, &result);

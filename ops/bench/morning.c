@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A city's morning by wishes, in the state machine alone: every family wants five kindergartens,
- * and all places are given at 07:00. A leader finds the calls; each node applies them. */
+/* The benchmark `morning`, which measures how long the state machine takes to assign a city's
+ * places by wishes. Every family wishes for five kindergartens, and all places are assigned at
+ * 07:00. Two times are reported: finding the calls, which only the leader does, and applying them,
+ * which every node does. */
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
-#include "ops/bench/draw.h"
+#include "ops/bench/generators.h"
 #include "ops/bench/report.h"
 #include "statemachine/base/arena.h"
 #include "statemachine/base/assert.h"
@@ -14,9 +16,9 @@
 #define TERRITORY 1
 #define CHILDREN  97188
 #define PLACES    24297
-#define DUE_MAX   4096 /* as a leader asks */
+#define DUE_MAX   4096 /* The number of due entries that a leader requests at a time. */
 #define HOUR_MS   INT64_C(3600000)
-#define MONDAY_MS (20458 * 24 * HOUR_MS) /* 2026-01-05 */
+#define MONDAY_MS (20458 * 24 * HOUR_MS) /* Monday, 2026-01-05, 00:00 UTC. */
 
 struct city {
     struct kz_machine *machine;
@@ -24,12 +26,12 @@ struct city {
     uint32_t kindergartens;
     int64_t time;
     uint64_t calls;
-    uint64_t finding_ns; /* of CPU time */
+    uint64_t finding_ns; /* The CPU time spent finding the due entries. */
     uint64_t applying_ns;
     struct kz_entry due[DUE_MAX];
 };
 
-/* Returns: the index of ENTRY. */
+/* Applies ENTRY at the city's current time and returns its index. The result must be `ok`. */
 static uint64_t append(struct city *city, struct kz_entry *entry)
 {
     struct kz_outcome outcome;
@@ -41,7 +43,7 @@ static uint64_t append(struct city *city, struct kz_entry *entry)
     return index;
 }
 
-/* The kindergartens share the places evenly, for each birth year. */
+/* Creates the kindergartens, and divides the places evenly among kindergartens and birth years. */
 static void report_places(struct city *city)
 {
     char name[BENCH_NAME_SIZE];
@@ -49,25 +51,26 @@ static void report_places(struct city *city)
     uint32_t shares = city->kindergartens * BENCH_YEARS;
 
     for (uint32_t number = 1; number <= city->kindergartens; number++) {
-        draw_kindergarten(&city->random, number, name, &entry);
+        generate_kindergarten(&city->random, number, name, &entry);
         entry.kindergarten.territory = TERRITORY;
         (void)append(city, &entry);
     }
     for (uint32_t i = 0; i < shares; i++) {
-        draw_vacancy(&city->random, 1 + i / BENCH_YEARS, BENCH_FIRST_YEAR + i % BENCH_YEARS,
-                     (int32_t)(PLACES / shares + (i < PLACES % shares)), &entry);
+        generate_vacancy(&city->random, 1 + i / BENCH_YEARS, BENCH_FIRST_YEAR + i % BENCH_YEARS,
+                         (int32_t)(PLACES / shares + (i < PLACES % shares)), &entry);
         (void)append(city, &entry);
     }
 }
 
-/* A family's wishes are at equal distances, so that they differ. */
-static void apply(struct city *city)
+/* Adds one application and its wishes. The numbers of the wished kindergartens are evenly spaced,
+ * which ensures that they are distinct. */
+static void add_application(struct city *city)
 {
     struct kz_entry entry;
-    uint32_t first = draw_below(&city->random, city->kindergartens);
-    uint32_t distance = 1 + draw_below(&city->random, city->kindergartens / KZ_WISHES_MAX);
+    uint32_t first = random_below(&city->random, city->kindergartens);
+    uint32_t distance = 1 + random_below(&city->random, city->kindergartens / KZ_WISHES_MAX);
 
-    draw_application(&city->random, TERRITORY, &entry);
+    generate_application(&city->random, TERRITORY, &entry);
     entry.application.kind = KZ_ORDINARY;
     struct kz_entry wish = {.type = KZ_WISH, .wish.application = append(city, &entry)};
     for (uint32_t i = 0; i < KZ_WISHES_MAX; i++)
@@ -75,7 +78,7 @@ static void apply(struct city *city)
     (void)append(city, &wish);
 }
 
-static void found(struct city *city)
+static void set_up_city(struct city *city)
 {
     char name[BENCH_NAME_SIZE];
     struct kz_territory_fields fields;
@@ -83,7 +86,7 @@ static void found(struct city *city)
 
     city->time = MONDAY_MS;
     (void)append(city, &entry);
-    draw_territory(&city->random, TERRITORY, name, &entry);
+    generate_territory(&city->random, TERRITORY, name, &entry);
     entry.territory.utc_offset_minutes = 0;
     (void)append(city, &entry);
     entry = (struct kz_entry){.type = KZ_POLICY};
@@ -92,11 +95,12 @@ static void found(struct city *city)
     (void)append(city, &entry);
     report_places(city);
     for (uint32_t i = 0; i < CHILDREN; i++)
-        apply(city);
+        add_application(city);
 }
 
-/* Does all that is due at HOUR, counted from the first midnight. The figures are about that. */
-static void settle(struct city *city, int64_t hour)
+/* Applies all clock entries that are due at HOUR, which is counted from MONDAY_MS. Afterwards, the
+ * counters in CITY cover only these entries. */
+static void apply_due_entries(struct city *city, int64_t hour)
 {
     city->time = MONDAY_MS + hour * HOUR_MS;
     city->calls = city->finding_ns = city->applying_ns = 0;
@@ -122,9 +126,9 @@ int bench_morning(const struct bench_options *options)
     city->machine = kz_machine_create(&arena->allocator, options->seed);
     city->random = options->seed;
     city->kindergartens = (uint32_t)options->kindergartens;
-    found(city);
-    settle(city, 18);
-    settle(city, 24 + 7);
+    set_up_city(city);
+    apply_due_entries(city, 18);
+    apply_due_entries(city, 24 + 7);
 
     json_t *report = report_create("morning");
     report_count(report, "calls", city->calls);

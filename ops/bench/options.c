@@ -5,7 +5,8 @@
 #include "client/common/process/option_parser.h"
 #include "statemachine/record/record.h"
 
-/* Sets OPTIONS to the defaults of COMMAND, and prepares PARSER to change them. */
+/* Sets OPTIONS to the defaults of COMMAND, and prepares PARSER to store parsed values in
+ * OPTIONS. */
 static void init_parser(struct kz_option_parser *parser, enum bench_command command,
                         struct bench_options *options)
 {
@@ -81,7 +82,7 @@ static void init_parser(struct kz_option_parser *parser, enum bench_command comm
          .help = "Kindergartens in the city"},
         {"--towns", kz_option_number, &options->towns, .min = 1, .max = 10000,
          .commands = BENCH_YEAR, .default_value = "20", .value_name = "N",
-         .help = "Simulated towns whose results are averaged"},
+         .help = "Simulated territories whose results are averaged"},
         {"--wishes", kz_option_number, &options->wishes, .min = 1, .max = KZ_WISHES_MAX,
          .commands = BENCH_YEAR, .default_value = "5", .value_name = "N",
          .help = "Kindergartens that each family wishes for"},
@@ -89,7 +90,7 @@ static void init_parser(struct kz_option_parser *parser, enum bench_command comm
          .commands =
              BENCH_LOADS | BENCH_MACHINE | BENCH_MORNING | BENCH_PROBE | BENCH_RUSH | BENCH_YEAR,
          .default_value = "1", .value_name = "N",
-         .help = "Seed of all random values except request IDs"},
+         .help = "Random seed. Benchmarks that use a cluster also mix in the current time"},
     };
 
     *options = (struct bench_options){0};
@@ -98,13 +99,13 @@ static void init_parser(struct kz_option_parser *parser, enum bench_command comm
 }
 
 bool bench_options_read(struct bench_options *options, enum bench_command command, int count,
-                        char **words)
+                        char **arguments)
 {
     struct kz_option_parser parser;
     struct kz_error error;
 
     init_parser(&parser, command, options);
-    if (kz_option_parser_read_arguments(&parser, count, words, &error) == KZ_OK &&
+    if (kz_option_parser_read_arguments(&parser, count, arguments, &error) == KZ_OK &&
         kz_option_parser_check_required(&parser, &error) == KZ_OK)
         return true;
     (void)fprintf(stderr, "kezek-bench: %s\n", error.text);

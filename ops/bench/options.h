@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command line of kezek-bench, read by one table. */
+/* The command-line options of kezek-bench. */
 #ifndef KZ_BENCH_OPTIONS_H
 #define KZ_BENCH_OPTIONS_H
 
@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Which subcommands an option belongs to. */
+/* The subcommands, as bit flags, so that one option can belong to several of them. */
 enum bench_command {
     BENCH_APPEND = 1,
     BENCH_MIX = 2,
@@ -23,37 +23,41 @@ enum bench_command {
 };
 
 struct bench_options {
-    const char *endpoints; /* of the nodes' client ports */
-    const char *admin;     /* of their admin ports; NULL: no figures of the nodes */
-    const char *data;      /* a node's directory */
+    const char *endpoints; /* The nodes' client addresses. */
+    const char *admin;     /* The nodes' admin addresses, or NULL to report no node metrics. */
+    const char *data;      /* A node's data directory. */
     uint64_t connections;
-    uint64_t outstanding; /* for each connection */
-    uint64_t seconds;     /* measured, after the warm-up */
+    uint64_t outstanding; /* The number of requests in flight on each connection. */
+    uint64_t seconds;     /* The duration of the measurement, not including the warm-up. */
     uint64_t warmup_ms;
-    uint64_t batch; /* answers gathered before a connection asks again */
+    /* The number of responses that a connection collects before it sends more requests. */
+    uint64_t batch;
     uint64_t territories;
-    uint64_t fill;      /* applications made before positions are read */
-    uint64_t positions; /* asked for in one question */
-    uint64_t
-        places; /* reported for each territory and birth year before a mix; in all for a rush */
-    uint64_t open_wait; /* seconds to wait until they are open to all */
+    uint64_t fill;      /* The number of applications to create before positions are queried. */
+    uint64_t positions; /* The number of positions in one query. */
+    /* For `mix`, the number of initial places for each territory and birth year. For `rush`, the
+     * total number of places. */
+    uint64_t places;
+    /* The maximum time, in seconds, that `mix` waits for its places to become open to all. */
+    uint64_t open_wait;
     uint64_t families;
     uint64_t kindergartens;
     uint64_t linearizable;
-    uint64_t rate; /* commands and questions a second */
+    uint64_t rate; /* The number of commands and queries per second that `probe` sends. */
     uint64_t threads;
     uint64_t waiting;
     uint64_t entries;
-    uint64_t towns; /* whose years are averaged */
+    uint64_t towns; /* The number of simulated territories whose results `year` averages. */
     uint64_t wishes;
     uint64_t seed;
 };
 
-/* Reads COUNT words behind the subcommand. Returns: false after it has said what is wrong. */
+/* Parses the COUNT arguments that follow the subcommand. If they are invalid, prints an error
+ * message and returns false. */
 bool bench_options_read(struct bench_options *options, enum bench_command command, int count,
-                        char **words);
+                        char **arguments);
 
-/* Writes the options of COMMAND, one a line, with their defaults. */
+/* Prints the help for COMMAND's options to OUT, including their defaults. */
 void bench_options_print(enum bench_command command, FILE *out);
 
 #endif

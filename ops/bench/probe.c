@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One client that asks seldom, to see what others do to it: in turn an application and a
- * linearizable question for the position of one made before, --rate a second, whether or not those
- * before were answered. */
+/* The benchmark `probe`, which measures how other loads affect one light client. The client
+ * alternates between submitting an application and querying the position of its latest application
+ * with a linearizable read. It sends --rate requests per second, whether or not the earlier ones
+ * have completed. */
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
 #include "ops/bench/cluster.h"
-#include "ops/bench/draw.h"
+#include "ops/bench/generators.h"
 #include "ops/bench/report.h"
 
 #include <stdlib.h>
 
-#define SLOTS 4096 /* asked and not answered */
+#define SLOTS 4096 /* The maximum number of requests in flight. */
 
 struct probe;
 
 struct slot {
     struct probe *probe;
-    uint64_t begun_ns; /* 0: free */
+    uint64_t begun_ns; /* The time at which the request was sent, or 0 if the slot is free. */
     bool is_measured;
 };
 
@@ -24,7 +25,8 @@ struct probe {
     struct kezek_connection *connection;
     uint64_t random;
     uint64_t territories;
-    uint64_t application; /* the last one that was made, 0: none yet */
+    /* The number of the latest accepted application, or 0 if there is none yet. */
+    uint64_t application;
     uint64_t failed;
     struct slot slots[SLOTS];
 };
@@ -54,7 +56,7 @@ static void on_answer(void *data, const struct kezek_answer *answer)
 static void write_one(struct probe *probe, struct slot *slot)
 {
     struct kz_entry entry;
-    draw_application(&probe->random, probe->territories, &entry);
+    generate_application(&probe->random, probe->territories, &entry);
     cluster_submit(probe->connection, &entry, on_outcome, slot);
 }
 
@@ -70,8 +72,9 @@ static void read_one(struct probe *probe, struct slot *slot)
     }
 }
 
-/* Asks the NUMBER-th. One for which there is no slot, or nothing to ask about, has failed. */
-static void ask(struct probe *probe, uint64_t number, bool is_measured)
+/* Sends request NUMBER, which is a write if NUMBER is even and a read if it is odd. The request
+ * counts as failed if its slot is still in use, or if there is no application to read yet. */
+static void send_request(struct probe *probe, uint64_t number, bool is_measured)
 {
     struct slot *slot = &probe->slots[number % SLOTS];
     bool is_read = number % 2 == 1;
@@ -84,25 +87,25 @@ static void ask(struct probe *probe, uint64_t number, bool is_measured)
     (is_read ? read_one : write_one)(probe, slot);
 }
 
-/* Does I/O until that moment, to the millisecond. */
-static void turn_until(struct probe *probe, uint64_t ns)
+/* Runs the connection's I/O until the monotonic time NS, with a precision of one millisecond. */
+static void run_until(struct probe *probe, uint64_t ns)
 {
     for (uint64_t now = clock_now_ns(); now < ns; now = clock_now_ns())
         kezek_connection_turn(probe->connection, (uint32_t)((ns - now + 999999) / 1000000));
 }
 
-/* Asks until the time is over, then waits for the answers. */
+/* Sends requests during the warm-up and the measurement, and then waits for the last responses. */
 static void run(struct probe *probe, const struct bench_options *options)
 {
-    ask(probe, 0, false);
+    send_request(probe, 0, false);
     cluster_wait(probe->connection);
 
     uint64_t begun = clock_now_ns();
     uint64_t warm = begun + options->warmup_ms * 1000000;
     uint64_t over = warm + options->seconds * 1000000000;
     for (uint64_t number = 0, due = begun; due < over; number++) {
-        turn_until(probe, due);
-        ask(probe, number, due >= warm);
+        run_until(probe, due);
+        send_request(probe, number, due >= warm);
         due = begun + (number + 1) * 1000000000 / options->rate;
     }
     cluster_wait(probe->connection);
@@ -124,7 +127,7 @@ int bench_probe(const struct bench_options *options)
     probe.random = cluster_random(options->seed);
     probe.territories = options->territories;
 
-    cluster_found(probe.connection, options, &probe.random);
+    cluster_create_territories(probe.connection, options, &probe.random);
     json_t *report = report_create("probe");
     run(&probe, options);
     report_count(report, "rate", options->rate);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Offline verification: reads each entry, hashes its record, decodes and re-executes it, and
- * compares with the stored result. */
+/* The benchmark `replay`, which measures the offline verification of a ledger. It reads each entry,
+ * hashes and decodes its record, applies it, and compares the result with the stored one. */
 #include "log/log.h"
 #include "ops/bench/bench.h"
 #include "ops/bench/clock.h"
@@ -16,22 +16,23 @@
 
 #define READ_COUNT 4096
 #define READ_SIZE  (1024u * 1024)
-#define QUEUE_MAX  16 /* batches read and not executed yet */
+#define QUEUE_MAX  16 /* The maximum number of batches that are read but not yet applied. */
 
-/* Batches on their way from the reader to the rules. With one thread it holds one at a time. */
-struct pipe {
+/* A bounded queue of batches from the reader thread to the thread that applies them. It is not used
+ * with --threads 1. */
+struct batch_queue {
     pthread_mutex_t lock;
     pthread_cond_t changed;
     struct kz_batch *batches[QUEUE_MAX];
     uint64_t put, taken;
-    bool ended;
+    bool closed;
 };
 
 struct replay {
     struct kz_log *log;
-    uint64_t last; /* the last entry that has a result */
-    struct pipe pipe;
-    struct kz_error error; /* of the reader */
+    uint64_t last; /* The index of the last entry that has a stored result. */
+    struct batch_queue queue;
+    struct kz_error error; /* The error from reading the ledger, if any. */
     uint64_t reader_cpu_ns;
     struct kz_machine *machine;
     uint64_t differing, first_differing;
@@ -39,7 +40,8 @@ struct replay {
 
 /* ---- Reading and hashing ---- */
 
-/* Reads the entries from FIRST on. Returns: NULL with the replay's error set. */
+/* Reads and hashes a batch of entries that starts at index FIRST. On failure, sets `replay->error`
+ * and returns NULL. */
 static struct kz_batch *read_batch(struct replay *replay, uint64_t first)
 {
     uint64_t left = replay->last - first + 1;
@@ -53,7 +55,7 @@ static struct kz_batch *read_batch(struct replay *replay, uint64_t first)
     return batch;
 }
 
-/* ---- Re-executing ---- */
+/* ---- Applying and comparing ---- */
 
 static void compare(struct replay *replay, const uint8_t *results, const uint8_t *stored,
                     uint64_t first, uint32_t count)
@@ -79,7 +81,7 @@ static bool execute(struct replay *replay, const struct kz_batch *batch)
         for (uint32_t j = 0; j < count; j++)
             records[j] = kz_batch_record(batch, i + j, &sizes[j]);
         if (!execute_group(replay->machine, records, sizes, count, results)) {
-            return bench_fail("the entry after %llu can not be applied",
+            return bench_fail("cannot apply the entry after index %llu",
                               (unsigned long long)kz_machine_applied(replay->machine)) == 0;
         }
         compare(replay, results, stored + i, batch->first_index + i, count);
@@ -87,37 +89,37 @@ static bool execute(struct replay *replay, const struct kz_batch *batch)
     return true;
 }
 
-/* ---- One thread, or two ---- */
+/* ---- Running on one or two threads ---- */
 
-static void pipe_put(struct pipe *pipe, struct kz_batch *batch)
+static void queue_put(struct batch_queue *queue, struct kz_batch *batch)
 {
-    (void)pthread_mutex_lock(&pipe->lock);
-    while (pipe->put - pipe->taken == QUEUE_MAX && !pipe->ended)
-        (void)pthread_cond_wait(&pipe->changed, &pipe->lock);
-    pipe->batches[pipe->put++ % QUEUE_MAX] = batch;
-    (void)pthread_cond_broadcast(&pipe->changed);
-    (void)pthread_mutex_unlock(&pipe->lock);
+    (void)pthread_mutex_lock(&queue->lock);
+    while (queue->put - queue->taken == QUEUE_MAX && !queue->closed)
+        (void)pthread_cond_wait(&queue->changed, &queue->lock);
+    queue->batches[queue->put++ % QUEUE_MAX] = batch;
+    (void)pthread_cond_broadcast(&queue->changed);
+    (void)pthread_mutex_unlock(&queue->lock);
 }
 
-/* Returns: the next batch; NULL at the end. */
-static struct kz_batch *pipe_take(struct pipe *pipe)
+/* Waits for the next batch and returns it. Returns NULL once the queue is closed and empty. */
+static struct kz_batch *queue_take(struct batch_queue *queue)
 {
     struct kz_batch *batch = NULL;
-    (void)pthread_mutex_lock(&pipe->lock);
-    while (pipe->put == pipe->taken && !pipe->ended)
-        (void)pthread_cond_wait(&pipe->changed, &pipe->lock);
-    if (pipe->put != pipe->taken) batch = pipe->batches[pipe->taken++ % QUEUE_MAX];
-    (void)pthread_cond_broadcast(&pipe->changed);
-    (void)pthread_mutex_unlock(&pipe->lock);
+    (void)pthread_mutex_lock(&queue->lock);
+    while (queue->put == queue->taken && !queue->closed)
+        (void)pthread_cond_wait(&queue->changed, &queue->lock);
+    if (queue->put != queue->taken) batch = queue->batches[queue->taken++ % QUEUE_MAX];
+    (void)pthread_cond_broadcast(&queue->changed);
+    (void)pthread_mutex_unlock(&queue->lock);
     return batch;
 }
 
-static void pipe_end(struct pipe *pipe)
+static void queue_close(struct batch_queue *queue)
 {
-    (void)pthread_mutex_lock(&pipe->lock);
-    pipe->ended = true;
-    (void)pthread_cond_broadcast(&pipe->changed);
-    (void)pthread_mutex_unlock(&pipe->lock);
+    (void)pthread_mutex_lock(&queue->lock);
+    queue->closed = true;
+    (void)pthread_cond_broadcast(&queue->changed);
+    (void)pthread_mutex_unlock(&queue->lock);
 }
 
 static void *read_all(void *data)
@@ -129,22 +131,22 @@ static void *read_all(void *data)
         struct kz_batch *batch = read_batch(replay, next);
         if (batch == NULL) break;
         next = kz_batch_end(batch);
-        pipe_put(&replay->pipe, batch);
+        queue_put(&replay->queue, batch);
     }
     replay->reader_cpu_ns = clock_thread_ns();
-    pipe_end(&replay->pipe);
+    queue_close(&replay->queue);
     return NULL;
 }
 
-static bool run_two(struct replay *replay)
+static bool run_two_threads(struct replay *replay)
 {
     pthread_t reader;
     struct kz_batch *batch;
     bool done = true;
 
     if (pthread_create(&reader, NULL, read_all, replay) != 0)
-        return bench_fail("no second thread") == 0;
-    while ((batch = pipe_take(&replay->pipe)) != NULL) {
+        return bench_fail("cannot start the reader thread") == 0;
+    while ((batch = queue_take(&replay->queue)) != NULL) {
         done = done && execute(replay, batch);
         kz_batch_release(batch);
     }
@@ -152,7 +154,7 @@ static bool run_two(struct replay *replay)
     return done;
 }
 
-static bool run_one(struct replay *replay)
+static bool run_one_thread(struct replay *replay)
 {
     bool done = true;
     uint64_t next = 1;
@@ -194,14 +196,14 @@ static int run(struct replay *replay, uint64_t threads)
 {
     uint64_t cpu = clock_process_ns();
     uint64_t begun = clock_now_ns();
-    bool done = threads == 2 ? run_two(replay) : run_one(replay);
+    bool done = threads == 2 ? run_two_threads(replay) : run_one_thread(replay);
     uint64_t wall_ns = clock_now_ns() - begun;
 
     if (replay->error.status != KZ_OK) return bench_fail("%s", replay->error.text);
     if (!done) return 1;
     int code = print(replay, threads, wall_ns, clock_process_ns() - cpu);
     if (replay->differing == 0) return code;
-    return bench_fail("%llu results differ, the first at entry %llu",
+    return bench_fail("%llu results differ from the stored ones, the first at entry %llu",
                       (unsigned long long)replay->differing,
                       (unsigned long long)replay->first_differing);
 }
@@ -218,10 +220,11 @@ int bench_replay(const struct bench_options *options)
     } else {
         replay->last = kz_log_applied_index(replay->log);
         replay->machine = kz_machine_create(&arena->allocator, 1);
-        (void)pthread_mutex_init(&replay->pipe.lock, NULL);
-        (void)pthread_cond_init(&replay->pipe.changed, NULL);
-        code = replay->last == 0 ? bench_fail("%s: no entry is applied yet", options->data)
-                                 : run(replay, options->threads);
+        (void)pthread_mutex_init(&replay->queue.lock, NULL);
+        (void)pthread_cond_init(&replay->queue.changed, NULL);
+        code = replay->last == 0
+                   ? bench_fail("%s: the ledger has no applied entries", options->data)
+                   : run(replay, options->threads);
         kz_machine_destroy(replay->machine);
         kz_log_close(replay->log);
     }

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* The output of kezek-bench: the JSON report of the results, and error messages. */
 #include "ops/bench/report.h"
 
 #include "ops/bench/bench.h"
@@ -24,7 +25,7 @@ int bench_fail(const char *format, ...)
     return 1;
 }
 
-/* The processor's name as Linux gives it; "unknown" elsewhere. */
+/* Writes the CPU's model name from /proc/cpuinfo to OUT, or "unknown" if it is not available. */
 static void read_cpu_model(char *out, size_t capacity)
 {
     char line[256];

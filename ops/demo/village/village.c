@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kezek-village: the ledger of a village from September 2020 to June 2021, as lines for
- * `kezek-audit import`.
+/* kezek-village, which generates the ledger of a fictional village from September 2020 to June
+ * 2021, as JSON Lines for `kezek-audit import`. It gives the demonstration children whose positions
+ * have months of history.
  *
- * Everything in it is made up from the seed: who applies, which places become free, which families
- * choose one in time. The rules decide the rest, as in a cluster. So the demonstration begins with
- * children whose numbers have moved for months. Another village gives its places by wishes. */
+ * The seed determines who applies, which places become free, and which families claim one in time.
+ * The real state machine decides everything else, as it would in a cluster. With the argument
+ * `by-wishes`, the village assigns its places by wishes.
+ */
 #include "client/common/json/json_lines.h"
 #include "statemachine/base/allocator.h"
 #include "statemachine/base/assert.h"
@@ -15,31 +17,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TERRITORY     2
-#define OFFSET        360
-#define FIRST_GARDEN  501
-#define GARDENS       5
-#define YOUNGEST      2019 /* birth years: this one and those before it */
-#define YEARS         4
-#define REGISTER_SIZE 240 /* applications that are older than the ledger */
-#define DUE_MAX       64
-#define OPENS         (7 * 60) /* minutes since midnight */
-#define OFFICE_OPENS  (9 * 60)
-#define LIST          (18 * 60)
+#define TERRITORY          2
+#define UTC_OFFSET_MINUTES 360
+#define FIRST_KINDERGARTEN 501
+#define KINDERGARTENS      5
+#define YOUNGEST           2019 /* The latest of the YEARS birth years. */
+#define YEARS              4
+#define REGISTER_SIZE      240 /* The number of applications that predate the ledger. */
+#define DUE_MAX            64
+#define MORNING            (7 * 60) /* These three times are in minutes after local midnight. */
+#define OFFICE_OPENS       (9 * 60)
+#define EVENING            (18 * 60)
 
 struct village {
     bool by_wishes;
     struct kz_machine *machine;
     uint64_t index;
-    uint64_t random; /* the generator's state */
+    uint64_t random; /* The state of the random number generator. */
     int32_t date;
-    int32_t minutes; /* since midnight, local time */
+    int32_t minutes; /* The current local time, in minutes after midnight. */
 };
 
-/* ---- Chance ---- */
+/* ---- Random numbers ---- */
 
-/* SplitMix64: any state is a good one. */
-static uint64_t draw(struct village *village)
+/* Returns the next number from the SplitMix64 generator, which works well with any seed. */
+static uint64_t random_next(struct village *village)
 {
     uint64_t mixed = village->random += 0x9e3779b97f4a7c15;
     mixed = (mixed ^ mixed >> 30) * 0xbf58476d1ce4e5b9;
@@ -47,30 +49,30 @@ static uint64_t draw(struct village *village)
     return mixed ^ mixed >> 31;
 }
 
-static uint32_t below(struct village *village, uint32_t bound)
+static uint32_t random_below(struct village *village, uint32_t bound)
 {
-    return (uint32_t)(draw(village) % bound);
+    return (uint32_t)(random_next(village) % bound);
 }
 
 static bool happens(struct village *village, uint32_t percent)
 {
-    return below(village, 100) < percent;
+    return random_below(village, 100) < percent;
 }
 
-static void fill(struct village *village, uint8_t *out, size_t size)
+static void random_bytes(struct village *village, uint8_t *out, size_t size)
 {
     for (size_t i = 0; i < size; i++)
-        out[i] = (uint8_t)draw(village);
+        out[i] = (uint8_t)random_next(village);
 }
 
 /* ---- Entries ---- */
 
 static int64_t now(const struct village *village)
 {
-    return ((int64_t)village->date * 1440 + village->minutes - OFFSET) * 60000;
+    return ((int64_t)village->date * 1440 + village->minutes - UTC_OFFSET_MINUTES) * 60000;
 }
 
-/* Appends ENTRY: applies it, and prints its line. */
+/* Applies ENTRY to the state machine at the current time, and prints it as a JSON line. */
 static void append(struct village *village, struct kz_entry entry)
 {
     char line[KZ_LINE_SIZE_MAX];
@@ -82,8 +84,9 @@ static void append(struct village *village, struct kz_entry entry)
     (void)puts(line);
 }
 
-/* Appends what the clock makes due: lists, mornings, calls. */
-static void let_clock_act(struct village *village, int32_t minutes)
+/* Sets the local time to MINUTES after midnight, and appends the clock entries that are then due
+ * (`publish`, `morning` and `grant`). */
+static void advance_clock(struct village *village, int32_t minutes)
 {
     struct kz_entry due[DUE_MAX];
     uint32_t count;
@@ -94,13 +97,14 @@ static void let_clock_act(struct village *village, int32_t minutes)
     }
 }
 
-/* By wishes, places are given as soon as somebody wants them. */
-static void give_places(struct village *village)
+/* If the village assigns places by wishes, appends the grants that are due now. With that policy,
+ * an open place is assigned as soon as a family wishes for it. */
+static void assign_by_wishes(struct village *village)
 {
-    if (village->by_wishes) let_clock_act(village, village->minutes);
+    if (village->by_wishes) advance_clock(village, village->minutes);
 }
 
-static void begin_wishes(struct village *village)
+static void enable_wishes(struct village *village)
 {
     struct kz_territory_fields territory;
     struct kz_entry entry = {.type = KZ_POLICY};
@@ -111,59 +115,61 @@ static void begin_wishes(struct village *village)
     append(village, entry);
 }
 
-static void found(struct village *village)
+static void set_up_village(struct village *village)
 {
-    static const char *const names[GARDENS] = {"Балапан", "Күншуақ", "Айгөлек", "Қарлығаш",
-                                               "Ертегі"};
+    static const char *const names[KINDERGARTENS] = {"Балапан", "Күншуақ", "Айгөлек", "Қарлығаш",
+                                                     "Ертегі"};
     static const char name[] = "Көктал";
     append(village, (struct kz_entry){.type = KZ_MEMBERSHIP});
     append(village, (struct kz_entry){.type = KZ_VERSION_ENTRY, .version = {.rules = 2}});
     append(village, (struct kz_entry){.type = KZ_TERRITORY,
                                       .territory = {.territory = TERRITORY,
                                                     .name = {name, sizeof name - 1},
-                                                    .utc_offset_minutes = OFFSET}});
-    for (uint32_t i = 0; i < GARDENS; i++) {
+                                                    .utc_offset_minutes = UTC_OFFSET_MINUTES}});
+    for (uint32_t i = 0; i < KINDERGARTENS; i++) {
         append(village,
                (struct kz_entry){.type = KZ_KINDERGARTEN,
-                                 .kindergarten = {.kindergarten = FIRST_GARDEN + i,
+                                 .kindergarten = {.kindergarten = FIRST_KINDERGARTEN + i,
                                                   .territory = TERRITORY,
                                                   .name = {names[i], (uint16_t)strlen(names[i])},
                                                   .open = true}});
     }
-    if (village->by_wishes) begin_wishes(village);
+    if (village->by_wishes) enable_wishes(village);
 }
 
-/* ---- What people do ---- */
+/* ---- Actions of families and staff ---- */
 
-/* Most families want three kindergartens that are near each other. */
+/* With a probability of 70 %, submits wishes for three kindergartens with consecutive numbers,
+ * which represent neighbouring kindergartens. */
 static void wish(struct village *village, uint64_t application)
 {
     struct kz_entry entry = {.type = KZ_WISH, .wish = {.application = application}};
-    uint32_t first = below(village, GARDENS);
+    uint32_t first = random_below(village, KINDERGARTENS);
 
     for (uint32_t i = 0; i < 3; i++)
-        entry.wish.kindergartens[i] = FIRST_GARDEN + (first + i) % GARDENS;
+        entry.wish.kindergartens[i] = FIRST_KINDERGARTEN + (first + i) % KINDERGARTENS;
     if (happens(village, 70)) append(village, entry);
 }
 
-/* A child joins. AGE_DAYS: how long ago its family applied, 0 for now. */
-static void join(struct village *village, int32_t age_days)
+/* Appends the application of a new child. AGE_DAYS is the number of days since the family applied,
+ * or 0 if it applies now. */
+static void add_application(struct village *village, int32_t age_days)
 {
     struct kz_entry entry = {.type = KZ_APPLICATION};
     struct kz_application_fields *fields = &entry.application;
     fields->territory = TERRITORY;
-    fields->birth_year = (uint16_t)(YOUNGEST - below(village, YEARS));
+    fields->birth_year = (uint16_t)(YOUNGEST - random_below(village, YEARS));
     fields->kind = happens(village, 5) ? KZ_CORRECTIONAL : KZ_ORDINARY;
     fields->category = KZ_GENERAL;
-    fill(village, fields->child, sizeof fields->child);
-    fill(village, fields->secret_hash, sizeof fields->secret_hash);
+    random_bytes(village, fields->child, sizeof fields->child);
+    random_bytes(village, fields->secret_hash, sizeof fields->secret_hash);
     if (age_days > 0) {
         fields->has_applied_at = true;
         fields->applied_at = now(village) - (int64_t)age_days * 86400000;
     }
     append(village, entry);
     if (village->by_wishes) wish(village, village->index);
-    give_places(village);
+    assign_by_wishes(village);
 }
 
 static void act(struct village *village, enum kz_entry_type type, uint64_t application)
@@ -171,43 +177,45 @@ static void act(struct village *village, enum kz_entry_type type, uint64_t appli
     append(village, (struct kz_entry){.type = type, .application_only = {application}});
 }
 
-/* A clerk has seen the paper of a privilege. */
+/* Gives APPLICATION a privileged category, as a clerk does after seeing the supporting document. */
 static void reclassify(struct village *village, uint64_t application)
 {
     struct kz_entry entry = {.type = KZ_RECLASSIFY};
     entry.reclassify.application = application;
     entry.reclassify.category = happens(village, 15) ? KZ_OUT_OF_TURN : KZ_FIRST_PRIORITY;
-    fill(village, entry.reclassify.evidence, sizeof entry.reclassify.evidence);
+    random_bytes(village, entry.reclassify.evidence, sizeof entry.reclassify.evidence);
     append(village, entry);
 }
 
-/* The family takes the first free place that it may take. */
+/* Claims the first place that the rules allow for APPLICATION, if there is one. The search starts
+ * at a random kindergarten. */
 static void claim(struct village *village, uint64_t application)
 {
-    uint32_t first = below(village, GARDENS);
-    for (uint32_t i = 0; i < GARDENS; i++) {
+    uint32_t first = random_below(village, KINDERGARTENS);
+    for (uint32_t i = 0; i < KINDERGARTENS; i++) {
         struct kz_entry entry = {.type = KZ_CLAIM, .time = now(village)};
         entry.claim.application = application;
-        entry.claim.kindergarten = FIRST_GARDEN + (first + i) % GARDENS;
+        entry.claim.kindergarten = FIRST_KINDERGARTEN + (first + i) % KINDERGARTENS;
         if (kz_machine_validate(village->machine, &entry) != KZ_RESULT_OK) continue;
         append(village, entry);
         return;
     }
 }
 
-/* What one family does today. Chances are in percent. */
-static void live_a_day(struct village *village, const struct kz_application_view *child)
+/* Simulates one day of CHILD's family. The argument of happens() is a probability in percent. */
+static void simulate_family(struct village *village, const struct kz_application_view *child)
 {
     switch (child->state) {
     case KZ_WAITING:
-        if (child->category == KZ_GENERAL && child->position > 30 && below(village, 1000) == 0)
+        if (child->category == KZ_GENERAL && child->position > 30 &&
+            random_below(village, 1000) == 0)
             reclassify(village, child->number);
-        else if (below(village, 2000) == 0)
+        else if (random_below(village, 2000) == 0)
             act(village, KZ_WITHDRAW, child->number);
-        else if (child->position < 20 && below(village, 500) == 0)
+        else if (child->position < 20 && random_below(village, 500) == 0)
             act(village, KZ_REST, child->number);
         else if (happens(village, 2))
-            claim(village, child->number); /* a place that is open to all */
+            claim(village, child->number); /* Tries to get a place that is open to all. */
         break;
     case KZ_CALLED:
         if (happens(village, 45)) claim(village, child->number);
@@ -228,28 +236,29 @@ static void live_a_day(struct village *village, const struct kz_application_view
 static void report_places(struct village *village)
 {
     struct kz_entry entry = {.type = KZ_VACANCY};
-    entry.places.kindergarten = FIRST_GARDEN + below(village, GARDENS);
-    entry.places.birth_year = (uint16_t)(YOUNGEST - below(village, YEARS));
+    entry.places.kindergarten = FIRST_KINDERGARTEN + random_below(village, KINDERGARTENS);
+    entry.places.birth_year = (uint16_t)(YOUNGEST - random_below(village, YEARS));
     entry.places.kind = KZ_ORDINARY;
-    entry.places.places = 1 + (int32_t)below(village, 3);
+    entry.places.places = 1 + (int32_t)random_below(village, 3);
     append(village, entry);
 }
 
-static void live(struct village *village)
+static void simulate_day(struct village *village)
 {
-    let_clock_act(village, OPENS);
+    advance_clock(village, MORNING);
     village->minutes = OFFICE_OPENS;
     uint64_t number = 0;
     while ((number = kz_machine_next_application(village->machine, number)) != 0) {
         struct kz_application_view child;
-        if (kz_machine_application(village->machine, number, &child)) live_a_day(village, &child);
-        give_places(village);
-        village->minutes += happens(village, 10) && village->minutes < LIST - 60;
+        if (kz_machine_application(village->machine, number, &child))
+            simulate_family(village, &child);
+        assign_by_wishes(village);
+        village->minutes += happens(village, 10) && village->minutes < EVENING - 60;
     }
-    for (uint32_t i = below(village, 4); i > 0; i--)
-        join(village, 0);
+    for (uint32_t i = random_below(village, 4); i > 0; i--)
+        add_application(village, 0);
     if (kz_date_weekday(village->date) < 5 && happens(village, 45)) report_places(village);
-    let_clock_act(village, LIST);
+    advance_clock(village, EVENING);
 }
 
 int main(int argc, char **argv)
@@ -260,8 +269,8 @@ int main(int argc, char **argv)
     uint64_t seed = argc >= 2 ? strtoull(argv[1], &end_of_seed, 10) : 0;
     if ((argc != 2 && !by_wishes) || end_of_seed == argv[1] || *end_of_seed != '\0') {
         (void)fputs("usage: kezek-village SEED [by-wishes]\n"
-                    "Prints the ledger of a village for `kezek-audit import`; each number makes "
-                    "another one.\n",
+                    "Prints the ledger of a fictional village for `kezek-audit import`.\nEach SEED "
+                    "gives a different ledger.\n",
                     asks_for_help ? stdout : stderr);
         return asks_for_help ? 0 : 2;
     }
@@ -272,12 +281,12 @@ int main(int argc, char **argv)
         .date = kz_date_from_civil(2020, 9, 1),
         .minutes = OFFICE_OPENS,
     };
-    found(&village);
+    set_up_village(&village);
     for (int i = 0; i < REGISTER_SIZE; i++)
-        join(&village, 1 + (int32_t)below(&village, 700));
+        add_application(&village, 1 + (int32_t)random_below(&village, 700));
     int32_t end = kz_date_from_civil(2021, 6, 9);
     for (village.date++; village.date < end; village.date++)
-        live(&village);
+        simulate_day(&village);
     kz_machine_destroy(village.machine);
     if (fflush(stdout) == 0 && ferror(stdout) == 0) return 0;
     (void)fputs("kezek-village: cannot write to standard output\n", stderr);

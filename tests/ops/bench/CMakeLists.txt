@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-kz_test(test_bench test_bench.c LINKS kz_bench_draw)
+kz_test(test_bench test_bench.c LINKS kz_bench_common)
 add_test(NAME bench_usage
     COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_usage.py $<TARGET_FILE:kezek-bench>)
 

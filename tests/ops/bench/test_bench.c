@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/statemachine/base/testing.h"
 
-#include "ops/bench/city.h"
 #include "ops/bench/execute.h"
 #include "ops/bench/histogram.h"
+#include "ops/bench/machine_workload.h"
 #include "ops/bench/options.h"
 
 #define FILLED 60000
@@ -63,22 +63,22 @@ static void a_city_draws_what_the_rules_accept(void **state)
 {
     (void)state;
     static struct chunk chunk;
-    struct city city;
+    struct workload workload;
     struct kz_machine *machine = kz_machine_create(&kz_allocator_system, 1);
     uint64_t entries = 0;
     uint64_t refused = 0;
     uint64_t grants = 0;
 
-    city_init(&city, 7, 3, FILLED);
+    workload_init(&workload, 7, 3, FILLED);
     for (uint32_t number = 1; entries < 400000;) {
-        bool founding = city_found(&city, number++, &chunk);
-        if (!founding && entries < FILLED) city_fill(&city, &chunk);
-        if (!founding && entries >= FILLED) city_draw(&city, machine, &chunk);
+        bool founding = workload_create_territory(&workload, number++, &chunk);
+        if (!founding && entries < FILLED) workload_fill(&workload, &chunk);
+        if (!founding && entries >= FILLED) workload_generate(&workload, machine, &chunk);
         for (uint32_t i = 0; i < chunk.count; i++) {
             uint8_t result;
             const uint8_t *record = chunk.records[i];
             assert_true(execute_group(machine, &record, &chunk.sizes[i], 1, &result));
-            city_learn(&city, &chunk, i, kz_machine_applied(machine), result);
+            workload_update(&workload, &chunk, i, kz_machine_applied(machine), result);
             refused += result != KZ_RESULT_OK;
             grants += chunk.types[i] == KZ_GRANT;
         }
@@ -86,7 +86,7 @@ static void a_city_draws_what_the_rules_accept(void **state)
     }
     assert_true(refused < entries / 1000);
     assert_true(grants > entries / 20);
-    city_finish(&city);
+    workload_finish(&workload);
     kz_machine_destroy(machine);
 }
 

@@ -11,7 +11,7 @@ import tempfile
 
 WRONG = {
     (): "usage: kezek-bench",
-    ("fly",): '"fly" is no benchmark',
+    ("fly",): 'unknown benchmark "fly"',
     ("append",): "--endpoints is missing",
     ("append", "--endpoints", "h:1", "--outstanding", "0"): '--outstanding must be a number from 1 to 100000, not "0"',
     ("append", "--endpoints", "h:1", "--outstanding", "100001"): 'from 1 to 100000, not "100001"',
