@@ -5,11 +5,11 @@ project(kezek VERSION 0.2.0 LANGUAGES C)
 include(GNUInstallDirs)
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/ops/cmake)
 
-option(KZ_WERROR "Turn the warnings of Debian 12's compilers into errors (on in every preset, off for packagers)" OFF)
+option(KZ_WERROR "Treat compiler warnings as errors when building on Debian 12 (all presets enable this)" OFF)
 option(KZ_TESTS "Build the tests, the benchmark and the demonstration" ON)
 option(KZ_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 option(KZ_COVERAGE "Instrument for line coverage (clang only)" OFF)
-set(KZ_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
+set(KZ_SANITIZE "" CACHE STRING "Comma-separated list of sanitizers, such as address,undefined or thread")
 
 include(KezekTargets)
 include(KezekDependencies)

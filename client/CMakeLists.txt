@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-# The examples are built as outside the tree, but link a library that may need a sanitizer's runtime.
+# The examples do not use kz_options, so that they build as they would outside this tree. They still need its link
+# options, because libkezek may depend on a sanitizer's runtime.
 get_target_property(link_options kz_options INTERFACE_LINK_OPTIONS)
 add_link_options(${link_options})
-# Ninja starts targets in this order. The portal is one long step, which would otherwise end last while other cores idle.
+# Ninja starts targets in this order. The portal comes first because it is one long step, which would otherwise finish
+# last while the other cores are idle.
 foreach(part portal common lib replay gateway examples cli audit)
     add_subdirectory(${part})
 endforeach()

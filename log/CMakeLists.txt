@@ -2,7 +2,7 @@
 add_subdirectory(merkle)
 add_subdirectory(store)
 add_subdirectory(backup)
-# libkezek links these too, so they must not depend on LMDB.
+# The file utilities are a separate library because libkezek links them too. They must not depend on LMDB.
 kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c LINKS kz_base)
 kz_library(kz_log
     append.c batch.c checkpoint.c digests.c log.c read.c repair.c tlog_tiles.c

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 include(KezekLlhttp)
 
-# The description of the interface, as an array of bytes.
+# Embed the OpenAPI description of the HTTP API in a generated header, as a byte array.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS openapi.json)
 file(READ openapi.json bytes HEX)
 string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
 file(CONFIGURE OUTPUT include/client/gateway/openapi.h
     CONTENT "static const unsigned char openapi[] = {@bytes@};\n" @ONLY)
 
-# All of kezek-gateway but its main().
+# This library contains all of kezek-gateway except main(), so that tests can link it.
 kz_library(kz_gateway
     options.c service.c static_files.c
     api/application_details.c api/authentication.c api/cluster.c api/cluster_clock.c api/code_index.c
@@ -37,7 +37,8 @@ kz_program(kezek-gateway main.c LINKS kz_gateway)
 install(TARGETS kezek-gateway RUNTIME DESTINATION ${CMAKE_INSTALL_SBINDIR})
 kz_manual(kezek-gateway 8)
 
-# A town to try, from these programs. In a build it stands beside them.
+# kezek-town is a script that runs an example territory with Kezek's programs. The build copies it into bin/, next to
+# those programs, and generates its manual page.
 set(script ${PROJECT_SOURCE_DIR}/client/examples/town/kezek-town)
 set(town ${PROJECT_BINARY_DIR}/bin/kezek-town)
 set(page ${CMAKE_CURRENT_BINARY_DIR}/kezek-town.1)

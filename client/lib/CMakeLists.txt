@@ -11,9 +11,9 @@ kz_library(kezek_client_uv
     uv.c
     LINKS kezek_client PkgConfig::libuv)
 
-# What portals link: libkezek.so.1 and, for programs with a libuv loop, libkezek_uv.so.1 beside it.
-# Nothing but kezek_* is exported, so everything below may change from version to version. The
-# library's version is its own, and stands in the header.
+# The shared libraries that client programs link: libkezek.so.1 and, for programs with a libuv loop, also
+# libkezek_uv.so.1. They export only the kezek_* symbols, so the internal libraries may change in any release. Their
+# version number is independent of the project's, and is read from kezek.h.
 set(HEADER ${PROJECT_SOURCE_DIR}/client/include/kezek/kezek.h)
 file(STRINGS ${HEADER} NUMBERS REGEX "^#define KEZEK_VERSION_[A-Z]+ [0-9]+")
 string(REGEX REPLACE "[^0-9;]" "" NUMBERS "${NUMBERS}")
@@ -27,10 +27,10 @@ target_link_libraries(kezek_shared PRIVATE $<BUILD_INTERFACE:kz_options> $<BUILD
     $<BUILD_INTERFACE:kz_trust> $<BUILD_INTERFACE:kz_crypto>)
 set_target_properties(kezek_shared PROPERTIES OUTPUT_NAME kezek EXPORT_NAME kezek)
 
-# A thread may still wait for a name server after the program has closed the library (dlclose).
+# dlclose() must not unload the library, because one of its threads may still be waiting for a DNS lookup.
 target_link_options(kezek_shared PRIVATE -Wl,-z,nodelete)
 
-# Whoever has a loop of libuv needs libuv too.
+# A program that links this library has its own libuv loop, so libuv is part of the link interface.
 add_library(kezek_uv_shared SHARED $<TARGET_OBJECTS:kezek_client_uv>)
 target_link_libraries(kezek_uv_shared
     PRIVATE $<BUILD_INTERFACE:kz_options> $<BUILD_INTERFACE:PkgConfig::libuv>
@@ -54,7 +54,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/include/kezek
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN town EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/client/gateway/openapi.json DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-# ---- How a build finds them: find_package(kezek), or pkg-config ----
+# ---- Package files for find_package(kezek) and pkg-config ----
 
 set(PACKAGE ${CMAKE_INSTALL_LIBDIR}/cmake/kezek)
 include(CMakePackageConfigHelpers)
@@ -63,7 +63,7 @@ write_basic_package_version_file(kezek-config-version.cmake
 install(EXPORT kezek FILE kezek-config.cmake NAMESPACE kezek:: DESTINATION ${PACKAGE})
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/kezek-config-version.cmake DESTINATION ${PACKAGE})
 
-# The files name their own place, so a build that is installed under any prefix is found there.
+# The .pc files compute the prefix from their own location, so they work under any installation prefix.
 cmake_path(RELATIVE_PATH CMAKE_INSTALL_PREFIX
     BASE_DIRECTORY ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig OUTPUT_VARIABLE PREFIX_FROM_PC)
 foreach(name libkezek libkezek_uv)
@@ -72,7 +72,7 @@ foreach(name libkezek libkezek_uv)
         DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 endforeach()
 
-# ---- Manual pages, from the headers' own text ----
+# ---- Manual pages, generated from the comments in the public headers ----
 
 set(MANUAL ${CMAKE_CURRENT_BINARY_DIR}/manual)
 set(MAKER ${CMAKE_CURRENT_SOURCE_DIR}/manual.awk)

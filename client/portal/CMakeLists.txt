@@ -1,18 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-# The pages are made by npm, into portal/ of the build. Without npm, all else is built.
+# npm builds the portal into the directory portal/ of the build tree. If npm is not installed, the portal is skipped and
+# everything else is still built.
 find_program(NPM npm)
 if(NOT NPM)
-    message(STATUS "npm is missing: the portal's pages are not built")
+    message(STATUS "npm was not found, so the portal will not be built")
     return()
 endif()
 
-# npm writes this file last.
+# `npm ci` writes this file last, so it marks a complete installation.
 set(installed ${CMAKE_CURRENT_SOURCE_DIR}/node_modules/.package-lock.json)
 add_custom_command(OUTPUT ${installed}
     COMMAND ${NPM} ci --ignore-scripts --no-audit --no-fund --silent
     DEPENDS package-lock.json
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
-    COMMENT "Installing what the portal's build needs" VERBATIM)
+    COMMENT "Installing the portal's npm dependencies" VERBATIM)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* static/* ../common/i18n/*.json)
 set(pages ${PROJECT_BINARY_DIR}/portal)

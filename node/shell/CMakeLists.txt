@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 include(KezekLlhttp)
 
-# All of kezekd but its main() and the core that it runs.
+# This library contains all of kezekd except main() and the core.
 kz_library(kz_shell
     loop.c signature_pool.c state_images.c
     admin/admin.c admin/admin_request.c admin/metrics.c admin/systemd.c

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# Everything from outside, found once. ARCHITECTURE.md says what each is for.
+# Finds the external dependencies. ARCHITECTURE.md lists the purpose of each.
 
 find_package(PkgConfig REQUIRED)
-# Exactly the version whose structs and ownership rules node/core was written against: bookworm's
-# own 0.15 commits entries of older terms by counting replicas and must never be used.
+# node/core was written against the structs and ownership rules of libraft 0.22.1. Never use Debian 12's default
+# version, 0.15: it commits entries of earlier terms by counting replicas, which is unsafe (Raft thesis, section 3.6.2).
 pkg_check_modules(raft REQUIRED raft>=0.22.1)
-# Linked in, so that a machine with Debian 12 needs no backports to run a node.
+# libraft is linked statically, so that a Debian 12 machine can run a node without backports.
 find_library(KZ_RAFT_ARCHIVE libraft.a HINTS ${raft_LIBRARY_DIRS} REQUIRED)
 pkg_check_modules(lmdb REQUIRED IMPORTED_TARGET lmdb)
 pkg_check_modules(libuv REQUIRED IMPORTED_TARGET libuv)

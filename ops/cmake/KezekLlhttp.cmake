@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# llhttp, the HTTP tokenizer: Debian 13 has a library (libllhttp-dev), Debian 12 the C sources (node-llhttp).
-# Gives the target kz_llhttp.
+# Defines the target kz_llhttp for llhttp, the HTTP parser. Debian 13 provides it as a library (libllhttp-dev). Debian
+# 12 provides only its C sources (node-llhttp), which are then compiled here.
 
 include_guard(GLOBAL)
 pkg_check_modules(llhttp QUIET IMPORTED_TARGET libllhttp)

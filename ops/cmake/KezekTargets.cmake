@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# How every target of the project is compiled: kz_library(), kz_program(), kz_test() and kz_fuzz().
+# The project's compiler options, and the functions that declare its targets, such as kz_library(), kz_program(),
+# kz_test() and kz_fuzz().
 
 set(CMAKE_C_STANDARD 17)
 set(CMAKE_C_STANDARD_REQUIRED ON)
@@ -14,7 +15,7 @@ target_compile_options(kz_options INTERFACE
     -Wcast-qual -Wwrite-strings -Wvla -Wundef -Wformat=2 -Wimplicit-fallthrough -Wdouble-promotion
     -fno-strict-aliasing -fno-common -fstack-protector-strong)
 target_link_options(kz_options INTERFACE -Wl,-z,relro,-z,now)
-# Newer compilers warn of more, and must not keep anybody from building.
+# Warnings are errors only on Debian 12, so that a newer compiler's additional warnings cannot break the build.
 cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_CODENAME)
 if(KZ_WERROR AND release STREQUAL bookworm)
     target_compile_options(kz_options INTERFACE -Werror)
@@ -35,7 +36,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebI
     target_compile_definitions(kz_options INTERFACE _FORTIFY_SOURCE=2)
 endif()
 
-# kz_library(NAME sources... [LINKS libraries...]): a static library of the project.
+# kz_library(NAME sources... [LINKS libraries...])
+# Declares an internal static library.
 function(kz_library name)
     cmake_parse_arguments(arg "" "" "LINKS" ${ARGN})
     add_library(${name} STATIC ${arg_UNPARSED_ARGUMENTS})
@@ -43,7 +45,8 @@ function(kz_library name)
     set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE ON)
 endfunction()
 
-# kz_program(NAME sources... [LINKS libraries...]): a program, put into the build tree's bin/.
+# kz_program(NAME sources... [LINKS libraries...])
+# Declares a program, which is written to bin/ in the build tree.
 function(kz_program name)
     cmake_parse_arguments(arg "" "" "LINKS" ${ARGN})
     add_executable(${name} ${arg_UNPARSED_ARGUMENTS})
@@ -51,7 +54,8 @@ function(kz_program name)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 endfunction()
 
-# kz_manual(PROGRAM SECTION): its manual page, made from its own help and installed.
+# kz_manual(PROGRAM SECTION)
+# Generates PROGRAM's manual page from its help text, and installs the page.
 function(kz_manual name section)
     set(page ${CMAKE_CURRENT_BINARY_DIR}/${name}.${section})
     set(maker ${PROJECT_SOURCE_DIR}/ops/cmake/manual)
@@ -62,9 +66,10 @@ function(kz_manual name section)
     install(FILES ${page} DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section})
 endfunction()
 
-# kz_test(NAME sources... [LINKS libraries...]): a cmocka program that ctest runs. A build that is
-# optimized when it is linked (release) makes one only when asked by name: each is compiled once
-# more as a whole then, all together for longer than the programs, and other builds run them.
+# kz_test(NAME sources... [LINKS libraries...])
+# Declares a cmocka test program and registers it with ctest. A build with link-time optimization (release) builds the
+# test only if you name it as a target. Such a build optimizes each test as a whole program, which for all tests
+# together takes longer than building the product. The other builds run these tests anyway.
 function(kz_test name)
     cmake_parse_arguments(arg "" "" "LINKS" ${ARGN})
     add_executable(${name} ${arg_UNPARSED_ARGUMENTS})
@@ -76,23 +81,26 @@ function(kz_test name)
     add_test(NAME ${name} COMMAND ${name})
 endfunction()
 
-# kz_shorten(tests...): these tests find KZ_SHORT=1 in their environment, and then run fewer seeds or
-# a smaller load. In a build with a sanitizer, which the attacks use, they run at full size.
+# kz_shorten(tests...)
+# Sets KZ_SHORT=1 in the environment of these tests, which makes them use fewer seeds or a smaller load. In a build with
+# a sanitizer, which the long suite (`ops/test attacks`) uses, they run at full size.
 function(kz_shorten)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY ENVIRONMENT KZ_SHORT=1)
     endif()
 endfunction()
 
-# kz_attacks_only(tests...): `ops/test` leaves these tests out. They run from the release build and under sanitizers.
+# kz_attacks_only(tests...)
+# Excludes these tests from a plain `ops/test`. The long suite runs them in the release build and with sanitizers.
 function(kz_attacks_only)
     if(NOT KZ_SANITIZE)
         set_property(TEST ${ARGN} APPEND PROPERTY LABELS release)
     endif()
 endfunction()
 
-# kz_long_test(NAME sources... [LINKS libraries...]): a cmocka program with the label `release`,
-# which the attacks run. It exists only in a build that is optimized when it is linked (release).
+# kz_long_test(NAME sources... [LINKS libraries...])
+# Declares a cmocka test program with the label `release`, which only the long suite runs. The target exists only in a
+# build with link-time optimization (release).
 function(kz_long_test name)
     if(NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION)
         return()
@@ -102,9 +110,9 @@ function(kz_long_test name)
     set_tests_properties(${name} PROPERTIES LABELS release)
 endfunction()
 
-# kz_fuzz(NAME DECODER file source [LINKS libraries...]): a libFuzzer program over the corpus
-# tests/fuzz/corpus/NAME; DECODER names the source files whose line coverage is reported
-# (tests/fuzz/run). Built only with KZ_FUZZ.
+# kz_fuzz(NAME source DECODER files... [LINKS libraries...])
+# Declares a libFuzzer program whose corpus is tests/fuzz/corpus/NAME. DECODER lists the source files for which
+# tests/fuzz/run reports line coverage. The target exists only if KZ_FUZZ is on.
 function(kz_fuzz name)
     if(NOT KZ_FUZZ)
         return()
@@ -118,8 +126,8 @@ function(kz_fuzz name)
     set_property(TARGET kz_options APPEND PROPERTY KZ_FUZZ_TARGETS "${name} ${decoder}")
 endfunction()
 
-# What tests/fuzz/run reads: a line for each fuzz target, its name and its decoder's files. Written
-# whole each time the build system is generated.
+# Write the list of fuzz targets that tests/fuzz/run reads. Each line has a target's name and its DECODER files. The
+# whole file is rewritten each time the build system is generated.
 if(KZ_FUZZ)
     file(GENERATE OUTPUT ${PROJECT_BINARY_DIR}/fuzz-targets.txt
         CONTENT "$<JOIN:$<TARGET_PROPERTY:kz_options,KZ_FUZZ_TARGETS>,\n>\n")

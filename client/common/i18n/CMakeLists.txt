@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Each language becomes an array of bytes in a header, so that programs need no files beside them: its JSON files, one
-# behind the other.
+# Embed the translations in a generated header, so that the programs need no data files at run time. Each language
+# becomes one byte array that holds its JSON files, concatenated.
 set(arrays "")
 foreach(language kk ru en)
     set(all "")

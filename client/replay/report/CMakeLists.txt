@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The style becomes an array of bytes in a header: a report needs no files beside it.
+# Embed the style sheet in a generated header as a byte array, so that each HTML report is a self-contained file.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS style.css)
 file(READ style.css bytes HEX)
 string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")

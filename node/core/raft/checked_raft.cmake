@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-# Debian builds libraft with every assert compiled out, so a broken contract corrupts silently. With
-# KZ_RAFT_SOURCE, a directory with the unpacked source of Debian's package raft, everything links a
-# core compiled from it instead, with asserts and with this build's sanitizers. Its header is the
-# installed one: both have to be the same version.
+# Optionally builds libraft with its assertions enabled. Debian's build has none, so a caller that violates libraft's
+# contract corrupts its state silently. If KZ_RAFT_SOURCE is a directory with the unpacked source of Debian's package
+# `raft`, all targets instead link a libraft core that is compiled from it, with assertions and this build's sanitizers.
+# The installed raft.h is still used, so the source must have the same version as the installed package.
 
-set(KZ_RAFT_SOURCE "" CACHE PATH "Unpacked source of libraft, to be linked with its asserts on")
+set(KZ_RAFT_SOURCE "" CACHE PATH "Directory with libraft's source, to build it with assertions")
 set(KZ_RAFT_TARGET ${KZ_RAFT_ARCHIVE})
 
 if(KZ_RAFT_SOURCE)
