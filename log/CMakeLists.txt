@@ -5,7 +5,7 @@ add_subdirectory(backup)
 # The file utilities are a separate library because libkezek links them too. They must not depend on LMDB.
 kz_library(kz_fs files/atomic_file.c files/directory.c files/file_io.c LINKS kz_base)
 kz_library(kz_log
-    append.c batch.c checkpoint.c digests.c log.c read.c repair.c tlog_tiles.c
+    append.c batch.c checkpoint.c digest_points.c log.c read.c repair.c tlog_tiles.c
     files/append_files.c files/image_files.c files/node_files.c files/small_file.c files/standard_streams.c
     ledger/head.c ledger/tables.c ledger/term_index.c ledger/wal.c ledger/wal_cache.c
     LINKS kz_fs kz_image kz_record kz_merkle kz_store)

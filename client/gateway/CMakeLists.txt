@@ -15,9 +15,9 @@ kz_library(kz_gateway
     api/device_activity.c api/jws.c api/load_shedding.c api/opening_times.c api/past_positions.c api/rate_limit.c
     api/read_your_writes.c api/recent_entries.c api/reply.c api/response_cache.c api/router.c api/signed_commands.c
     api/submit.c
-    api/handlers/claims.c api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health.c
-    api/handlers/pages.c api/handlers/preview.c api/handlers/proofs.c api/handlers/pseudonyms.c api/handlers/queries.c
-    api/handlers/staff.c api/handlers/subscriptions.c api/handlers/whatif.c
+    api/handlers/demo.c api/handlers/events.c api/handlers/family_commands.c api/handlers/health.c api/handlers/pages.c
+    api/handlers/place_claims.c api/handlers/preview.c api/handlers/proofs.c api/handlers/pseudonyms.c
+    api/handlers/queries.c api/handlers/staff.c api/handlers/subscriptions.c api/handlers/whatif.c
     http/address_limits.c http/cors.c http/request.c http/response.c http/server.c
     ipc/client.c ipc/server.c
     notify/curl_transfers.c notify/dispatcher.c notify/external_program.c notify/mail.c notify/pending_notification.c

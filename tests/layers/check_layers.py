@@ -71,7 +71,7 @@ TOPS = [*PRODUCT, "ops"]
 # Folder → its floors, the lowest first. A file includes and calls its own floor and those below it. A floor is a folder
 # or a file, with its header unless it says .c. Headers that stand beside the floors belong to all of them.
 FLOORS = {
-    "statemachine/rules": ["version", "machine_memory", "application_numbers", "lookup", "digest", "calendar", "deduplication",
+    "statemachine/rules": ["supported_version", "machine_memory", "application_numbers", "lookup", "digest", "calendar", "deduplication",
                            "prefetch", "queues", "places", "preferences", "calling_order", "applications", "bulletins", "wishes",
                            "claims", "actors", "permission", "territories", "kindergartens", "schedule", "machine.c", "queries"],
     "node/core": ["log_events", "raft", "peers", "ledger", "repair", "clients", "step"],

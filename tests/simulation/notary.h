@@ -4,7 +4,7 @@
 #ifndef KZ_TEST_NOTARY_H
 #define KZ_TEST_NOTARY_H
 
-#include "log/digests.h"
+#include "log/digest_points.h"
 #include "log/merkle/tree.h"
 #include "node/core/core.h"
 #include "node/core/peers/members.h"

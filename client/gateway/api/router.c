@@ -4,10 +4,10 @@
 #include "client/gateway/api/router.h"
 
 #include "client/gateway/api/authentication.h"
-#include "client/gateway/api/handlers/claims.h"
 #include "client/gateway/api/handlers/events.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/handlers/pages.h"
+#include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/read_your_writes.h"
 #include "client/gateway/api/response_cache.h"
 #include "statemachine/base/allocator.h"

@@ -4,7 +4,7 @@
  * checkpoint_verifier.h. */
 #include "client/replay/proof/checkpoint_verifier.h"
 
-#include "log/digests.h"
+#include "log/digest_points.h"
 #include "statemachine/base/assert.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
 #ifndef KZ_LEDGER_CHECKPOINTS_H
 #define KZ_LEDGER_CHECKPOINTS_H
 
-#include "log/digests.h"
+#include "log/digest_points.h"
 #include "node/core/core.h"
 
 struct kz_checkpoints {

@@ -5,7 +5,7 @@
 #define KZ_LEDGER_STATE_COMPARISON_H
 
 #include "client/common/protocol/frame.h"
-#include "log/digests.h"
+#include "log/digest_points.h"
 #include "node/core/core.h"
 
 struct kz_link_state;

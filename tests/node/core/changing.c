@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "tests/node/core/changing.h"
 
-#include "log/digests.h"
+#include "log/digest_points.h"
 #include "node/core/raft/member.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handlers for the commands that create or change an application. A family sends them with its
- * code, and staff send them as signed records. Claims are handled in claims.c. */
+ * code, and staff send them as signed records. Claims are handled in place_claims.c. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/code_index.h"
-#include "client/gateway/api/handlers/claims.h"
 #include "client/gateway/api/handlers/handlers.h"
+#include "client/gateway/api/handlers/place_claims.h"
 #include "client/gateway/api/rate_limit.h"
 #include "client/gateway/api/signed_commands.h"
 #include "client/gateway/api/submit.h"

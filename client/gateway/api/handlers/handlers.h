@@ -46,7 +46,8 @@ void kz_get_proof(struct kz_call *call);
 void kz_post_demo_staff(struct kz_call *call);
 void kz_post_demo_clock(struct kz_call *call);
 
-/* Commands that create or change an application (family_commands.c). For claims, see claims.h. */
+/* Commands that create or change an application (family_commands.c). For claims, see
+ * place_claims.h. */
 void kz_post_application(struct kz_call *call);
 void kz_post_find(struct kz_call *call);
 void kz_post_decline(struct kz_call *call);

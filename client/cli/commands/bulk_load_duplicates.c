@@ -2,7 +2,7 @@
 /* Explanations of duplicate children in `kezek load`. The load remembers the children that it
  * imported, so that it can print both dates when a child appears again. The earlier date is often
  * the correct one, and it can be imported only while the register is open. */
-#include "client/cli/commands/load.h"
+#include "client/cli/commands/bulk_load.h"
 
 #include "statemachine/record/date.h"
 

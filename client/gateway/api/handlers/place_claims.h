@@ -10,8 +10,8 @@
  * 3. A place is reported as taken only after the leader has refused the wish. Each wish is sent as
  *    an independent command, whose refusal appends no entry (docs/reference/protocol.md).
  */
-#ifndef KZ_HANDLERS_CLAIMS_H
-#define KZ_HANDLERS_CLAIMS_H
+#ifndef KZ_HANDLERS_PLACE_CLAIMS_H
+#define KZ_HANDLERS_PLACE_CLAIMS_H
 
 #include "client/gateway/api/call.h"
 

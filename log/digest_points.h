@@ -18,8 +18,8 @@
  * 3. The tracker's state depends only on the entries and the interval, so it is equal on all
  *    nodes.
  */
-#ifndef KZ_LOG_DIGESTS_H
-#define KZ_LOG_DIGESTS_H
+#ifndef KZ_LOG_DIGEST_POINTS_H
+#define KZ_LOG_DIGEST_POINTS_H
 
 #include "statemachine/base/bytes.h"
 #include "statemachine/image/image.h"

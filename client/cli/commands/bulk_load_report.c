@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The output of `kezek load`: errors for individual lines, a progress bar and a summary. */
-#include "client/cli/commands/load.h"
+#include "client/cli/commands/bulk_load.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -10,7 +10,7 @@
  * in the ledger are answered as `repeated`. Lines without a request id would be applied twice, so a
  * load that stops early warns about them.
  */
-#include "client/cli/commands/load.h"
+#include "client/cli/commands/bulk_load.h"
 
 #include "client/cli/line_input.h"
 #include "client/common/json/date_checks.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The digest tracker. It keeps the results and the points since the last digest in two arrays, and
  * hashes the results on demand. */
-#include "log/digests.h"
+#include "log/digest_points.h"
 
 #include "log/merkle/sha256.h"
 #include "statemachine/base/memory.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Handles POST /api/v1/applications/N/claim. A claim that arrives at the morning hour first waits
  * until the leader has called that morning's families. */
-#include "client/gateway/api/handlers/claims.h"
+#include "client/gateway/api/handlers/place_claims.h"
 
 #include "client/gateway/api/opening_times.h"
 #include "client/gateway/api/rate_limit.h"

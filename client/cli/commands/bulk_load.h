@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of a running `kezek load`. load.c reads and submits the commands, load_report.c prints
- * the outcomes, and load_duplicates.c explains duplicate children. */
-#ifndef KZ_COMMANDS_LOAD_H
-#define KZ_COMMANDS_LOAD_H
+/* The state of a running `kezek load`. bulk_load.c reads and submits the commands,
+ * bulk_load_report.c prints the outcomes, and bulk_load_duplicates.c explains duplicate children.
+ */
+#ifndef KZ_COMMANDS_BULK_LOAD_H
+#define KZ_COMMANDS_BULK_LOAD_H
 
 #include "client/cli/cli.h"
 
@@ -22,7 +23,7 @@ struct load {
     uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
-    void *children; /* The search tree of imported children (see load_duplicates.c). */
+    void *children; /* The search tree of imported children (see bulk_load_duplicates.c). */
     /* The territory of the file's first application, or 0 if it is unknown. */
     uint32_t territory;
     int32_t utc_offset_minutes; /* The UTC offset of that territory. */
