@@ -523,7 +523,7 @@ class Digests(audit.Case):
                 self.assertIn(f"entry {bad} is bad", self.verify(7, *digests).error)
 
     def test_rules_of_a_later_version_are_told(self):
-        self.assertIn("rules 99", self.verify(1, self.digest(8, 5, [0, 0, 0, 9, 0], version=99)).error)
+        self.assertIn("rules version 99", self.verify(1, self.digest(8, 5, [0, 0, 0, 9, 0], version=99)).error)
 
     def test_rules_that_are_not_known_are_not_imported(self):
         version = {"index": 8, "time": self.end, "type": "version"}

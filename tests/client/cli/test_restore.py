@@ -95,7 +95,7 @@ class Restore(Case):
     def test_an_administrator_comes_with_version_4_of_the_rules(self):
         self.assertIn("has version 0 of the rules", self.restore(self.long, "--administrator", KEY_HASH, code=2).stderr)
         self.assertFalse((self.data / "ledger").exists())
-        self.assertIn("64 digits", self.restore(self.long, "--administrator", "chief", code=2).stderr)
+        self.assertIn("64 hex digits", self.restore(self.long, "--administrator", "chief", code=2).stderr)
 
     def test_entries_without_a_result_are_kept(self):
         """A restored ledger that no node has opened has its membership without a result, as a killed node has its last

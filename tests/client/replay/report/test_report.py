@@ -266,7 +266,7 @@ class Reports(audit.Case):
         self.import_text(0, audit.lines_of(audit.MEMBERSHIP, audit.TERRITORY, audit.application(3, 1)))
         page = self.place / "report.html"
         for code, sentence, *arguments in (
-            (2, "--lang is kk, ru or en", "--out", page, "--lang", "de"),
+            (2, "--lang must be kk, ru or en", "--out", page, "--lang", "de"),
             (2, "nothing to report", "--out", page, "--from", 3, "--to", 2),
             (2, "--out", "--lang", "en"),
             (1, "cannot write", "--out", self.place / "none" / "report.html"),
