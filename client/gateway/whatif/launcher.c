@@ -153,7 +153,10 @@ bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *l
 
 void kz_whatif_launcher_stop(struct kz_whatif_launcher *launcher)
 {
-    if (launcher->open > 0) (void)uv_process_kill(&launcher->process, SIGKILL);
+    /* The handle is closing if the child has exited or never started. Its process ID is then stale
+     * or 0, and a signal would reach other processes. */
+    if (launcher->open == 0 || uv_is_closing((uv_handle_t *)&launcher->process)) return;
+    (void)uv_process_kill(&launcher->process, SIGKILL);
 }
 
 void kz_whatif_launcher_destroy(struct kz_whatif_launcher *launcher)
