@@ -23,7 +23,7 @@ enum kz_status kz_date_check(int64_t applied_at, uint16_t birth_year, struct kz_
     char date[KZ_DATE_TEXT_SIZE];
     int32_t ahead = kz_date_at(applied_at, AHEAD_MINUTES, &minutes);
 
-    if (!is_possible(applied_at) && applied_at > 0 && is_possible(applied_at * 1000))
+    if (applied_at > 0 && applied_at < KZ_DATE_MIN * DAY_MS && is_possible(applied_at * 1000))
         return kz_error_set(
             error, KZ_MALFORMED,
             "%" PRId64

@@ -114,6 +114,11 @@ class Import(audit.Case):
                 self.assertIn(says, self.import_text(1, saved).error)
                 self.assert_empty()
 
+    def test_a_huge_date_is_not_taken_for_seconds(self):
+        """Multiplied by 1000, this date wraps around to a valid one."""
+        entry = application(3, 7, applied_at=2 ** 61 + 1756666800)
+        self.assertEqual(self.import_text(0, lines_of(MEMBERSHIP, TERRITORY, without(entry, "result"))).error, "")
+
     def test_dates_that_can_not_be_are_refused_where_they_are_new(self):
         for says, date, year in (("looks like seconds", 1756666800, 2021), ("2012-03-05 is before the child was born, in 2021",
                                                                             1330887600000, 2021)):
