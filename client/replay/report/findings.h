@@ -7,7 +7,7 @@
 
 #include "client/replay/report/actions.h"
 
-/* The maximum number of actions that are kept for one finding. \ */
+/* The maximum number of actions that are kept for one finding. */
 #define KZ_FINDING_ACTIONS_MAX 20
 
 /* The kinds of findings, in the order in which they are reported. kz_finding_name() returns the
