@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* One driver, spoken to by hand: what reaches libraft, and what comes out. */
-#include "tests/node/driver/alone.h"
-#include "tests/node/driver/records.h"
+#include "tests/node/core/raft/alone.h"
+#include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
 #include "statemachine/base/bytes.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/node/driver/alone.h"
+#include "tests/node/core/raft/alone.h"
 
 #include "statemachine/base/bytes.h"
-#include "tests/node/driver/records.h"
+#include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/node/driver/disk.h"
+#include "tests/node/core/raft/disk.h"
 
 #include "statemachine/base/assert.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/node/driver/harness.h"
+#include "tests/node/core/raft/harness.h"
 
 #include "node/core/raft/raft_messages.h"
 #include "statemachine/base/assert.h"

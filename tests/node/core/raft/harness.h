@@ -7,8 +7,8 @@
 #define KZ_TEST_HARNESS_H
 
 #include "node/core/raft/driver.h"
-#include "tests/node/driver/disk.h"
-#include "tests/node/driver/records.h"
+#include "tests/node/core/raft/disk.h"
+#include "tests/node/core/raft/records.h"
 
 #include <stdbool.h>
 #include <stdint.h>

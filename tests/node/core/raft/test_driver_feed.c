@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a leader, node 3, sends to whom, and when it loads. */
-#include "tests/node/driver/alone.h"
-#include "tests/node/driver/records.h"
+#include "tests/node/core/raft/alone.h"
+#include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
 /* A leader of ROLES whose barrier, entry 2, and COUNT applications are durable here and at node 1,

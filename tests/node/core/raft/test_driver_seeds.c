@@ -3,7 +3,7 @@
  * membership, each run a function of its seed. The harness checks safety after every step; here,
  * after healing, that the cluster goes on, that nothing acknowledged is lost, and that a seed gives
  * the same run again. KZ_SEEDS (a number, 120 by default) and KZ_SEED (one of them) choose. */
-#include "tests/node/driver/harness.h"
+#include "tests/node/core/raft/harness.h"
 #include "tests/statemachine/base/testing.h"
 
 #include "statemachine/base/assert.h"

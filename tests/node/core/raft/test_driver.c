@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Clusters of drivers: stories with a plot. Faults at random are test_driver_seeds.c's. */
-#include "tests/node/driver/harness.h"
+#include "tests/node/core/raft/harness.h"
 #include "tests/statemachine/base/testing.h"
 
 #define SECOND 1000u

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "tests/node/driver/records.h"
+#include "tests/node/core/raft/records.h"
 #include "tests/statemachine/base/testing.h"
 
 #include "node/core/raft/tail_cache.h"
