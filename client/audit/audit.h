@@ -56,7 +56,8 @@ int kz_report_error(const struct kz_error *error);
 
 /* ---- options.c ---- */
 
-/* Parses an option whose value is an index or a time (WHEN in the help) into a struct kz_when. */
+/* Parses an option whose value is an entry index, a date or a time into a struct kz_when. The help
+ * text calls such a value WHEN. */
 kz_option_parse_fn kz_option_when;
 
 /* Parses the ARGUMENTS of the subcommand SELF. Returns true if the subcommand should run. Otherwise
@@ -64,8 +65,8 @@ kz_option_parse_fn kz_option_when;
 bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_option *options,
                            size_t option_count, int count, char **arguments, int *out_exit);
 
-/* Opens the translations for `--lang LANGUAGE`, and replaces an alias in LANGUAGE with the standard
- * code. For an unknown language, it prints an error and returns NULL. */
+/* Opens the translations for `--lang LANGUAGE`. It accepts "kz" for Kazakh, and changes *LANGUAGE
+ * to the standard code "kk". For an unknown language, it prints an error and returns NULL. */
 struct kz_catalogue *kz_audit_open_language(const char **language);
 
 /* ---- open_ledger.c ---- */

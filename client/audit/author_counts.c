@@ -17,16 +17,17 @@ static const char *name_of(uint8_t role)
     }
 }
 
-/* Returns true if actors with ROLE must sign their commands. The role `portal` acts for families,
- * and is authenticated only by its connection. */
+/* Returns true if actors with ROLE are staff, who must sign their commands. The role `portal` is
+ * the exception: it submits commands on behalf of families, and is authenticated only by its
+ * connection. */
 static bool is_staff(uint8_t role)
 {
     return role < KZ_ROLE_END && role != KZ_PORTAL;
 }
 
-/* Returns the role and actor under which the entry in STEP is counted. Unknown actors are counted
- * by their numbers. Before the first actor exists, actor numbers have no meaning, so those entries
- * are counted together. */
+/* Returns the role and the actor ID under which the entry in STEP is counted. An actor that was
+ * never registered is still counted under its own ID. Entries from before the first actor was
+ * registered are all counted under ID 0, because their actor IDs have no meaning. */
 static struct kz_author author_of(const struct kz_replay_step *step, bool has_actors)
 {
     uint8_t role = kz_author_of(step->entry, step->writer, has_actors);

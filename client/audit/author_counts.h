@@ -9,8 +9,8 @@
 
 #include <stdio.h>
 
-/* The counts for one actor in one role. An actor whose role changed has one of these for each
- * role. */
+/* The entry counts for one actor (a registered user or program) in one role. An actor whose role
+ * changed has one of these structs for each role. */
 struct kz_author {
     uint32_t actor;
     uint8_t role; /* A value of enum kz_role or enum kz_author_kind. */
@@ -24,13 +24,14 @@ struct kz_authors {
     struct kz_author *list; /* The authors, sorted by role and then by actor. */
     size_t count;
     size_t capacity;
-    bool has_actors; /* True once an `actor` entry has been accepted. */
+    /* True once the ledger has registered its first actor, with an accepted `actor` entry. */
+    bool has_actors;
     /* The number of unsigned entries by staff. `last_unsigned` is the index of the last one. */
     uint64_t staff_unsigned;
     uint64_t last_unsigned;
 };
 
-/* Counts the entry in STEP. Errors: KZ_NO_MEMORY. */
+/* Adds the replayed entry in STEP to the counts of its author. Errors: KZ_NO_MEMORY. */
 enum kz_status kz_authors_count(struct kz_authors *authors, const struct kz_replay_step *step,
                                 struct kz_error *error);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds or extends a ledger's queue change index. It replays from a state image if there is one,
- * and otherwise from the first entry. */
+/* Builds or extends a ledger's queue change index, which lists how each entry changed the queues.
+ * The replay starts from a state image (a saved state of the state machine) if there is one, and
+ * otherwise from the first entry. */
 #include "client/audit/change_index.h"
 
 #include "client/audit/replay.h"
@@ -42,8 +43,8 @@ static enum kz_status add(void *context, const struct kz_machine *machine,
     return kz_change_index_add(builder->changes, builder->steps.items, builder->steps.count, error);
 }
 
-/* Adds the missing entries to the index by advancing STATE, which must not be past the end of the
- * index. */
+/* Adds the entries of LOG that the change index CHANGES does not cover yet, by applying them to
+ * STATE. STATE must not be newer than the last entry that CHANGES covers. */
 static enum kz_status extend_from_state(struct kz_change_index *changes, struct kz_log *log,
                                         struct kz_history_state *state, struct kz_error *error)
 {
@@ -55,8 +56,9 @@ static enum kz_status extend_from_state(struct kz_change_index *changes, struct 
     return status == KZ_OK ? seal(changes, log, last, error) : status;
 }
 
-/* Adds the missing entries to the index by replaying LOG from the start. An invalid entry after TO
- * ends the replay without an error. */
+/* Adds the entries that the change index CHANGES does not cover yet, by replaying LOG from the
+ * start. The caller needs only the entries up to TO, so an invalid entry after TO ends the replay
+ * without an error. */
 static enum kz_status extend_by_replay(struct kz_change_index *changes, struct kz_log *log,
                                        uint64_t to, struct kz_error *error)
 {

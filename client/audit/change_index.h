@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Access to the queue change index of any ledger. A mirror maintains its index continuously. For
- * any other ledger, the first query replays the ledger and stores the index in DIR/trail for later
+/* Access to a ledger's queue change index, a file that lists how each entry changed the queues. A
+ * mirror (a continuously updated copy of the ledger) keeps this file current. For any other ledger,
+ * the first query builds the file by replaying the entries, and stores it as DIR/trail for later
  * queries. */
 #ifndef KZ_AUDIT_CHANGE_INDEX_H
 #define KZ_AUDIT_CHANGE_INDEX_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Verification of checkpoints during a replay. It copies the waiting applications at each
- * `barrier`, and hashes the copy in the background once the matching checkpoint arrives. */
+/* Verification of checkpoints during a replay. A checkpoint describes the state at an earlier
+ * `barrier` entry. The waiting applications are therefore copied at that barrier, and the copy is
+ * hashed in the background once the replay reaches the checkpoint. */
 #include "client/audit/checkpoint_checks.h"
 
 #include "log/merkle/tree.h"
@@ -13,18 +14,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The maximum number of checkpoints whose positions are hashed at the same time. */
+/* The maximum number of checkpoints whose queue positions are hashed at the same time. */
 #define POINTS_MAX 8
 
-/* The applications that were waiting at a `barrier`, and the root of their positions according to
- * the matching checkpoint. */
+/* The data for verifying the queue positions in one checkpoint. It holds a copy of the applications
+ * that were waiting at the `barrier` entry to which the checkpoint refers, and the Merkle root that
+ * the checkpoint gives for their positions. */
 struct positions_point {
     uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     struct kz_waiting_copy waiting;
-    uint64_t entry; /* The checkpoint's index, or 0 until it arrives. */
+    uint64_t entry; /* The checkpoint's entry index, or 0 until the replay reaches it. */
     uint8_t claimed[KZ_HASH_SIZE];
-    uint8_t (*hashes)[KZ_HASH_SIZE]; /* One hash per queue, or NULL until the checkpoint arrives. */
-    atomic_uint next;                /* The next queue to hash. */
+    /* One hash for each queue of applications, or NULL until the replay reaches the checkpoint. */
+    uint8_t (*hashes)[KZ_HASH_SIZE];
+    atomic_uint next; /* The next queue to hash. */
     pthread_t thread;
     bool has_thread;
 };
@@ -59,9 +62,9 @@ static enum kz_status fail_positions(uint64_t entry, struct kz_error *error)
         "entry %" PRIu64 " is bad: the replay disagrees on the positions in its checkpoint", entry);
 }
 
-/* ---- Hashing, on a point's own thread and on the thread that waits for it ---- */
+/* ---- Hashing, done by a background thread and by the thread that waits for it ---- */
 
-/* Hashes the queues that no other thread has started on. */
+/* Hashes the positions in each queue of applications that no other thread has taken yet. */
 static void *hash(void *argument)
 {
     struct positions_point *point = argument;
@@ -79,7 +82,8 @@ static void start_hashing(struct positions_point *point)
     point->has_thread = pthread_create(&point->thread, NULL, hash, point) == 0;
 }
 
-/* Hashes the remaining queues, and returns true if their root matches the checkpoint. */
+/* Helps to hash the remaining queues, and waits for the background thread. Returns true if the
+ * Merkle root over all queues equals the one in the checkpoint. */
 static bool positions_match(struct positions_point *point)
 {
     struct kz_tree tree = {0};
@@ -94,7 +98,8 @@ static bool positions_match(struct positions_point *point)
     return memcmp(root, point->claimed, KZ_HASH_SIZE) == 0;
 }
 
-/* Completes the comparison for POINT, and resets its slot. */
+/* Finishes comparing the queue positions in POINT with their checkpoint, and clears POINT for
+ * reuse. */
 static enum kz_status finish_point(struct positions_point *point, struct kz_error *error)
 {
     const struct kz_allocator *allocator = &kz_allocator_system;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Verification of a ledger's checkpoints during a replay. It adds the check of the positions to the
- * checks in client/replay/proof/checkpoint_verifier.h.
+/* Verification of a ledger's signed checkpoints during a replay. A checkpoint may contain a hash of
+ * the queue positions of all waiting applications. This module verifies that hash, and leaves all
+ * other checks to client/replay/proof/checkpoint_verifier.h.
  *
- * Hashing all waiting applications takes longer than applying a day's entries. The positions of
+ * Hashing all waiting applications takes longer than applying a day's entries. The positions for
  * several checkpoints are therefore hashed at the same time, each on its own thread, while the
  * replay continues.
  */
@@ -14,22 +15,23 @@
 
 struct kz_checkpoint_checks;
 
-/* Creates the checks. KNOWN has the same meaning as in kz_checkpoint_verifier_create(). Returns
- * NULL if there is not enough memory. */
+/* Creates the checks. KNOWN holds the trusted node keys from a cluster file, or is NULL to trust
+ * the keys in the ledger (see kz_checkpoint_verifier_create()). Returns NULL if there is not enough
+ * memory. */
 struct kz_checkpoint_checks *kz_checkpoint_checks_create(const struct kz_trusted_cluster *known);
 void kz_checkpoint_checks_destroy(struct kz_checkpoint_checks *checks); /* Accepts NULL. */
 
-/* Returns the underlying verifier, which holds the results so far. */
+/* Returns the underlying verifier, which knows which checkpoints have been verified so far. */
 const struct kz_checkpoint_verifier *
 kz_checkpoint_checks_verifier(const struct kz_checkpoint_checks *checks);
 
-/* Processes the next step of a replay, which must have `hash` set. Errors: those of
- * kz_checkpoint_verifier_take(). */
+/* Checks the entry that a replay has just applied. The replay must compute Merkle roots (`hash` in
+ * struct kz_replay). Errors: those of kz_checkpoint_verifier_take(). */
 enum kz_status kz_checkpoint_checks_take(struct kz_checkpoint_checks *checks,
                                          const struct kz_replay_step *step, struct kz_error *error);
 
-/* Waits for the pending comparisons of positions. Errors: KZ_CORRUPT if one fails; ERROR names the
- * first bad entry. */
+/* Waits until the background threads have hashed the queue positions, and compares each hash with
+ * its checkpoint. Errors: KZ_CORRUPT if one differs; ERROR names the first such checkpoint. */
 enum kz_status kz_checkpoint_checks_finish(struct kz_checkpoint_checks *checks,
                                            struct kz_error *error);
 

@@ -3,8 +3,8 @@
 #include "client/audit/audit.h"
 #include "client/replay/history/change_index.h"
 
-/* The ledger of a running mirror is locked. It is safe to read it without the lock, because a
- * mirror only appends entries. */
+/* A running mirror (such as `kezek-audit follow`) holds the lock on its ledger. Such a ledger is
+ * read without the lock, which is safe because a mirror only appends entries. */
 int kz_audit_open(const char *path, enum kz_log_mode mode, struct kz_source *out_source)
 {
     struct kz_error error = {.text = ""};

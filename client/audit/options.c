@@ -67,7 +67,7 @@ bool kz_audit_read_options(const struct kz_audit_command *self, const struct kz_
 
 struct kz_catalogue *kz_audit_open_language(const char **language)
 {
-    /* People often type the country code of Kazakhstan for the Kazakh language. */
+    /* People often type the country code "kz" when they mean the language code "kk". */
     if (strcmp(*language, "kz") == 0) *language = "kk";
     struct kz_catalogue *catalogue = kz_catalogue_open(*language);
     if (catalogue == NULL) kz_report("--lang must be kk, ru or en, not \"%s\"", *language);

@@ -16,7 +16,7 @@
 #define TEXT_SIZE   256
 #define NUMBER_SIZE 24
 
-/* The position that an application has from entry `index` on. */
+/* An application's new position in its queue, which applies from ledger entry `index` on. */
 struct position_change {
     uint32_t index;
     uint32_t position; /* The position, or 0 if the application is not waiting. */
@@ -37,7 +37,7 @@ static void on_move(void *context, const struct kz_step *step, const struct kz_m
 {
     struct position_history *position_history = context;
     if ((position_history->count & (position_history->count - 1)) ==
-        0) { /* The list is full at each power of two. */
+        0) { /* The capacity doubles, so the list is full. */
         size_t capacity = position_history->count == 0 ? 1 : 2 * position_history->count;
         struct position_change *list = realloc(position_history->list, capacity * sizeof *list);
         position_history->failed |= list == NULL;

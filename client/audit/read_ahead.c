@@ -22,7 +22,7 @@ struct kz_read_ahead {
     uint8_t (*leaves)[KZ_HASH_SIZE]; /* A buffer for leaf hashes, or NULL if nothing is hashed. */
     uint64_t next_index;             /* The index of the next entry to read. */
     uint64_t to;
-    /* The last index that has a stored result, or 0 if results are not read. */
+    /* The last entry that has a stored result, or 0 if results are not read. */
     uint64_t applied;
     _Atomic(struct kz_arena *) arena; /* The arena to pre-fault, or NULL. */
     struct kz_arena_touched touched;
@@ -31,7 +31,8 @@ struct kz_read_ahead {
     pthread_mutex_t mutex; /* Protects the members below. */
     pthread_cond_t changed;
     struct kz_read_ahead_chunk queue[QUEUE_SIZE];
-    uint32_t taken; /* The total numbers of chunks that were taken from and put into the queue. */
+    /* `taken` counts all chunks ever removed from the queue, and `put` all chunks ever added. */
+    uint32_t taken;
     uint32_t put;
     bool stopped; /* True if the consumer has asked the thread to stop. */
     bool ended;   /* True if the thread has finished; `error` holds the reason. */
@@ -48,8 +49,9 @@ void kz_read_ahead_chunk_finish(struct kz_read_ahead_chunk *chunk)
 
 /* ---- The reader thread ---- */
 
-/* Returns true if the Merkle root up to entry I of BATCH is needed. Each root costs several hashes,
- * so the others are not computed. */
+/* Returns true if the ledger's Merkle root is needed at entry I of BATCH. That is the case at a
+ * `barrier`, whose root a checkpoint may sign, and at the last entry. No other roots are computed,
+ * because each one costs several hashes. */
 static bool needs_root(const struct kz_read_ahead *reader, const struct kz_batch *batch, uint32_t i)
 {
     uint32_t size = 0;
@@ -127,8 +129,9 @@ static enum kz_status read_next(struct kz_read_ahead *reader, struct kz_read_ahe
     return status;
 }
 
-/* Pre-faults one huge page of the arena. That is more memory than applying one chunk needs, and it
- * does not delay the next chunk for long. */
+/* Pre-faults the next huge page of the consumer's memory arena. One page per chunk is enough,
+ * because applying a chunk allocates less than that. It also keeps the delay before the next read
+ * short. */
 static void touch(struct kz_read_ahead *reader)
 {
     struct kz_arena *arena = atomic_load(&reader->arena);

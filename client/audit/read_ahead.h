@@ -16,19 +16,22 @@
 struct kz_read_ahead;
 
 enum kz_read_ahead_kind {
-    KZ_READ_AHEAD_RECORDS, /* Only the records, so corrupted results do not matter. */
+    /* Only the encoded entries. Their stored results are not read, and so may be corrupted. */
+    KZ_READ_AHEAD_RECORDS,
     KZ_READ_AHEAD_RESULTS,
-    /* The records, their results, and the Merkle roots up to each `barrier` and up to the last
-     * entry. Reading must start at entry 1. */
+    /* The encoded entries, their stored results, and the ledger's Merkle root at each `barrier`
+     * entry and at the last entry. Reading must start at entry 1. */
     KZ_READ_AHEAD_HASHED,
 };
 
-/* Consecutive entries and their results. An entry past the applied index has KZ_RESULT_NONE. */
+/* Consecutive entries, each with its stored result (accepted, or the reason for refusal). An entry
+ * that has not been applied yet has KZ_RESULT_NONE. */
 struct kz_read_ahead_chunk {
     struct kz_batch *batch;
     uint8_t *results;
-    /* The Merkle roots, indexed like the entries and set only where KZ_READ_AHEAD_HASHED requires
-     * one. NULL if the chunk has no such entry. */
+    /* The ledger's Merkle root at each entry of the chunk. With KZ_READ_AHEAD_HASHED, an element is
+     * set only for a `barrier` entry and for the last entry to be read. The pointer is NULL if no
+     * element is set. */
     uint8_t (*roots)[KZ_HASH_SIZE];
 };
 
@@ -38,8 +41,8 @@ enum kz_status kz_read_ahead_start(struct kz_log *log, uint64_t from, uint64_t t
                                    enum kz_read_ahead_kind kind, struct kz_read_ahead **out_reader,
                                    struct kz_error *error);
 
-/* Makes the reader thread also pre-fault the memory of ARENA, which the consumer will use. ARENA
- * must outlive the reader. */
+/* Makes the reader thread also pre-fault the memory pages of ARENA, so that the thread that
+ * processes the entries does not have to wait for page faults. ARENA must outlive the reader. */
 void kz_read_ahead_touch(struct kz_read_ahead *reader, struct kz_arena *arena);
 
 /* Waits for the next chunk. The caller must release it with kz_read_ahead_chunk_finish().

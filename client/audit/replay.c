@@ -12,7 +12,7 @@
 
 #define AHEAD 16 /* The number of entries that are decoded before the first of them is applied. */
 
-static struct kz_arena *arena; /* Shared by all state machines, and never freed. */
+static struct kz_arena *arena; /* The allocator for all state machines. It is never freed. */
 
 struct kz_machine *kz_replay_machine(void)
 {
@@ -20,7 +20,8 @@ struct kz_machine *kz_replay_machine(void)
 
     uint64_t seed = 0;
     ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
-    if (size != (ssize_t)sizeof seed) seed = 1; /* The seed only defends against hash flooding. */
+    /* The seed only defends against hash flooding, so a fixed one gives the same results. */
+    if (size != (ssize_t)sizeof seed) seed = 1;
     return kz_machine_create(arena == NULL ? &kz_allocator_system : &arena->allocator, seed);
 }
 
@@ -39,7 +40,8 @@ static uint32_t decode_ahead(const struct kz_batch *batch, uint32_t from,
     return count;
 }
 
-/* Applies ENTRY, which is entry I of CHUNK, and checks its result. */
+/* Applies ENTRY, which is entry I of CHUNK, and checks that the rules give the same result as the
+ * one stored in the ledger. */
 static enum kz_status apply(const struct kz_replay *replay, const struct kz_read_ahead_chunk *chunk,
                             uint32_t i, const struct kz_entry *entry, struct kz_machine *machine,
                             struct kz_error *error)

@@ -16,10 +16,12 @@ struct kz_replay_step {
     const struct kz_entry *entry;
     enum kz_result result;
     const struct kz_machine *machine;
-    /* The entry's actor as it was before the entry, or NULL if that actor did not exist. */
+    /* The role and key of the entry's author just before the entry was applied, or NULL if the
+     * author was not a registered actor. */
     const struct kz_actor_fields *writer;
-    /* The Merkle root up to this entry. It is NULL unless `hash` is set and this is a `barrier` or
-     * the last entry. */
+    /* The ledger's Merkle root up to this entry. It is set only if the replay computes roots
+     * (`hash` in struct kz_replay), and only for a `barrier` entry or the last entry. Otherwise it
+     * is NULL. */
     const uint8_t *root;
 };
 
@@ -46,9 +48,10 @@ enum kz_status kz_replay_run(const struct kz_replay *replay, struct kz_machine *
 typedef enum kz_status (*kz_replay_visit)(void *context, const struct kz_replay_step *step,
                                           struct kz_error *error);
 
-/* Replays the ledger in the directory DATA up to POINT, which is resolved by kz_when_find_last(),
- * and stores the state in OUT_MACHINE. ON_STEP is called as in struct kz_replay. Reports any error,
- * and returns an exit code. */
+/* Replays the ledger in the directory DATA up to POINT, and stores the resulting state in
+ * OUT_MACHINE. POINT is an entry index or a time, which kz_when_find_last() resolves in the local
+ * time of TERRITORY. ON_STEP, unless it is NULL, is called after each entry. Reports any error, and
+ * returns an exit code. */
 int kz_replay_to(const char *data, const struct kz_when *point, uint32_t territory,
                  kz_replay_visit on_step, void *context, struct kz_machine **out_machine);
 

@@ -58,7 +58,8 @@ enum kz_status kz_saved_proof_read(const char *path, struct kz_proof_text *out_p
     if (size == 0) return kz_error_set(error, KZ_CORRUPT, "%s is empty", path);
     text[size] = '\n';
     if (kz_proof_text_parse(text, size + 1, out_proof, &reason) == KZ_OK) return KZ_OK;
-    /* Get an error message for the text without the added newline. */
+    /* Parse again without the newline added above, so that the error describes the file's own
+     * text. */
     (void)kz_proof_text_parse(text, size, out_proof, &reason);
     return kz_error_set(error, KZ_CORRUPT, "%s: %s", path, reason.text);
 }
@@ -76,7 +77,7 @@ enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct
 {
     if (saved->path == NULL || saved->proof->kind != KZ_PROOF_OF_ENTRY) return KZ_OK;
     const struct kz_entry_proof *proved = &saved->proof->entry;
-    /* kz_saved_proof_evaluate() reports this. */
+    /* If the ledger is too short to contain the entry, kz_saved_proof_evaluate() reports that. */
     if (proved->index > kz_log_last_index(log)) return KZ_OK;
 
     uint32_t size = 0;

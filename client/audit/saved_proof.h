@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reading of proofs and cluster files that are named on the command line, and the check of a ledger
- * against a proof that was saved earlier. The ledger must still contain the proof's entry, and must
- * begin with the entries that the nodes signed at that time. */
+/* Reads proofs and cluster files, and checks a ledger against a proof that somebody saved earlier.
+ * A proof contains a checkpoint, in which the nodes signed the ledger's first entries. The ledger
+ * must still begin with exactly those entries, and must still contain the entry that was proved. */
 #ifndef KZ_AUDIT_SAVED_PROOF_H
 #define KZ_AUDIT_SAVED_PROOF_H
 
@@ -25,25 +25,28 @@ enum kz_status kz_saved_proof_read_cluster(const char *path, struct kz_trusted_c
 struct kz_saved_proof {
     const char *path; /* The proof's path, or NULL if no proof was given. */
     const struct kz_proof_text *proof;
-    /* The last index before the proof's checkpoint that the ledger's own checkpoints vouch for. */
+    /* The index up to which the ledger's own checkpoints had verified the entries when the replay
+     * reached the last entry that the proof covers. If the ledger differs from the proof, the
+     * difference lies after this index. */
     uint64_t vouched;
     bool differs;
 };
 
-/* If the proof is the proof of an entry, compares that entry with the one in LOG. Errors:
- * KZ_CORRUPT if they differ; the message names the entry. */
+/* If the saved proof is about a single entry, checks that LOG has the same entry at that index.
+ * Errors: KZ_CORRUPT if they differ; the message names the entry. */
 enum kz_status kz_saved_proof_compare(const struct kz_saved_proof *saved, struct kz_log *log,
                                       struct kz_error *error);
 
-/* If STEP is the entry that the proof's checkpoint refers to, compares the Merkle roots and records
- * the outcome in SAVED. */
+/* Processes one replayed entry. If it is the last entry that the proof's checkpoint covers,
+ * compares the ledger's Merkle root with the signed one, and records the outcome in SAVED. VOUCHED
+ * is the last trusted checkpoint in the ledger so far. */
 void kz_saved_proof_take(struct kz_saved_proof *saved, const struct kz_replay_step *step,
                          const struct kz_verified_checkpoint *vouched);
 
 /* Checks the proof against a ledger of LAST entries that has passed all other checks.
  *
  * Errors: KZ_CORRUPT if entries are missing at the end of the ledger, if the ledger has different
- * entries, or if the nodes signed two histories.
+ * entries, or if the nodes signed two conflicting versions of the ledger.
  */
 enum kz_status kz_saved_proof_evaluate(const struct kz_saved_proof *saved, uint64_t last,
                                        const struct kz_verified_checkpoint *vouched,

@@ -12,7 +12,8 @@
 #include <unistd.h>
 
 #define COUNT_MAX 4096
-/* The buffer size for signed texts, keys and signatures. A text has about 150 bytes. */
+/* The size of the buffer for a batch's signed data, keys and signatures. The signed data of one
+ * entry has about 150 bytes. */
 #define BYTES_MAX   ((size_t)2 << 20)
 #define THREADS_MAX 64
 

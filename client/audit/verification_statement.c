@@ -11,8 +11,8 @@
 
 #define TIME_SIZE 48
 
-/* Formats the time of entry INDEX as "2026-11-23 18:00". Bootstrap entries have no time, so for
- * those the time of the next entry that has one is used. */
+/* Formats the time of entry INDEX as "2026-11-23 18:00". The entries that create a cluster have no
+ * timestamp, so for those the time of the next entry that has one is used. */
 static enum kz_status write_time(struct kz_log *log, uint64_t index,
                                  char out_text[static TIME_SIZE], struct kz_error *error)
 {

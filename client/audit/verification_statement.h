@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The statement that `kezek-audit verify` prints for a case file. It identifies the ledger, and
- * says up to which entry the cluster's signatures cover it. */
+/* The summary that `kezek-audit verify` prints, which an auditor can keep as evidence. It
+ * identifies the ledger, and says up to which entry the cluster's signatures cover it. */
 #ifndef KZ_AUDIT_VERIFICATION_STATEMENT_H
 #define KZ_AUDIT_VERIFICATION_STATEMENT_H
 
@@ -14,7 +14,8 @@ struct kz_statement {
     const uint8_t *cluster;
     /* The Merkle root of all entries. It is not printed if a problem was found. */
     const uint8_t *root;
-    /* The path of the cluster file, or NULL if the keys came from the ledger itself. */
+    /* The path of the cluster file with the trusted node keys, or NULL if the keys were taken from
+     * the ledger itself. */
     const char *cluster_file;
     const struct kz_verified_checkpoint *vouched;
 };

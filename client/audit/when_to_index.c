@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The resolution of a WHEN to an entry index. A time with a UTC offset is looked up directly. A
- * local time needs a scan of the ledger, because a territory's offset can change. */
+/* Converts an option's date or time to an entry index. A time with a UTC offset is looked up
+ * directly. A local time needs a scan of the ledger, because a territory's offset can change. */
 #include "client/audit/when_to_index.h"
 
 #include "client/audit/audit.h"
@@ -11,13 +11,13 @@
 #include <inttypes.h>
 
 #define MINUTE_MS INT64_C(60000)
-#define AHEAD_MAX (840 * MINUTE_MS) /* The largest UTC offset of a territory (R10). */
+#define AHEAD_MAX (840 * MINUTE_MS) /* The largest UTC offset allowed: 14 hours. */
 
 /* ---- Searching by time ---- */
 
 /* A territory's UTC offset, which is tracked during a scan of the ledger. */
 struct clock {
-    uint32_t territory; /* The territory, or 0 to use the first one in the ledger. */
+    uint32_t territory; /* The territory's ID, or 0 to use the ledger's first territory. */
     int32_t utc_offset_minutes;
     bool is_fixed;
 };
@@ -49,8 +49,9 @@ static uint64_t search(const struct kz_read_ahead_chunk *chunk, int64_t limit, s
     return 0;
 }
 
-/* Initializes CLOCK from the latest state image that a mirror saved before the local time LIMIT.
- * Returns the index of the entry after that image, or 1 if there is no such image or the ledger
+/* Shortens the scan for the local time LIMIT by using the latest state image (saved state) from
+ * before that time. Sets CLOCK to the territory's UTC offset in that image. Returns the index at
+ * which the scan can start: the entry after the image, or 1 if there is no such image or the ledger
  * cannot be read. */
 static uint64_t skip_to_image(const struct kz_source *source, int64_t limit, struct clock *clock)
 {
@@ -103,9 +104,10 @@ static int find(const struct kz_source *source, const struct kz_when *point, int
     return KZ_EXIT_OK;
 }
 
-/* Prints a warning if POINT is after the end of the ledger, because the ledger's last state may
- * then be outdated. A local time can be up to AHEAD_MAX ahead of UTC, so without an offset there is
- * no warning for a copy that is only a few hours too old. */
+/* Prints a warning if the time POINT is after the ledger's last entry, because this copy of the
+ * ledger may then lack entries that the user wants. If POINT has no UTC offset, the largest
+ * possible offset is assumed. That avoids false warnings, but misses a copy that is only a few
+ * hours too old. */
 static void warn_if_past_end(const struct kz_source *source, const struct kz_when *point)
 {
     uint64_t next = 0;

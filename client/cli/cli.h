@@ -40,9 +40,10 @@ struct parameter {
 
 /* A parsed command line. */
 struct cli {
-    const char *endpoints;    /* The nodes' addresses, or NULL to use those in the cluster file. */
-    const char *cluster_file; /* The path of the cluster file, or NULL if none was given. */
-    const char *key_file;     /* The path of the private key, or NULL for libkezek's default. */
+    const char *endpoints; /* The nodes' addresses, or NULL to use those in the cluster file. */
+    /* The path of the file that lists the nodes' addresses and keys, or NULL if none was given. */
+    const char *cluster_file;
+    const char *key_file; /* The path of the private key, or NULL for libkezek's default. */
     enum output_format format;
     uint32_t timeout_ms; /* The value of --timeout, or 0 if it was not given. */
     uint32_t actor;
@@ -56,8 +57,9 @@ struct cli {
      * name. */
     const char *const *arguments;
     int argument_count;
-    /* A function that replaces the connection to the cluster, or NULL to connect to the nodes.
-     * `kezek-audit` uses it to run point-in-time queries on a local ledger. */
+    /* A function that creates the connection, or NULL to connect to the cluster's nodes.
+     * `kezek-audit` sets it, so that queries are answered from an earlier state of a local
+     * ledger. */
     struct kezek_connection *(*connect)(void *data);
     void *connect_data;
     /* An optional callback that receives changes in the state of the connection to the nodes. */
@@ -72,13 +74,13 @@ struct subcommand {
     const char *usage; /* The text that follows the name in the usage line. */
     const char *help;  /* A one-line description. */
     int (*run)(const struct cli *cli, const struct subcommand *self);
-    /* The space-separated names of the positional parameters, in order. A final "…" means that the
-     * last one takes all remaining arguments. */
+    /* The space-separated names of the positional parameters, in order. If the list ends with "…",
+     * the last parameter takes all remaining arguments. */
     const char *positional;
     /* The space-separated names of the parameters that can only be given as options. */
     const char *options;
-    /* The type of the entry that the subcommand appends, or NULL if it appends none. The entry's
-     * fields are also parameters. */
+    /* The type of the ledger entry that the subcommand appends, or NULL if it appends none. Each
+     * field of that entry type is also a parameter of the subcommand. */
     const char *entry_type;
 };
 
@@ -115,8 +117,8 @@ struct parameter_description {
     const char *help;       /* The help text, which may be empty. */
 };
 
-/* Describes the subcommand's parameter with the given NUMBER, counted from 0. The positional
- * parameters come first, in their order. Returns false if there is no such parameter. */
+/* Describes one of the subcommand's parameters. NUMBER is its index, counted from 0, and the
+ * positional parameters come first. Returns false if there is no such parameter. */
 bool kz_cli_describe(const struct subcommand *subcommand, int number,
                      struct parameter_description *out);
 
@@ -153,9 +155,9 @@ bool kz_cli_number_value(const struct cli *cli, const char *name, uint64_t min, 
 bool kz_cli_read(struct cli *cli, int count, char **arguments);
 
 /* Checks that SUBCOMMAND accepts all the given options, and assigns the positional arguments to its
- * parameters. The first USED arguments are the subcommand's name. Afterwards, CLI lists only the
- * arguments that remain for a final "…". Reports an error and returns false if the command line is
- * invalid. */
+ * parameters. The first USED arguments are the subcommand's name. Afterwards, cli->arguments is
+ * empty unless the subcommand takes a variable number of arguments, which are left there. Reports
+ * an error and returns false if the command line is invalid. */
 bool kz_cli_bind(struct cli *cli, const struct subcommand *subcommand, int used);
 
 /* ---- arguments/help.c ---- */
@@ -178,8 +180,8 @@ const char *kz_cli_suggest(const char *text, const char *const *names, int count
 
 /* ---- connect.c ---- */
 
-/* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can write `return
- * kz_cli_fail(EXIT_USAGE, …)`. Warnings use the code EXIT_OK. */
+/* Prints "kezek: MESSAGE" on standard error. Returns CODE, so that a caller can print the message
+ * and return an exit code in one statement. For a warning, pass EXIT_OK. */
 int kz_cli_fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Prints the subcommand's usage line on standard error. Returns EXIT_USAGE. */
@@ -191,8 +193,8 @@ int kz_cli_fail_usage(const struct subcommand *subcommand);
 struct kezek_connection *kz_cli_connect(const struct cli *cli, bool any_node,
                                         uint32_t default_timeout_ms);
 
-/* Returns the exit code for a libkezek CODE and the name of the rules' RESULT, which is NULL if
- * there is no result. */
+/* Returns the exit code for a request that libkezek completed with CODE. RESULT is the name of the
+ * outcome that the queue rules gave a command, such as "duplicate", or NULL if there is none. */
 int kz_cli_exit_code(enum kezek_code code, const char *result);
 
 /* Reports the error in a failed ANSWER, and returns the matching exit code. */
@@ -201,10 +203,10 @@ int kz_cli_fail_answer(const struct kezek_answer *answer);
 /* Returns the consistency level for queries: local with --local, and otherwise linearizable. */
 enum kezek_freshness kz_cli_freshness(const struct cli *cli);
 
-/* kz_cli_explain() returns an explanation of the rules' RESULT for an entry of the given TYPE.
- * kz_cli_explain_outcome() does the same for an OUTCOME, and can be more specific: it may say why
- * the principal was refused, or which field is out of range. The text is valid until the next call.
- */
+/* These functions return a message that explains why a command of the entry type TYPE was refused.
+ * kz_cli_explain() uses only the name of the RESULT, such as "no_place". kz_cli_explain_outcome()
+ * uses the whole OUTCOME, so it can also say why the client was not authorized, or which field is
+ * out of range. The text is valid until the next call. */
 const char *kz_cli_explain(const char *result, const char *type);
 const char *kz_cli_explain_outcome(const struct kezek_outcome *outcome, const char *type);
 
@@ -216,16 +218,17 @@ enum kezek_code kz_cli_fetch_territory(struct kezek_connection *connection, cons
                                        uint32_t number, struct kezek_territory *out_territory,
                                        struct kezek_error *error);
 
-/* Prints a warning if the accepted COMMAND changed a territory's UTC offset between the morning and
- * the evening. TERRITORY is the state before the command. TIME is the entry's time, or 0 if it is
- * unknown. */
+/* Prints a warning if the accepted COMMAND changed a territory's UTC offset during the day, after
+ * that day's kindergarten places had already opened under the old offset. TERRITORY is the state
+ * before the command. TIME is the entry's time, or 0 if it is unknown. */
 void kz_cli_warn_of_offset_change(const struct kezek_command *command,
                                   const struct kezek_territory *territory, int64_t time);
 
 /* ---- commands/application.c ---- */
 
-/* Prints a warning if the accepted COMMAND linked a child to a twin that has no link of its own yet
- * (R35). */
+/* Prints a warning if the accepted COMMAND linked a child's application to that of its twin, but
+ * the twin has no link yet. A link has only one direction (rule R35), so a second command is
+ * needed. */
 void kz_cli_warn_of_twin(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/kindergarten.c ---- */
@@ -238,26 +241,28 @@ enum kezek_code kz_cli_fetch_kindergarten(struct kezek_connection *connection, u
 
 /* ---- commands/actor.c ---- */
 
-/* Guards against reusing another person's actor number by mistake. Returns EXIT_OK if COMMAND
- * creates or revokes an actor, or changes either its role or its key. If COMMAND changes both,
- * reports that the number is in use and returns EXIT_CONFLICT. */
+/* Guards against overwriting another person's actor ID by mistake. If COMMAND would change both the
+ * role and the key of an existing actor, it probably describes a different person. The function
+ * then reports that the ID is in use, and returns EXIT_CONFLICT. It returns EXIT_OK if COMMAND
+ * creates or revokes an actor, or changes only the role or only the key. */
 int kz_cli_check_actor(struct kezek_connection *connection, const struct kezek_command *command);
 
 /* ---- commands/single_administrator_warning.c ---- */
 
-/* Prints a warning if there is only one key among all the administrators of all territories. */
+/* Prints a warning if the administrators who are responsible for all territories have only one
+ * distinct key among them, because losing that key would leave nobody to register another. */
 void kz_cli_warn_of_one_administrator(const struct cli *cli);
 
 /* ---- commands/close_register.c ---- */
 
-/* Asks for confirmation if COMMAND would close the register of TERRITORY and the program runs on a
- * terminal. Returns EXIT_OK to proceed. Otherwise, reports that nothing was changed and returns the
- * exit code. */
+/* Asks for confirmation if COMMAND would close the register of TERRITORY, which permanently ends
+ * the import of applications with earlier dates. It asks only on a terminal. Returns EXIT_OK to
+ * proceed. Otherwise, reports that nothing was changed and returns the exit code. */
 int kz_cli_confirm_closing(const struct kezek_command *command,
                            const struct kezek_territory *territory);
 
-/* Prints a note if the accepted COMMAND closed the register. TERRITORY is the state before the
- * command. */
+/* Prints a note if the accepted COMMAND closed the territory's register, so that applications with
+ * earlier dates can no longer be imported. TERRITORY is the state before the command. */
 void kz_cli_print_register_closed(const struct kezek_command *command,
                                   const struct kezek_territory *territory);
 
@@ -265,8 +270,8 @@ void kz_cli_print_register_closed(const struct kezek_command *command,
 
 #define REFUSAL_TEXT_SIZE 160
 
-/* Queries the current state to explain why COMMAND was refused with RESULT. Returns false if it
- * cannot add anything to the text of kz_cli_explain(). */
+/* Queries the cluster's current state to explain in detail why COMMAND was refused with RESULT.
+ * Returns false if it has nothing to add to the general message from kz_cli_explain(). */
 bool kz_cli_explain_refusal(struct kezek_connection *connection,
                             const struct kezek_command *command, const char *result,
                             char out[static REFUSAL_TEXT_SIZE]);
@@ -282,17 +287,17 @@ bool kz_cli_explain_refusal(struct kezek_connection *connection,
     "not_allowed: reading the ledger's entries requires the role operator, auditor or portal; " \
     "ask an administrator to give your key such a role: kezek help actor set"
 
-/* Formats an applied entry as a line of the export format. Returns false if this program does not
- * support the entry's format. */
+/* Formats an applied entry as a JSON line, as `kezek-audit export` would. Returns false if this
+ * program does not support the entry's format. */
 bool kz_cli_entry_line(const struct kezek_entry *entry, char out[static ENTRY_LINE_SIZE]);
 
-/* Formats a submitted command and its result as a line of the export format. The line omits what
- * OUTCOME does not contain: the term, and the time of a duplicate request. Returns false if nothing
- * was sent. */
+/* Formats a submitted command and its result as a JSON line, as `kezek-audit export` would. The
+ * line omits the Raft term, which OUTCOME does not contain. For the same reason, it omits the time
+ * if the command was a retry of an earlier one. Returns false if the command was never sent. */
 bool kz_cli_outcome_line(const struct kezek_outcome *outcome, char out[static ENTRY_LINE_SIZE]);
 
-/* Fetches entry INDEX from the cluster and formats it as a line of the export format. Returns false
- * if the entry did not arrive. */
+/* Fetches entry INDEX from the cluster and formats it as a JSON line, as `kezek-audit export`
+ * would. Returns false if the entry did not arrive. */
 bool kz_cli_fetch_line(struct kezek_connection *connection, uint64_t index,
                        char out[static ENTRY_LINE_SIZE]);
 
@@ -321,13 +326,14 @@ json_t *kz_cli_time(const struct cli *cli, int64_t time_ms, int32_t offset_minut
 json_t *kz_cli_hex(const uint8_t *bytes, size_t size);
 json_t *kz_cli_number_or_null(uint64_t number);
 
-/* Adds a member to OBJECT, and takes ownership of VALUE. */
+/* Sets KEY in the JSON object OBJECT to VALUE, and takes ownership of VALUE. */
 void kz_cli_add(json_t *object, const char *key, json_t *value);
 
 /* ---- result_json.c: query results as JSON ---- */
 
-/* Adds fields of SOURCE, which is libkezek's struct for ITEM, to OBJECT. NAMES is a space-separated
- * list of the fields:
+/* Adds fields of a query result to the JSON object OBJECT. SOURCE points to the libkezek struct
+ * with the result, and ITEM identifies the type of that struct. NAMES is a space-separated list of
+ * the fields:
  * - "number:application" adds the field `number` under the key `application`.
  * - "-extended" omits the field `extended`.
  * - A final "…" adds all the fields that are not listed, so that new fields appear automatically.
@@ -349,8 +355,8 @@ bool kz_cli_field_value(enum kz_item item, const void *source, const char *name,
 /* The state that is used to build output rows from the results of a query. */
 struct row_builder {
     const struct cli *cli;
-    const uint64_t *numbers; /* For `kezek position`: the requested application numbers. */
-    /* For `kezek position`: the number of requested applications that do not exist. */
+    const uint64_t *numbers; /* For `kezek position`, the IDs of the requested applications. */
+    /* For `kezek position`, the count of requested applications that do not exist. */
     unsigned unknown;
     /* True to sort the rows by their first value, which must be a number. */
     bool by_number;
@@ -358,9 +364,9 @@ struct row_builder {
     json_t *rows;
 };
 
-/* Connects, runs QUESTION until all its pages have been read, and prints the rows that ADD has
- * added to BUILDER. WHAT names the object in a "not found" error, for example "territory 9".
- * Returns the exit code. */
+/* Connects, runs the query QUESTION, and prints its result. ADD is called for each page of the
+ * result, and appends output rows to BUILDER. WHAT names the object in a "not found" error, for
+ * example "territory 9". Returns the exit code. */
 int kz_cli_query(const struct cli *cli, struct kezek_question *question,
                  void (*add)(struct row_builder *builder, const struct kezek_answer *answer),
                  struct row_builder *builder, bool one, const char *what);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Connection setup and error reporting. This file also maps libkezek's codes and the rules' results
- * to exit codes and explanations. */
+/* Connection setup and error reporting. This file also converts libkezek's status codes, and the
+ * reasons for which the queue rules refuse a command, into exit codes and messages. */
 #include "client/cli/cli.h"
 
 #include "client/common/protocol/messages.h"
@@ -32,7 +32,8 @@ int kz_cli_fail_usage(const struct subcommand *subcommand)
 }
 
 /* Returns the path of the key file if the user named one that does not exist yet, and otherwise
- * NULL. libkezek creates a missing key. */
+ * NULL. libkezek creates a missing key file when it connects, and the user should be told about
+ * that. */
 static const char *find_new_key(const struct cli *cli)
 {
     const char *named = cli->key_file != NULL ? cli->key_file : getenv("KEZEK_KEY");
@@ -89,7 +90,7 @@ int kz_cli_exit_code(enum kezek_code code, const char *result)
     case KEZEK_REFUSED: break;
     default: return EXIT_REFUSED;
     }
-    if (result == NULL) return EXIT_NOT_ALLOWED; /* The principal may not run this query. */
+    if (result == NULL) return EXIT_NOT_ALLOWED; /* The client is not authorized for this query. */
     if (strncmp(result, "unknown_", 8) == 0) return EXIT_NOT_FOUND;
     if (strcmp(result, "conflict") == 0 || strcmp(result, "duplicate") == 0) return EXIT_CONFLICT;
     if (strcmp(result, "not_allowed") == 0) return EXIT_NOT_ALLOWED;
@@ -106,8 +107,8 @@ enum kezek_freshness kz_cli_freshness(const struct cli *cli)
     return cli->local ? KEZEK_LOCAL : KEZEK_LINEARIZABLE;
 }
 
-/* Returns the reasons why an entry of the given TYPE can be `invalid` although every field is in
- * range. */
+/* Returns a message that lists why the rules can refuse an entry of this TYPE as `invalid`, even
+ * though each of its fields is within its allowed range. */
 static const char *explain_invalid(const char *type)
 {
     static const struct {

@@ -20,7 +20,7 @@ bool kz_input_take(struct input *input, const char **out_text, size_t *out_size)
     size_t left = input->end - input->start;
     const char *newline = memchr(first, '\n', left);
     size_t size = newline == NULL ? left : (size_t)(newline - first) + 1;
-    bool is_complete = input->ended && input->error == 0; /* An error may truncate a line. */
+    bool is_complete = input->ended && input->error == 0; /* A read error may cut a line short. */
 
     if (newline == NULL && !is_complete && left <= KZ_LINE_INPUT_SIZE_MAX) return false;
     if (size == 0) return false;

@@ -13,7 +13,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-/* Reads a setting where kezekd would, which includes the [cluster] section. */
+/* Stores one setting of the file. Like kezekd, it accepts settings both at the top level and in the
+ * [cluster] section. */
 static enum kz_status on_setting(void *context, const struct kz_config_setting *setting,
                                  struct kz_error *error)
 {
@@ -134,7 +135,8 @@ enum kz_status kz_node_config_set_cluster(struct kz_node_config *configuration,
     if (configuration->cluster_id_line == 0) return KZ_OK;
     if (strcasecmp(configuration->cluster_id, number) == 0) return KZ_OK;
 
-    char *path = realpath(configuration->path, NULL); /* A symbolic link must stay a link. */
+    /* Replace a symlink's target, not the link. */
+    char *path = realpath(configuration->path, NULL);
     if (path == NULL) return kz_file_fail("find", configuration->path, error);
     memcpy(configuration->cluster_id, number, sizeof number);
     enum kz_status status = replace(configuration, path, error);

@@ -69,7 +69,7 @@ static void write_printable(const char *text, char *out)
     size_t size = 0;
     for (const char *next = text; *next != '\0' && size + 1 < CELL_SIZE; next++) {
         unsigned char byte = (unsigned char)*next;
-        bool c1 = byte == 0xc2 && (unsigned char)next[1] < 0xa0; /* U+0080 to U+009F */
+        bool c1 = byte == 0xc2 && (unsigned char)next[1] < 0xa0; /* Controls U+0080 to U+009F. */
         if (c1) next++;
         out[size++] = byte < ' ' || byte == 0x7f || c1 ? '?' : *next;
     }
@@ -240,7 +240,8 @@ static void print_tabbed(json_t *row, bool header)
 }
 
 /* Prints tab-separated values, which never contain a tab themselves. A list has a header line and
- * one line per row. A single object (ONE) has one line per member, with its name and value. */
+ * one line per row. If ONE is true, ROWS holds a single object, and each of its keys is printed on
+ * its own line with the value. */
 static void print_simple(json_t *rows, bool one)
 {
     size_t i;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Detailed explanations of refused commands, based on queries of the current state. The name of a
- * result is often not enough. For example, `no_place` is also the result for places that are
- * visible but cannot be claimed yet. */
+/* Detailed explanations of refused commands, based on queries of the current state. The short name
+ * of a refusal is often not enough. For example, `no_place` can mean that a kindergarten has no
+ * free place, or that it has one that families cannot claim yet. */
 #include "client/cli/cli.h"
 
 #include "statemachine/record/date.h"
@@ -9,12 +9,14 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The places that a kindergarten has for the child's birth year and kind. */
+/* The availability of a kindergarten's free places for the child's birth year and kind of queue. */
 struct offer {
     bool reported;
-    uint64_t bulletin; /* The bulletin that lists the places, or 0 if there is none. */
+    /* The ID of the bulletin (daily publication) that lists the places, or 0 if there is none. */
+    uint64_t bulletin;
     bool in_priority;
-    int32_t last_day; /* The last day of the bulletin's priority period. */
+    /* The last day on which the places are reserved for the families whose turn it is. */
+    int32_t last_day;
 };
 
 static const struct kezek_answer *ask(struct kezek_connection *connection,
@@ -49,7 +51,7 @@ static bool find_offer(struct kezek_connection *connection, const struct kezek_a
     return offer.bulletin != 0 || offer.reported;
 }
 
-/* Describes when the kindergarten's places can be claimed. */
+/* Describes when families can apply to take the kindergarten's free places. */
 static void write_offer(const struct offer *offer, const struct kezek_territory *territory,
                         char out[static REFUSAL_TEXT_SIZE])
 {
@@ -75,8 +77,8 @@ static void write_offer(const struct offer *offer, const struct kezek_territory 
     }
 }
 
-/* Describes the actor's role and scope, so that a person with several keys can see whether the
- * wrong one was used. */
+/* Describes the actor's role, and the territory or kindergarten to which it is limited. A person
+ * with several keys can then see whether the wrong one was used. */
 static void write_actor(const struct kezek_actor *actor, char out[static REFUSAL_TEXT_SIZE])
 {
     char where[48] = "";
@@ -97,8 +99,8 @@ static bool is_global_administrator(const struct kezek_actor *actor)
     return strcmp(actor->role, "administrator") == 0 && actor->territory == 0;
 }
 
-/* Finds the actor NUMBER, and counts the other administrators of all territories in OUT_OTHERS.
- * Returns false if the actor is not found or a query fails. */
+/* Finds the actor whose ID is NUMBER. OUT_OTHERS receives the count of other actors that are
+ * administrators of all territories. Returns false if the actor is not found or a query fails. */
 static bool find_actor(struct kezek_connection *connection, uint32_t number,
                        struct kezek_actor *out_actor, uint32_t *out_others)
 {
@@ -135,8 +137,8 @@ static bool explain_actor(struct kezek_connection *connection, uint32_t number,
     return true;
 }
 
-/* Explains that the last administrator of all territories must keep that role, because nobody else
- * could grant permissions (R30). */
+/* Explains that the only remaining administrator of all territories cannot give up that role,
+ * because nobody would be left to grant permissions (rule R30). */
 static bool explain_last_administrator(struct kezek_connection *connection, uint32_t number,
                                        char out[static REFUSAL_TEXT_SIZE])
 {
@@ -155,7 +157,8 @@ static bool explain_last_administrator(struct kezek_connection *connection, uint
     return true;
 }
 
-/* Explains that a closed register cannot be reopened (R11). */
+/* Explains that a territory's register, once closed, cannot be reopened for importing applications
+ * with earlier dates (rule R11). */
 static bool explain_policy(struct kezek_connection *connection, const struct kezek_command *command,
                            char out[static REFUSAL_TEXT_SIZE])
 {
@@ -168,7 +171,8 @@ static bool explain_policy(struct kezek_connection *connection, const struct kez
     return true;
 }
 
-/* Explains that an application cannot have an earlier date once the register is closed (R14). */
+/* Explains that an application cannot be backdated once the territory has closed its register, that
+ * is, finished importing its old waiting list (rule R14). */
 static bool explain_closed_register(struct kezek_connection *connection,
                                     const struct kezek_command *command,
                                     char out[static REFUSAL_TEXT_SIZE])
@@ -183,7 +187,8 @@ static bool explain_closed_register(struct kezek_connection *connection,
     return true;
 }
 
-/* Explains the result `wrong_state`, usually by naming the application's state. */
+/* Explains why COMMAND was refused as `wrong_state`, usually by naming the application's current
+ * state. */
 static void write_state(const struct kezek_command *command, const struct kezek_application *child,
                         char out[static REFUSAL_TEXT_SIZE])
 {
@@ -202,7 +207,7 @@ static void write_state(const struct kezek_command *command, const struct kezek_
         (void)snprintf(out, REFUSAL_TEXT_SIZE, "application %llu is %s", number, child->state);
         return;
     }
-    kz_date_format(child->last_day, last_day); /* See R36. */
+    kz_date_format(child->last_day, last_day); /* A deadline can be extended only once (R36). */
     (void)snprintf(out, REFUSAL_TEXT_SIZE,
                    child->extended
                        ? "application %llu has already been extended once, until %s"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Conversion of query results to JSON. It is driven by the table of result fields that the nodes
- * and libkezek also use. */
+/* Conversion of query results to JSON. The names, types and offsets of the fields come from the
+ * table in client/common/protocol/result_fields.h, which the nodes and libkezek also use. */
 #include "client/cli/cli.h"
 
 #include "statemachine/base/assert.h"

@@ -14,11 +14,11 @@
 
 #define AUTHOR_SIZE 200
 
-/* The origin of each application: who entered it, and whether a document was shown for its current
- * category. */
+/* The origin of each application: who entered it, and whether a clerk saw a document that justifies
+ * its current priority category. */
 struct origins {
     struct kz_actions actions;
-    /* The actions that created the applications, sorted by application number. */
+    /* Descriptions of the entries that created the applications, sorted by application number. */
     struct kz_action *list;
     size_t count;
     size_t capacity;
@@ -82,8 +82,9 @@ static void write_columns(struct kz_csv *csv)
     kz_csv_end_row(csv);
 }
 
-/* Writes how the application was entered, and the child's pseudonym. A department uses the
- * pseudonym to join this table with its own records. */
+/* Writes when and by whom the application was entered, whether a document was shown, and the
+ * child's pseudonym. An education department uses the pseudonym to join this table with its own
+ * records. */
 static void write_origin(struct kz_csv *csv, const struct kz_action *origin,
                          const struct kz_application_view *view)
 {

@@ -9,8 +9,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* Prints the entry in the export format. The result is omitted, because a proof does not cover
- * it. */
+/* Prints the proved entry as a JSON line, as `kezek-audit export` would. Whether the rules accepted
+ * the entry is omitted, because a proof does not cover that. */
 static enum kz_status print_entry(const struct kz_entry_proof *proof, struct kz_error *error)
 {
     struct kz_entry entry;
@@ -80,7 +80,7 @@ int kz_audit_check(const struct kz_audit_command *self, int count, char **argume
     enum kz_status status = kz_saved_proof_read_cluster(cluster_file, &known, &error);
     if (status == KZ_OK) status = kz_saved_proof_read(path, &proof, &error);
     if (status == KZ_OK) status = kz_proof_text_check(&proof, &known, &signers, &error);
-    /* A proof from another cluster is invalid. */
+    /* Treat a proof from another cluster like any other invalid proof. */
     if (status == KZ_MISMATCH) error.status = KZ_CORRUPT;
     if (status == KZ_OK) status = print(&proof, &signers, &error);
     return status == KZ_OK ? KZ_EXIT_OK : kz_report_error(&error);

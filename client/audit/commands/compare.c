@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit compare`, which finds the first entry at which two ledgers differ. Terms
- * are not compared, because an import may assign different ones. */
+/* The command `kezek-audit compare`, which finds the first entry at which two ledgers differ. The
+ * entries' Raft terms are not compared, because an import may assign different ones. */
 #include "client/audit/audit.h"
 #include "client/audit/read_ahead.h"
 #include "client/common/json/json_lines.h"
@@ -51,8 +51,8 @@ static enum kz_status next(struct side *side, struct stored_entry *out_entry,
     return KZ_OK;
 }
 
-/* Returns true if the entries are equal. A result that one ledger has not stored yet does not count
- * as a difference. */
+/* Returns true if the entries have the same bytes and the same result (accepted, or the reason for
+ * refusal). If one ledger has not stored the result yet, only the bytes are compared. */
 static bool is_same(const struct stored_entry *a, const struct stored_entry *b)
 {
     return a->size == b->size && memcmp(a->record, b->record, a->size) == 0 &&

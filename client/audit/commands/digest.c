@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit digest`, which prints the digest of the state after an entry as one line
- * of hex digits. */
+/* The command `kezek-audit digest`, which replays the ledger up to a given entry and prints a hash
+ * of the resulting state, as one line of hex digits. */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
 #include "statemachine/base/hex.h"

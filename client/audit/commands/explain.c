@@ -92,7 +92,7 @@ static void print_json(const struct kz_step *step, const struct kz_move *move, c
     json_decref(object);
 }
 
-/* Formats a position, or "-" if the application is not waiting. */
+/* Formats a position in the queue, or "-" if the application is not waiting. */
 static void write_position(uint32_t position, char out[static NUMBER_SIZE])
 {
     (void)snprintf(out, NUMBER_SIZE, "%" PRIu32, position);
@@ -128,7 +128,7 @@ static void print_move(struct explanation *explanation, const struct kz_step *st
     print_row(step, move, text);
 }
 
-/* Prints the summary of one day, which has COUNT causes. */
+/* Prints how the position changed on one day, with one line for each of the COUNT CAUSES. */
 static void print_day(const struct kz_catalogue *catalogue, const struct kz_day_cause *causes,
                       size_t count)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command `kezek-audit export`, which writes the ledger as JSON Lines.
  *
- * Entries that the rules evaluate are written with their result, and cluster entries without one. A
- * node that was killed may not have stored the results of its last entries. These are recomputed,
- * so that all nodes give the same export.
+ * Each line includes the entry's result (accepted, or the reason for refusal), except for entries
+ * that only manage the cluster. A node that was killed may not have stored the results of its last
+ * entries. These are recomputed, so that all nodes give the same export.
  *
  * If the stored results are corrupted, all lines are written without results, and an import
  * recomputes them. A ledger whose entries are intact can therefore always be recovered.
@@ -23,10 +23,11 @@
 
 #define BUFFER_SIZE ((size_t)1 << 20)
 
-/* The recomputed results of the entries after the applied index. */
+/* The recomputed results of the ledger's last entries, for which the node had not stored any. */
 struct tail {
     uint64_t applied;
-    uint8_t *results; /* The results from entry `applied` + 1 on, or NULL if none are needed. */
+    /* One result for each entry after index `applied`, or NULL if the export needs none. */
+    uint8_t *results;
 };
 
 /* A buffer for the lines that are written to `file`. */
@@ -48,7 +49,7 @@ static enum kz_status keep_result(void *context, const struct kz_replay_step *st
     return KZ_OK;
 }
 
-/* Recomputes the results that an export up to entry TO needs and the ledger does not have. */
+/* Replays the ledger to compute the results that are not stored in it, for the entries up to TO. */
 static enum kz_status recompute_tail(struct kz_log *log, uint64_t to, struct tail *tail,
                                      struct kz_error *error)
 {
@@ -207,7 +208,7 @@ static int export_range(const struct kz_source *directory, const struct kz_when 
     if (exit_code != KZ_EXIT_OK) return exit_code;
     if (from <= to + 1) return export_directory(directory, from, to, out);
 
-    /* An empty range is allowed above only if FROM is the entry directly after TO. */
+    /* FROM is more than one entry after TO, so the range is reversed and not merely empty. */
     kz_report("nothing to export: the range would begin at entry %" PRIu64 " and end at %" PRIu64,
               from, to);
     return KZ_EXIT_USAGE;

@@ -21,8 +21,9 @@ struct session {
     struct kz_mirror *mirror;
     uv_signal_t signals[2];
     uv_timer_t timer;
-    uint64_t entries_before; /* The applied index at the last progress message. */
-    uint32_t quiet_ms;       /* The time since the last progress message. */
+    /* The number of entries that had been applied when progress was last shown. */
+    uint64_t entries_before;
+    uint32_t quiet_ms; /* The time since the last progress message. */
     bool on_terminal;
     bool was_current;
     bool is_reached; /* True once the entry given with --to has been applied. */

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command `kezek-audit import`, which builds a ledger from a JSON Lines file.
  *
- * A line with a result comes from an export, and is accepted unchanged as history. A line without a
- * result comes from another program, so its application date must be plausible.
+ * A line that states its entry's result (accepted, or the reason for refusal) comes from an export,
+ * and is taken unchanged. A line without a result comes from another program, so its application
+ * date is checked for plausibility.
  *
  * The ledger is built in DIR/ledger.draft and renamed when it is complete, so an error in the file
  * leaves DIR empty. If the result on a line differs from the one that the rules give, the ledger is
- * still built, with the results of the rules. Each such line is reported, and the exit code is
- * 7.
+ * still built, with the results of the rules. Each such line is reported, and the command exits
+ * with code 7.
  */
 #include "client/audit/audit.h"
 #include "client/audit/line_reader.h"
@@ -29,7 +30,8 @@ struct import {
     const char *file_name;
     struct kz_log *log;
     struct kz_machine *machine;
-    /* The entries that are not stored yet. `results` holds their results. */
+    /* The entries that have not been written to the ledger yet. `results` holds the result that the
+     * rules gave each of them. */
     struct kz_batch *batch;
     uint8_t results[BATCH_COUNT_MAX];
     uint64_t index;      /* The index of the last entry. */
@@ -39,7 +41,7 @@ struct import {
     struct kz_line line;
 };
 
-/* Stores the batch, and starts a new one. */
+/* Appends the batch of entries to the ledger, and starts a new batch. */
 static enum kz_status store(struct import *import, struct kz_error *error)
 {
     if (import->batch != NULL && import->batch->count > 0) {
@@ -73,8 +75,8 @@ static enum kz_status line_error(const struct import *import, struct kz_error *e
                         import->line_count, text);
 }
 
-/* Checks that the line's index, term and time follow those of the previous line, and that the
- * ledger starts with a `membership`. */
+/* Checks that the line's index is the next one, that its Raft term and its time do not decrease,
+ * and that the first line is a `membership` entry. */
 static enum kz_status check_order(const struct import *import, struct kz_error *error)
 {
     const struct kz_line *line = &import->line;

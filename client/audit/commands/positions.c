@@ -13,10 +13,11 @@
 struct filter {
     uint64_t territory;  /* The territory to list, or 0 for all. */
     uint64_t birth_year; /* The birth year to list, or 0 for all. */
-    const char *kind;    /* The kind to list, or NULL for all. */
+    const char *kind;    /* The kind of queue to list, or NULL for all. */
 };
 
-/* The sort key of a row. Kinds are sorted alphabetically. */
+/* The sort key of a row. The kind of queue sorts alphabetically, so `correctional` comes before
+ * `ordinary`. */
 struct row {
     uint32_t territory;
     uint16_t birth_year;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit proof`, which creates a proof of an entry or of an application's
- * position. Anybody who has the cluster file can verify the proof.
+/* The command `kezek-audit proof`, which creates a proof that the ledger contains an entry, or that
+ * an application had a certain position in its queue. Anybody who has the cluster file, with the
+ * nodes' public keys, can verify the proof.
  *
- * A proof of an entry refers to the ledger's last checkpoint. A proof of a position refers to the
- * last checkpoint that includes positions, as the first checkpoint after each evening and each
- * morning always does.
+ * Each proof is based on a checkpoint that the nodes signed. A proof of an entry uses the ledger's
+ * last checkpoint. A proof of a position uses the last checkpoint that includes a hash of the queue
+ * positions. The first checkpoint after each daily publication of places (evening) and after each
+ * opening of them (morning) always includes that hash.
  */
 #include "client/audit/audit.h"
 #include "client/audit/replay.h"
@@ -30,8 +32,9 @@ struct found {
     struct kz_checkpoint_fields checkpoint;
 };
 
-/* Searches BATCH backwards for a checkpoint that refers to an entry up to AT. If it skips later
- * checkpoints, OUT_LATER receives the index that the earliest of them refers to. */
+/* Searches BATCH for the last checkpoint whose signed range of entries ends at or before index AT.
+ * Returns true if there is one. If a checkpoint is skipped because its range ends after AT,
+ * OUT_LATER receives the end of the earliest such range. */
 static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positions,
                     struct found *out_found, uint64_t *out_later)
 {
@@ -53,8 +56,8 @@ static bool find_in(const struct kz_batch *batch, uint64_t at, bool with_positio
     return false;
 }
 
-/* Finds the checkpoint's cluster id, which is in the last preceding `membership` entry that has
- * one. */
+/* Finds the ID of the cluster that signed the checkpoint in FOUND. It is taken from the last
+ * earlier `membership` entry that contains a cluster ID. */
 static enum kz_status find_cluster(struct kz_log *log, struct found *found, struct kz_error *error)
 {
     static const uint8_t none[KZ_ID_SIZE];
@@ -82,8 +85,9 @@ static enum kz_status find_cluster(struct kz_log *log, struct found *found, stru
                         found->entry);
 }
 
-/* Finds the last checkpoint that refers to an entry up to AT. Errors: KZ_NOT_FOUND if there is
- * none, and those of reading the ledger. */
+/* Finds the last checkpoint whose signed range of entries ends at or before index AT. If
+ * WITH_POSITIONS is true, the checkpoint must include the queue positions. Errors: KZ_NOT_FOUND if
+ * there is none, and those of reading the ledger. */
 static enum kz_status find_checkpoint(struct kz_log *log, uint64_t at, bool with_positions,
                                       struct found *out_found, struct kz_error *error)
 {

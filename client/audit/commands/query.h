@@ -10,8 +10,8 @@
 /* Returns true if the COUNT ARGUMENTS begin with the name of a supported query. */
 bool kz_audit_is_query(int count, char **arguments);
 
-/* Runs the query that ARGUMENTS describe. Returns an exit code, which may be any of those of
- * `kezek`. */
+/* Runs the query that ARGUMENTS describe. Returns the exit code that the same query would have in
+ * the `kezek` program. */
 int kz_audit_query(int count, char **arguments);
 
 /* Lists the supported queries for the help page. */
@@ -19,7 +19,7 @@ void kz_audit_print_queries(FILE *out);
 
 #define KZ_AUDIT_QUERIES_MAX 16
 
-/* Stores the names of the supported queries in OUT_NAMES, and returns their number. */
+/* Stores the names of the supported queries in OUT_NAMES, and returns how many there are. */
 size_t kz_audit_query_names(const char *out_names[static KZ_AUDIT_QUERIES_MAX]);
 
 #endif

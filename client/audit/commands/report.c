@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kezek-audit report`, which summarizes the history of the queues in one page for the
- * public.
+/* The command `kezek-audit report`, which summarizes the history of the queues in one HTML page for
+ * the public.
  *
- * One replay collects the statistics and verifies the entries. With a cluster file, an earlier
- * replay finds the last entry that the cluster's nodes signed, and by default the report ends
- * there.
+ * One replay of the ledger collects the statistics and verifies the entries. If a cluster file with
+ * the nodes' public keys is given, another replay runs first to find the last entry that those
+ * nodes signed. By default, the report then ends at that entry.
  */
 #include "client/audit/audit.h"
 #include "client/audit/checkpoint_checks.h"
@@ -32,7 +32,8 @@ struct report_request {
 
 struct report_collector {
     uint64_t from;
-    uint64_t signed_up_to; /* The last index that the nodes of the cluster file signed, or 0. */
+    /* The last entry that the nodes listed in the cluster file signed, or 0 without that file. */
+    uint64_t signed_up_to;
     struct kz_statistics statistics;
     struct kz_findings findings;
     struct kz_checkpoint_checks *checks;
@@ -76,7 +77,8 @@ static int write_file(const char *path, bool is_csv, const struct kz_report_data
         } else {
             kz_html_report_write(&html, request->language, report_data);
         }
-        /* Some write errors show only in a sync. Pipes and devices cannot be synced (EINVAL). */
+        /* The kernel reports some write errors only when the file is synced. EINVAL is not an error
+         * here: it means that the file is a pipe or a device, which cannot be synced. */
         bool is_written = fflush(file) == 0 && ferror(file) == 0 &&
                           (fdatasync(fileno(file)) == 0 || errno == EINVAL);
         if (fclose(file) == 0 && is_written) return KZ_EXIT_OK;
@@ -133,9 +135,9 @@ static enum kz_status verify_step(void *context, const struct kz_replay_step *st
     return kz_checkpoint_checks_take(context, step, error);
 }
 
-/* Finds the last entry that the nodes of the cluster file signed. Corruption after that entry is
- * ignored if the signatures cover everything up to TO. Reports any error, and returns an exit
- * code. */
+/* Finds the last entry that the nodes listed in CLUSTER_FILE signed. The report ends at entry TO,
+ * so if the signatures cover that entry, corruption later in the ledger is ignored. Reports any
+ * error, and returns an exit code. */
 static int find_signed(struct kz_log *log, const char *cluster_file, uint64_t to,
                        uint64_t *out_index)
 {

@@ -2,16 +2,17 @@
 /* The command `kezek-audit verify`, which checks the integrity of a whole ledger and applies the
  * rules again. It verifies the following:
  *
- * 1. Every stored entry matches its checksum, and has the term that the term index lists for it.
- * 2. The `membership` entries are exactly those in the table of memberships, and entry 1 is one of
- *    them.
- * 3. Every stored result equals the result that the rules give.
- * 4. Every signature matches its entry's content, and was made with the key that the actor had at
- *    that time.
- * 5. Every checkpoint is signed by a majority and matches the ledger (see
+ * 1. Every stored entry matches its checksum, and has the Raft term that the ledger's table of
+ *    terms lists for it.
+ * 2. The ledger's table of `membership` entries lists exactly the entries of that type, and entry 1
+ *    is one of them.
+ * 3. Every stored result (accepted, or the reason for refusal) equals the one that the rules give.
+ * 4. Every signature matches its entry's content, and was made with the key that the entry's author
+ *    had at that time.
+ * 5. Every checkpoint is signed by a majority of the voters and matches the ledger (see
  *    client/replay/proof/checkpoint_verifier.h). If a saved proof is given, the ledger matches it
  *    too.
- * 6. The identity file, if there is one, is intact.
+ * 6. The node's identity file, if the directory has one, is intact.
  */
 #include "client/audit/audit.h"
 #include "client/audit/author_counts.h"
@@ -35,7 +36,7 @@ struct verify_request {
 
 struct verification {
     struct kz_checkpoint_checks *checks;
-    /* The verifier that belongs to the checkpoint checks. */
+    /* The checkpoint verifier inside `checks`, which owns it. */
     const struct kz_checkpoint_verifier *verifier;
     struct kz_saved_proof saved;
     uint8_t root[KZ_HASH_SIZE]; /* The Merkle root of all entries. */
@@ -50,9 +51,10 @@ static enum kz_status bad(struct kz_error *error, uint64_t index, const char *wh
     return kz_error_set(error, KZ_CORRUPT, "entry %" PRIu64 " is bad: %s", index, what);
 }
 
-/* Checks the entry's key at once, and queues its signature for verification in a batch. An unknown
- * actor has no key to compare with. In that case, either the rules refuse the entry or the ledger
- * has no actors yet. */
+/* Checks that the entry was signed with the key registered for its author, and queues the signature
+ * itself for verification in a batch. An unregistered author has no key to compare with. That is
+ * harmless: either the rules refuse the entry, or no actor has been registered yet and anybody may
+ * write. */
 static enum kz_status check_signature(struct verification *verification,
                                       const struct kz_replay_step *step, struct kz_error *error)
 {
@@ -97,8 +99,9 @@ static enum kz_status check_step(void *context, const struct kz_replay_step *ste
     return status == KZ_OK ? check_checkpoints(verification, step, error) : status;
 }
 
-/* Replays the ledger, and then completes the pending checks of positions and signatures. Their
- * errors take precedence, because they concern entries before the one that stopped the replay. */
+/* Replays the ledger, and then completes the deferred checks of queue positions and signatures. An
+ * error from those checks replaces an error from the replay, because it concerns an earlier
+ * entry. */
 static enum kz_status replay_all(struct kz_log *log, struct verification *verification,
                                  struct kz_error *error)
 {
@@ -117,8 +120,9 @@ static enum kz_status replay_all(struct kz_log *log, struct verification *verifi
     return of_positions == KZ_OK ? status : of_positions;
 }
 
-/* Compares the entry in the saved proof with the ledger. This can identify a modified entry where
- * the ledger's checkpoints identify only a range. FOUND is the status of the replay. */
+/* Compares the entry in the saved proof with the same entry in the ledger. This is done even if the
+ * replay found corruption, because it can name the exact entry that was modified, whereas a
+ * checkpoint identifies only a range. FOUND is the status of the replay. */
 static enum kz_status compare_saved_proof(struct kz_log *log, const struct kz_saved_proof *saved,
                                           enum kz_status found, struct kz_error *error)
 {

@@ -18,8 +18,9 @@ static void offer(const char *prefix, const char *word, const char *description)
     (void)printf("%s%s%s\n", word, description[0] == '\0' ? "" : "\t", description);
 }
 
-/* Offers the values that the placeholder VALUE allows: each alternative of a list such as
- * "true|false", or file names. Nothing is offered for a number. */
+/* Prints the completions for an option's value. VALUE is the placeholder from the help text. A list
+ * such as "true|false" yields each alternative, FILE or DIR yields file names, and a number yields
+ * nothing. */
 static void offer_value(const char *prefix, const char *value)
 {
     char word[VALUE_SIZE];

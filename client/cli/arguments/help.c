@@ -30,8 +30,8 @@ static void print_option(FILE *out, const char *name, const char *value, const c
     (void)fputc('\n', out);
 }
 
-/* Returns the heading of the group that COMMAND begins in the list, or NULL if it does not begin a
- * group. */
+/* Returns the heading to print before COMMAND in the help's list of commands, or NULL if COMMAND is
+ * not the first of its group. */
 static const char *heading_of(const char *command)
 {
     static const struct {

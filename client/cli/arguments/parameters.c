@@ -50,8 +50,9 @@ static bool is_among(const char *names, const char *wanted)
     return false;
 }
 
-/* Finds the name of the parameter with the given NUMBER. The positional parameters come first, then
- * the entry's remaining fields, and then the other options. */
+/* Finds the name of the subcommand's parameter at index NUMBER, counted from 0. The positional
+ * parameters come first, then the remaining fields of the ledger entry that the subcommand appends,
+ * and then its other options. */
 static bool find_name(const struct subcommand *subcommand, int number, char out[static NAME_SIZE])
 {
     const struct kz_schema *schema = kz_cli_schema(subcommand);
@@ -78,7 +79,8 @@ static bool find_name(const struct subcommand *subcommand, int number, char out[
 struct text {
     const char *name;
     const char *help;
-    const char *value; /* The value's placeholder, or NULL to derive it from the schema. */
+    /* The placeholder for the value in the help, or NULL to derive it from the field's type. */
+    const char *value;
 };
 
 /* Help texts that apply to only one command. They override the general texts below. */

@@ -37,7 +37,7 @@ static unsigned distance(const char *a, const char *b)
 const char *kz_cli_suggest(const char *text, const char *const *names, int count)
 {
     const char *nearest = "";
-    unsigned shortest = (unsigned)strlen(text) / 2 + 1; /* Allow edits to half of TEXT. */
+    unsigned shortest = (unsigned)strlen(text) / 2 + 1; /* At most half of TEXT may differ. */
 
     for (int i = 0; i < count; i++) {
         unsigned found = distance(text, names[i]);

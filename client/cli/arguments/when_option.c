@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parser for WHEN values, which are numbers, dates, or times with an optional UTC offset. */
+/* The parser for the values of options such as --at, which are numbers, dates, or times with an
+ * optional UTC offset. */
 #include "client/cli/arguments/when_option.h"
 
 #include "statemachine/record/date.h"

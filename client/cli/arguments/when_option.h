@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parser for WHEN values in options. A WHEN is a number, or a time with the precision of a day,
- * a minute or a second. Unless it has a UTC offset, a time is in the local time of the territory
- * that the command refers to. */
+/* The parser for options that select a moment, such as --at. The help text calls their value WHEN.
+ * It is either a number, usually an entry index, or a time with the precision of a day, a minute or
+ * a second. A time without a UTC offset is local time in the territory that the command refers
+ * to. */
 #ifndef KZ_ARGUMENTS_WHEN_OPTION_H
 #define KZ_ARGUMENTS_WHEN_OPTION_H
 
@@ -10,9 +11,11 @@
 
 #define KZ_WHEN_FORMS "an index, a date or a time (2024-05-14, 14.05.2024, 2024-05-14T07:00)"
 
-/* A parsed WHEN. All members are zero if the option was not given. */
+/* The parsed value of an option such as --at. It is either a number, or a period of one day, minute
+ * or second. The whole struct is zero if the option was not given. */
 struct kz_when {
-    uint64_t index; /* The number, or 0 if the WHEN is a time or was not given. */
+    /* The value if it is a plain number, such as an entry index, and otherwise 0. */
+    uint64_t index;
     bool is_time;
     int64_t begin; /* The start of the period, in milliseconds since 1970 in local time. */
     int64_t end;   /* The first millisecond after the period. */

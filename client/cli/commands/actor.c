@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `actor list`, and the check that keeps `actor set` from giving one person's number to
- * another. */
+/* The command `actor list`, and the check that keeps `actor set` from accidentally giving one
+ * person's actor ID to another person. */
 #include "client/cli/cli.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `show` and `position`, and the warning that follows `twin`. */
+/* The commands `show` and `position`, and the warning that `kezek twin` prints if two twins are
+ * linked in only one direction. */
 #include "client/cli/cli.h"
 
 #include <inttypes.h>

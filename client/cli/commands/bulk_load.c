@@ -24,10 +24,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The limit on commands in flight. It is below a node's limit for one connection, so the node never
- * refuses part of a frame as busy, and the ledger keeps the file's order. */
+/* The maximum number of commands that await a response. It is below the node's own limit for one
+ * connection, so the node never answers "busy" because of that limit. Such commands would have to
+ * be sent again, and would then enter the ledger out of the file's order. */
 #define IN_FLIGHT_MAX 4096
-/* Longer than an actor can be blocked for exceeding its budget of refusals. */
+/* A node temporarily blocks an actor that has had too many commands refused within a minute. This
+ * timeout is longer than that block. */
 #define TIMEOUT_MS     120000
 #define LINES_PER_TURN 256
 #define TURN_MS        20
@@ -67,7 +69,8 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     if (line.entry.type == KZ_APPLICATION && load->territory == 0)
         load->territory = line.entry.application.territory;
     line.entry.time = 0;
-    /* Drop an exported signature; the loader is the new author. */
+    /* Drop any signature that the line has from an export, because the user who loads the file is
+     * the command's new author. */
     line.entry.signature.key_size = 0;
     if (load->cli->actor != 0) line.entry.actor = load->cli->actor;
     *out_generated = !kz_has_request(line.entry.request);
@@ -79,8 +82,8 @@ static size_t read_record(struct load *load, const char *text, size_t size,
     return kz_record_encode(&line.entry, out, KZ_RECORD_SIZE_MAX);
 }
 
-/* Waits for more input from a pipe, and meanwhile services the commands in flight. A regular file
- * is always ready. */
+/* Waits for more input from a pipe, and meanwhile processes the responses to submitted commands. A
+ * regular file never needs waiting. */
 static void wait_for_input(struct load *load, const struct input *input)
 {
     while (!kz_input_ready(input, 0)) {
@@ -155,8 +158,8 @@ static void send_line(struct load *load, const char *text, size_t text_size)
     }
 }
 
-/* Services the connection every LINES_PER_TURN lines, and waits while too many commands are in
- * flight. */
+/* Once every LINES_PER_TURN lines, sends and receives on the connection, and waits while too many
+ * commands await a response. */
 static void apply_backpressure(struct load *load)
 {
     if (load->lines % LINES_PER_TURN != 0) return;

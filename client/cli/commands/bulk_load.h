@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state of a running `kezek load`. bulk_load.c reads and submits the commands,
- * bulk_load_report.c prints the outcomes, and bulk_load_duplicates.c explains duplicate children.
- */
+/* The state of a running `kezek load`, which submits the commands in a file. bulk_load.c reads and
+ * submits the commands, bulk_load_report.c prints the outcomes, and bulk_load_duplicates.c explains
+ * applications that were refused because the child already has one. */
 #ifndef KZ_COMMANDS_BULK_LOAD_H
 #define KZ_COMMANDS_BULK_LOAD_H
 
@@ -17,9 +17,12 @@ struct load {
     uint64_t answered;
     uint64_t refused;
     uint64_t repeated;
-    uint64_t unanswered; /* The number of commands that completed without a result. */
-    /* The number of commands with a generated request id that are, or may be, in the ledger.
-     * Loading the file again would apply them twice. */
+    /* The number of commands that were neither accepted nor refused, for example after a
+     * timeout. */
+    uint64_t unanswered;
+    /* The number of commands that are, or may be, in the ledger although their lines had no request
+     * id. Each run generates new ids for such lines, so loading the file again would apply them
+     * twice. */
     uint64_t unsafe_to_repeat;
     bool malformed; /* True if a line was not a valid command. */
     uint64_t counts[KZ_RESULT_END];
@@ -32,7 +35,7 @@ struct load {
     uint64_t shown_ms;
 };
 
-/* A line whose command is in flight. */
+/* An input line whose command has been submitted and is awaiting its outcome. */
 struct loaded_line {
     struct load *load;
     uint64_t number;
@@ -44,17 +47,19 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
 
 #define LOAD_REASON_SIZE 320
 
-/* Records an accepted command if it is an application from a register, which has its own date. */
+/* Remembers the child of an accepted application, so that a later duplicate can be explained. Only
+ * applications that state their own date are remembered; they come from an older waiting list. */
 void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_outcome *outcome);
 
-/* Explains why OUTCOME is `duplicate`. If the child's other application came from this load, the
- * text includes both dates. Returns false if the application has no date of its own. */
+/* Explains why the application in OUTCOME was refused as `duplicate`. If the child's other
+ * application came from the same file, the text includes both dates. Returns false if the refused
+ * application does not state its own date. */
 bool kz_load_explain_duplicate(const struct load *load, const struct kezek_outcome *outcome,
                                char out[static LOAD_REASON_SIZE]);
 
 void kz_load_forget_children(struct load *load);
 
-/* Reports that the line that was read last is invalid, and stops the load. */
+/* Reports that the last line read is invalid, and stops the submission of further lines. */
 void kz_load_report_malformed(struct load *load, const char *why);
 
 /* Updates the progress bar, at most five times a second unless LAST is true. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Explanations of duplicate children in `kezek load`. The load remembers the children that it
- * imported, so that it can print both dates when a child appears again. The earlier date is often
- * the correct one, and it can be imported only while the register is open. */
+/* Explains why `kezek load` had an application refused as a duplicate. The command remembers the
+ * children that it imported, so that it can print both application dates when a child appears
+ * again. The earlier date is often the correct one. The user must notice this in time, because
+ * earlier dates cannot be imported once the territory's register is closed. */
 #include "client/cli/commands/bulk_load.h"
 
 #include "statemachine/record/date.h"
@@ -12,8 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* An imported child. The first three members are the key by which R14 detects duplicates, and the
- * others describe the application. */
+/* An imported child. The fields `child`, `territory` and `kind` form the search key, because a
+ * child may have only one live application per territory and kind of queue (rule R14). The other
+ * fields describe the application. */
 struct loaded_child {
     uint8_t child[KZ_ID_SIZE];
     uint32_t territory;
@@ -33,8 +35,8 @@ static int compare(const void *a, const void *b)
     return first->kind - second->kind;
 }
 
-/* Extracts the child from OUTCOME. Returns false unless the command is an application from a
- * register, which has its own date. */
+/* Extracts the child from the command in OUTCOME. Returns false unless the command is an
+ * application that states its own date, as those from an older waiting list do. */
 static bool read_child(const struct kezek_outcome *outcome, struct loaded_child *out)
 {
     struct kz_entry entry;
@@ -55,7 +57,7 @@ void kz_load_note_child(struct load *load, uint64_t line, const struct kezek_out
     if (!read_child(outcome, &child)) return;
     child.line = line;
     struct loaded_child *copy = malloc(sizeof *copy);
-    if (copy == NULL) return; /* Continue; a later message will have less detail. */
+    if (copy == NULL) return; /* A duplicate then merely gets a less detailed message. */
     *copy = child;
     void *const *found = tsearch(copy, &load->children, compare);
     if (found == NULL || *found != copy) free(copy);

@@ -53,7 +53,8 @@ void kz_load_report_outcome(const struct loaded_line *line, const struct kezek_o
     }
     load->refused += outcome->result != NULL;
     load->unanswered += outcome->result == NULL;
-    /* Report only the first such failure. */
+    /* When the cluster does not respond, many commands fail without a result. Print only the first
+     * of those failures. */
     if (outcome->result == NULL && load->unanswered > 1) return;
     clear_bar(load);
     if (outcome->result != NULL) {
@@ -99,7 +100,7 @@ void kz_load_report_progress(struct load *load, bool last)
 
 /* ---- The summary ---- */
 
-/* Explains how to resume a load that stopped early. */
+/* Explains how to resume a `kezek load` that stopped before the end of the file. */
 static void print_resume_hint(const struct load *load)
 {
     if (load->unsafe_to_repeat > 0) {

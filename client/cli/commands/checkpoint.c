@@ -19,7 +19,7 @@ struct search {
     uint64_t to;
     bool ended;
     bool is_refused;
-    /* The latest checkpoint found. Its `at` is 0 if there is none. */
+    /* The latest checkpoint found so far. `found.at` is 0 if there is none. */
     struct kz_checkpoint_fields found;
 };
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `clock show` and `clock accept`. */
+/* The commands `clock show`, which compares the nodes' clocks, and `clock accept`, with which an
+ * operator confirms the time after a long period without entries. */
 #include "client/cli/commands/member_common.h"
 
 #include <stdio.h>
@@ -62,8 +63,9 @@ static int64_t median_clock(const struct kezek_members *members)
     return known == 0 ? 0 : sorted[known / 2];
 }
 
-/* Describes the nodes whose clocks differ from the median. Such a clock does not block writes
- * unless its node becomes the leader, or unless it is the majority's clocks that are wrong. */
+/* Describes the nodes whose clocks differ from the median by more than SKEW_MAX_MS. One such clock
+ * blocks writes only if its node becomes the leader. The message does not say which clock is wrong,
+ * because it could be those of the majority. */
 static void describe_skewed_clocks(const struct kezek_members *members, int64_t median_ms,
                                    FILE *out)
 {
@@ -83,8 +85,9 @@ static void describe_skewed_clocks(const struct kezek_members *members, int64_t 
     if (!is_first) fputs("; check which clocks are correct, and fix the others", out);
 }
 
-/* Describes a last entry whose time is AHEAD_MS ahead of the clocks. Entry times never decrease, so
- * the ledger's time stops until the clocks catch up. */
+/* Describes the problem that the last entry's timestamp is AHEAD_MS ahead of the nodes' clocks.
+ * Timestamps in the ledger never decrease, so all new entries get that same timestamp until the
+ * clocks catch up. */
 static void describe_ledger_ahead(int64_t ahead_ms, FILE *out)
 {
     char span[SPAN_SIZE];
@@ -139,7 +142,8 @@ static json_t *row_of(const struct cli *cli, const struct kezek_answer *answer)
     return row;
 }
 
-/* Uses a local query, so that any node can answer even when there is no leader. */
+/* Queries the local state of whichever node responds, so that the command works even when there is
+ * no leader. */
 int kz_cli_clock_show(const struct cli *cli, const struct subcommand *self)
 {
     const struct kezek_question question = {sizeof question, .what = KEZEK_ASK_MEMBERS,

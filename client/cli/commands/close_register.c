@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The confirmation prompt for `policy set --register-closed true`, which cannot be undone. */
+/* The confirmation prompt for `policy set --register-closed true`. That command permanently ends a
+ * territory's import of applications with earlier dates. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `key show` and `cluster describe`, which print the identities of the user and of the
- * nodes. */
+/* The commands `key show`, which prints the hash of the user's public key, and `cluster describe`,
+ * which prints the nodes' addresses and public keys. */
 #include "client/cli/cli.h"
 
 #include <kezek/kezek_client.h>
@@ -34,7 +34,8 @@ int kz_cli_cluster_describe(const struct cli *cli, const struct subcommand *self
     (void)self;
     if (connection == NULL) return EXIT_USAGE;
 
-    /* A client that may run this query receives the keys of all members before the answer. */
+    /* The answer itself is not needed. The node sends the keys of all cluster members before it,
+     * and libkezek stores them for kezek_client_describe(). */
     const struct kezek_answer *answer = kezek_ask(connection, &question);
     int code = EXIT_OK;
     if (answer->code != KEZEK_OK) {

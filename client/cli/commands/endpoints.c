@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The commands `endpoint health` and `endpoint status`. They query each endpoint separately,
- * whichever node is the leader. The health is the same as the node reports at /readyz, and
- * `endpoint health` waits until the timeout for a node to become healthy. */
+/* The commands `endpoint health` and `endpoint status`. They query each node directly instead of
+ * going through the leader. `endpoint health` shows what the node also reports at its HTTP path
+ * /readyz, and waits until the timeout for an unhealthy node to recover. */
 #include "client/cli/cli.h"
 #include "client/lib/trust/cluster_file.h"
 
@@ -11,7 +11,7 @@
 
 #define TIMEOUT_MS   3000
 #define POLL_MS      100 /* The interval between queries to an unhealthy node. */
-#define DIGITS_SHOWN 8   /* The number of digits of a digest that a table shows. */
+#define DIGITS_SHOWN 8   /* The number of hex digits of the state hash that a table shows. */
 #define LIST_SIZE    (KZ_TRUSTED_NODES_MAX * (KZ_ADDRESS_SIZE_MAX + 1) + 1)
 
 struct probe {
@@ -129,8 +129,8 @@ static json_t *health_row(const struct cli *cli, const char *endpoint, const str
     return row;
 }
 
-/* Lists the client addresses of the current nodes in the cluster file, separated by commas. Reports
- * an error and returns false if the file cannot be read. */
+/* Lists the client addresses of the nodes in the cluster file, separated by commas. Nodes that have
+ * left the cluster are omitted. Reports an error and returns false if the file cannot be read. */
 static bool list_from_cluster_file(const struct cli *cli, char out[static LIST_SIZE])
 {
     struct kz_trusted_cluster cluster;
@@ -148,8 +148,8 @@ static bool list_from_cluster_file(const struct cli *cli, char out[static LIST_S
     return true;
 }
 
-/* Lists the client addresses of the current members, as reported by the cluster. This list is
- * preferred because the cluster file may be outdated. The query also lets libkezek learn the
+/* Asks the cluster for its current members, and lists their client addresses. The caller prefers
+ * this list to the cluster file, which may be outdated. As a side effect, libkezek learns the
  * members' keys. Returns false if no complete list is available. */
 static bool list_members(struct kezek_connection *connection, char out[static LIST_SIZE])
 {

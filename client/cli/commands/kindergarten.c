@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `kindergarten list`, and the lookup of a kindergarten's current values for
- * `kindergarten set`. */
+/* The command `kindergarten list`, and the lookup of a single kindergarten. `kindergarten set` uses
+ * the lookup to keep the values that the user does not specify. */
 #include "client/cli/cli.h"
 
 #include <stdio.h>

@@ -31,7 +31,7 @@ static json_t *member_row(const struct kezek_members *members, const struct keze
     kz_cli_add(row, "role", json_string(member->role));
     kz_cli_add(row, "leader", json_boolean(member->id == members->leader));
     kz_cli_add(row, "connected", json_boolean(member->connected));
-    if (!is_table) { /* A table must fit in 80 columns. */
+    if (!is_table) { /* Omitted from tables, which must fit in 80 columns. */
         kz_cli_add(row, "match",
                    leader_answers ? json_integer((json_int_t)member->match) : json_null());
     }
@@ -64,8 +64,9 @@ int kz_cli_member_list(const struct cli *cli, const struct subcommand *self)
 
 /* ---- promote, remove ---- */
 
-/* Checks that ID is a member. This is needed before a removal, because a node treats the removal of
- * an unknown ID as already done. Reports any error, and returns an exit code. */
+/* Checks that the node ID is a member of the cluster. The leader reports success for the removal of
+ * an unknown node, so without this check a mistyped ID would go unnoticed. Reports any error, and
+ * returns an exit code. */
 static int check_member(struct kezek_connection *connection, const struct cli *cli, uint64_t id)
 {
     struct member_list list;

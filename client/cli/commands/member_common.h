@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Helpers that the `member`, `leader` and `clock` commands share, for listing the members and
- * requesting a change. */
+/* Helpers that the `member`, `leader` and `clock` commands share. They list the cluster's members,
+ * and request changes such as adding a node. */
 #ifndef KZ_COMMANDS_MEMBER_COMMON_H
 #define KZ_COMMANDS_MEMBER_COMMON_H
 
@@ -9,7 +9,8 @@
 #define MEMBER_TIMEOUT_MS 10000
 #define MEMBERS_MAX       16
 
-/* A copy of a member list that stays valid after the next query. */
+/* A copy of the list of cluster members. Unlike libkezek's answer, it stays valid after the next
+ * query. */
 struct member_list {
     struct kezek_members members;
     struct kezek_member items[MEMBERS_MAX];
@@ -25,8 +26,8 @@ const struct kezek_member *kz_member_find(const struct member_list *list, uint64
 /* Waits for MS milliseconds while it keeps the connection alive. */
 void kz_member_wait(struct kezek_connection *connection, uint32_t ms);
 
-/* Returns EXIT_OK if CHANGED shows that CHANGE succeeded. Otherwise, reports the error and returns
- * its exit code. */
+/* Returns EXIT_OK if the cluster's reply CHANGED says that the requested CHANGE succeeded.
+ * Otherwise, reports the error and returns its exit code. */
 int kz_member_fail(const struct kezek_change *change, const struct kezek_changed *changed);
 /* Requests CHANGE and waits for the outcome. Reports any error, and returns an exit code. */
 int kz_member_change(struct kezek_connection *connection, const struct kezek_change *change,
@@ -41,7 +42,8 @@ int kz_member_finish(struct kezek_connection *connection, const struct cli *cli,
 bool kz_member_number(const struct cli *cli, const struct subcommand *self, const char *name,
                       uint64_t *out_number);
 
-/* Prints the ROLE that NODE has had since entry INDEX. Returns EXIT_OK. */
+/* Prints the outcome of a membership change: the node's ID, its ROLE (such as "voter"), and the
+ * INDEX of the ledger entry that records the change. Returns EXIT_OK. */
 int kz_member_print(const struct cli *cli, uint64_t node, const char *role, uint64_t index);
 
 /* Replaces the node OLD with the node in ADDED, and makes the new node a voter. Steps that are

@@ -22,8 +22,8 @@
 #define LOST_POLL_COUNT  12
 /* The interval between progress lines if there is no terminal. */
 #define PROGRESS_INTERVAL_MS 10000
-/* The lag, in entries, below which the promotion is requested. The promotion itself waits for the
- * remaining entries. */
+/* The new node's promotion to a voter is requested once it lags by at most this many entries. The
+ * leader then waits for it to receive the rest. */
 #define PROMOTION_LAG_MAX 10000
 
 struct replacement {

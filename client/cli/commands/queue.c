@@ -12,10 +12,12 @@
 
 /* The accumulated pages of a queue listing. */
 struct listing {
-    struct kezek_queue queue; /* The queue's totals, from the first page. */
-    /* The applied index of the first page, or 0 until that page arrives. */
+    struct kezek_queue queue; /* The counts for the whole queue, taken from the first page. */
+    /* The index of the last applied entry when the first page was read, or 0 until that page
+     * arrives. */
     uint64_t as_of;
-    bool changed; /* True if a later page had a different applied index. */
+    /* True if entries were applied between two pages, so that the listing may be inconsistent. */
+    bool changed;
     json_t *members;
 };
 

@@ -19,7 +19,8 @@
 #define CONFIGURATION "/etc/kezek/kezekd.conf"
 #define NODES_SIZE    512
 
-/* Lists the ledger's last members in the form "node 1 (10.0.0.1:7002), node 2 (…), ". */
+/* Formats the cluster members that the restored ledger last recorded, in the form "node 1
+ * (10.0.0.1:7002), node 2 (…), ". */
 static void list_nodes(const struct kz_membership_fields *members, char out[static NODES_SIZE])
 {
     size_t size = 0;

@@ -41,8 +41,8 @@ static struct keys count_keys(struct kezek_connection *connection)
     return keys;
 }
 
-/* Records whether the principal has a role other than `administrator`, and therefore cannot act on
- * the warning. */
+/* Records whether the user has a role other than `administrator`. Such a user cannot register a
+ * spare key, and is therefore not shown the warning. */
 static void note_role(void *data, const struct kezek_state *state)
 {
     bool *is_other = data;
@@ -53,7 +53,8 @@ void kz_cli_warn_of_one_administrator(const struct cli *cli)
 {
     bool is_other = false;
     struct cli query_cli = *cli;
-    if (cli->connect != NULL) return; /* The warning does not apply to point-in-time queries. */
+    /* Do not warn when `kezek-audit` queries an earlier state of a local ledger. */
+    if (cli->connect != NULL) return;
     query_cli.on_state = note_role;
     query_cli.on_state_data = &is_other;
     struct kezek_connection *connection = kz_cli_connect(&query_cli, cli->local, TIMEOUT_MS);

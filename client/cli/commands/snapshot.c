@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The commands `snapshot save` and `snapshot status`. `snapshot restore` is in restore.c.
  *
- * A snapshot is a directory that holds a complete ledger up to some index, but no node identity.
- * `kezek-audit` can also open it.
+ * A snapshot is a backup: a directory that holds the complete ledger up to some entry, but nothing
+ * that identifies a particular node. `kezek-audit` can also open it.
  */
 #include "client/cli/cli.h"
 
@@ -80,7 +80,7 @@ struct save {
     struct kz_ledger_copy *copy;
     const struct kezek_client *client;
     uint64_t to;        /* The index of the last entry to save. */
-    uint64_t open_last; /* The node's last index, which may not be committed. */
+    uint64_t open_last; /* The index of the node's last entry, which may not be committed yet. */
     enum kz_status status;
     struct kz_error error;
     struct kz_progress_line progress;
@@ -179,8 +179,9 @@ static int query_indexes(const struct cli *cli, struct kezek_connection *connect
     return EXIT_OK;
 }
 
-/* Prints a warning if the node has entries that the snapshot omits. Without a quorum, the entries
- * after the applied index are never committed. */
+/* Prints a warning if the node has entries that the snapshot omits because they have not been
+ * applied. If the cluster has lost its quorum, it will never commit those entries, so a later
+ * snapshot would omit them too. */
 static void warn_of_omitted_entries(const struct save *save)
 {
     if (save->open_last <= save->to) return;
@@ -208,8 +209,9 @@ static enum kz_status copy_to(const struct cli *cli, const struct kz_staging *st
     return status;
 }
 
-/* Saves the ledger in FROM, the directory of a stopped node, a gateway or a mirror. The snapshot
- * gets the owner of its parent directory, so that this user can copy it to other machines. */
+/* Saves a snapshot of the ledger in FROM, which is the directory of a stopped node, a gateway or a
+ * mirror. If the command runs as root, the snapshot is created as the user who owns its parent
+ * directory, so that this user can copy it to other machines. */
 static int save_directory(const struct cli *cli, const char *from, const char *directory)
 {
     struct kz_error error = {.text = ""};

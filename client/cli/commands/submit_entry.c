@@ -26,11 +26,12 @@ struct command_builder {
     struct kezek_command command;
     bool has_territory; /* True if `territory` holds the territory's current state. */
     struct kezek_territory territory;
-    /* The kindergarten's current state. Its number is 0 until it has been fetched. */
+    /* The kindergarten's current state. The ID in it is 0 until the state has been fetched. */
     struct kezek_kindergarten kindergarten;
     /* The required options that are missing, in the form ", --birth-year, --kind". */
     char missing[NAMES_SIZE];
-    char code[KEZEK_CODE_SIZE]; /* The generated family code, or empty if none was generated. */
+    /* The generated secret code for the family's receipt, or empty if none was generated. */
+    char code[KEZEK_CODE_SIZE];
 };
 
 /* Reports an error MESSAGE from libkezek. If the message begins with a field's name and a colon,
@@ -66,8 +67,8 @@ static int add_missing(struct command_builder *builder, const char *name)
     return EXIT_OK;
 }
 
-/* Determines the territory's number, either from --territory or from the given application. Reports
- * any error, and returns an exit code. */
+/* Determines the territory's ID, either from --territory or by querying the given application.
+ * Reports any error, and returns an exit code. */
 static int find_territory_number(struct command_builder *builder, uint64_t *out_number)
 {
     struct kezek_question question = {sizeof question, .what = KEZEK_ASK_APPLICATION,
@@ -147,7 +148,7 @@ static int set_current_value(struct command_builder *builder, const struct kz_fi
         return schema_field->optional ? EXIT_OK : add_missing(builder, field);
     }
     if (code != EXIT_OK) return code;
-    if (builder->cli->parameter_count == 1) { /* Only the number was given. */
+    if (builder->cli->parameter_count == 1) { /* Only the ID was given, and no new value. */
         return kz_cli_fail(EXIT_USAGE, "no change was specified; see: kezek help %s",
                            builder->self->name);
     }
@@ -163,35 +164,38 @@ static int set_default(struct command_builder *builder, const struct kz_field *f
 {
     const char *type = builder->self->entry_type;
 
-    if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK; /* An omitted setting is kept. */
+    /* A setting needs no default, because an entry that omits it leaves it unchanged. */
+    if (field->type == KZ_FIELD_TYPE_SETTING) return EXIT_OK;
     if (strcmp(type, "policy") == 0 || strcmp(type, "territory") == 0 ||
         strcmp(type, "kindergarten") == 0) {
         return set_current_value(builder, field);
     }
-    /* An actor's territory has no default, so that access to all territories is always explicit. */
+    /* Optional fields may be omitted, except for the territory in `actor set`. Its default of 0
+     * would give the actor access to all territories, which the user must request explicitly. */
     if (field->optional && strcmp(field->name, "territory") != 0) return EXIT_OK;
     return add_missing(builder, field->name);
 }
 
-/* Sets a date field. It accepts every date form of a WHEN, whereas libkezek accepts only
- * YYYY-MM-DD. */
+/* Sets a date field. libkezek accepts only YYYY-MM-DD, so a date such as 14.05.2024 is converted
+ * first. */
 static int set_date(struct command_builder *builder, const char *name, const char *value)
 {
     struct kz_when point;
     char text[KZ_DATE_TEXT_SIZE];
 
     if (!kz_when_parse(value, &point) || !kz_when_is_day(&point)) {
-        return set(builder, name, value); /* This reports an invalid value. */
+        return set(builder, name, value); /* libkezek rejects the invalid value. */
     }
     kz_date_format((int32_t)(point.begin / DAY_MS), text);
     return set(builder, name, text);
 }
 
-/* Returns the local time that POINT denotes.
+/* Returns the local time to use as an application's date, given the date or time in POINT.
  *
- * For `redate`, a date without a time means the end of that day, so that the child passes nobody
- * who may have applied earlier. Otherwise it means the start of the day, because a register has
- * only dates and is imported in its own order.
+ * Earlier applications rank higher in a queue. For `redate`, a date without a time therefore means
+ * the end of that day, so that the child does not overtake anybody who applied on the same day. For
+ * `apply`, it means the start of the day. An older waiting list has only dates, and its children of
+ * one day keep the order in which they are imported.
  */
 static int64_t local_time(const struct command_builder *builder, const struct kz_when *point)
 {
@@ -200,8 +204,9 @@ static int64_t local_time(const struct command_builder *builder, const struct kz
 }
 
 /* Sets a time field from a date, a time, or a number of milliseconds since 1970. A date or time
- * without an offset is in the territory's local time. Times before 2000 are rejected, because a
- * number that was meant as seconds or as a year would put the child before all others. */
+ * without a UTC offset is in the territory's local time. Times before 2000 are rejected: a number
+ * that was meant as seconds or as a year would be read as a time in 1970, and would put the child
+ * at the front of the queue. */
 static int set_time(struct command_builder *builder, const char *name, const char *value)
 {
     const struct cli *cli = builder->cli;
@@ -237,8 +242,8 @@ static int set_time(struct command_builder *builder, const char *name, const cha
     return set(builder, name, text);
 }
 
-/* Takes the family code from the command line. If the command needs a new code and none was given,
- * generates one. */
+/* Takes the family code (the secret that authorizes actions on an application) from the command
+ * line. If the command needs a new code and none was given, generates one. */
 static int fill_code(struct command_builder *builder)
 {
     const char *type = builder->self->entry_type;
@@ -318,8 +323,9 @@ static void print_line(const struct command_builder *builder, const struct kezek
     bool shows_code = builder->code[0] != '\0' && outcome->code == KEZEK_OK;
 
     if (!kz_cli_outcome_line(outcome, line)) return;
-    /* Prefer the line from the ledger, which also has the term, and the time of a duplicate
-     * request. Staff, whose commands are signed, are not allowed to read the ledger's entries. */
+    /* Try to replace the line with the entry from the ledger, which is more complete. It has the
+     * Raft term, and it has the time even if this command was a retry. Skip this for a signed
+     * command: it comes from staff, who are not allowed to read the ledger's entries. */
     if (outcome->index > 0 && !is_signed(outcome)) {
         (void)kz_cli_fetch_line(builder->connection, outcome->index, line);
     }
@@ -343,8 +349,8 @@ static void print_outcome(const struct command_builder *builder,
         (void)puts(outcome->repeated ? " repeated" : "");
     }
     if (outcome->code == KEZEK_OK) return;
-    /* If the node refused the command before the rules saw it, the outcome already has the
-     * reason. */
+    /* If the node rejected the command without applying the queue rules, outcome->text already
+     * gives the reason. Otherwise, query the cluster for a detailed one. */
     bool is_explained =
         outcome->text[0] == '\0' &&
         kz_cli_explain_refusal(builder->connection, &builder->command, outcome->result, why);
@@ -403,7 +409,8 @@ static int find_changed(struct command_builder *builder)
     bool is_territory = strcmp(builder->self->entry_type, "territory") == 0;
     if (!is_territory && strcmp(builder->self->entry_type, "policy") != 0) return EXIT_OK;
     int code = find_territory(builder);
-    return is_territory && code == EXIT_NOT_FOUND ? EXIT_OK : code; /* The territory is new. */
+    /* A missing territory is not an error for `territory set`, which then creates it. */
+    return is_territory && code == EXIT_NOT_FOUND ? EXIT_OK : code;
 }
 
 int kz_cli_entry(const struct cli *cli, const struct subcommand *self)

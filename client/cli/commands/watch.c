@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The command `watch`, which prints each applied entry in the export format until it is
- * interrupted. This file also formats and fetches single entries for other commands. */
+/* The command `watch`, which prints each applied entry as a JSON line until it is interrupted. The
+ * lines have the format of `kezek-audit export`. This file also formats and fetches single entries
+ * for other commands. */
 #include "client/cli/cli.h"
 
 #include "client/common/json/json_lines.h"
@@ -22,7 +23,8 @@ bool kz_cli_entry_line(const struct kezek_entry *applied, char out[static ENTRY_
 
     (void)kz_enum_name_find(&kz_result_names, applied->result, strlen(applied->result), &result);
     if (kz_record_decode(applied->record, applied->size, &entry) != KZ_OK) return false;
-    if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE; /* Exports omit this result. */
+    /* Like `kezek-audit export`, omit the result of an entry that only manages the cluster. */
+    if (kz_type_is_cluster(entry.type)) result = KZ_RESULT_NONE;
     (void)kz_line_format(applied->index, applied->term, &entry, result, out);
     return true;
 }
@@ -79,10 +81,11 @@ struct watch_state {
     bool ended;
     bool newer;   /* True if an entry in a newer, unsupported format arrived. */
     bool is_over; /* True if the watch has been terminated, so that no more entries will arrive. */
-    /* True while the watch runs. Before that, a connection failure is reported as the command's
-     * error. */
+    /* True once the stream of entries has started. Only then does on_state() report a lost
+     * connection, because an earlier failure ends the command with its own error. */
     bool is_on;
-    bool is_lost; /* True while no node responds, which has already been reported. */
+    /* True while no node responds. The user has already been told about the outage. */
+    bool is_lost;
 };
 
 /* Reports the loss and the recovery of the connection, so that the user knows when no entries can
