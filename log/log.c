@@ -280,7 +280,7 @@ void kz_log_close(struct kz_log *log)
     kz_wal_close(&log->wal);
     kz_wal_cache_finish(&log->wal_cache);
     kz_store_close(log->store);
-    kz_append_close(&log->mark_file);
+    kz_append_file_close(&log->mark_file);
     kz_term_index_finish(&log->term_index);
     free(log);
 }

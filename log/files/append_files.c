@@ -27,7 +27,7 @@ static enum kz_status open_file(struct kz_append_file *file, const char *directo
     return file->descriptor >= 0 ? KZ_OK : kz_file_fail("open", file->path, error);
 }
 
-void kz_append_close(struct kz_append_file *file)
+void kz_append_file_close(struct kz_append_file *file)
 {
     if (file->descriptor >= 0) (void)close(file->descriptor);
     file->descriptor = -1;
@@ -60,7 +60,7 @@ enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directo
     if (status == KZ_OK && to_write) status = kz_directory_sync(directory, error);
     if (status == KZ_OK && fstat(file->descriptor, &info) != 0)
         status = kz_file_fail("read", file->path, error);
-    if (status != KZ_OK) kz_append_close(file);
+    if (status != KZ_OK) kz_append_file_close(file);
     file->size = (size_t)info.st_size;
     return status;
 }

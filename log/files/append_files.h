@@ -68,6 +68,6 @@ enum kz_status kz_high_water_mark_remove(const char *directory, struct kz_error 
 enum kz_status kz_high_water_mark_write(const struct kz_append_file *file,
                                         struct kz_high_water_mark mark, struct kz_error *error);
 
-void kz_append_close(struct kz_append_file *file); /* FILE may already be closed. */
+void kz_append_file_close(struct kz_append_file *file); /* FILE may already be closed. */
 
 #endif

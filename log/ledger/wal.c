@@ -23,7 +23,7 @@ enum kz_status kz_wal_open(const char *directory, bool to_write, struct kz_wal *
 
 void kz_wal_close(struct kz_wal *wal)
 {
-    kz_append_close(&wal->file);
+    kz_append_file_close(&wal->file);
 }
 
 void kz_wal_rewind(struct kz_wal *wal)

@@ -27,7 +27,7 @@ enum kz_status kz_wal_file_open(struct kz_append_file *file, const char *directo
     return KZ_OK;
 }
 
-void kz_append_close(struct kz_append_file *file)
+void kz_append_file_close(struct kz_append_file *file)
 {
     (void)file;
 }

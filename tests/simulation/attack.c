@@ -25,10 +25,10 @@
 #define REAL_S_MAX  120                            /* a run that takes longer in this world hangs */
 
 struct attack {
-    const struct kz_preferences *plan;
+    const struct kz_plan *plan;
     uint32_t next; /* fault */
     struct kz_sim sim;
-    struct kz_family_model families;
+    struct kz_families families;
     struct kz_checks checks;
     struct kz_harm harm;
     struct kz_sim_steward steward;
@@ -43,8 +43,8 @@ static void after_step(void *context, struct kz_sim_node *node)
 /* One millisecond. */
 static void tick(struct attack *attack)
 {
-    kz_membership_check_result->at_ms = attack->sim.now_ms;
-    kz_membership_check_result->trace = attack->sim.trace;
+    kz_verdict->at_ms = attack->sim.now_ms;
+    kz_verdict->trace = attack->sim.trace;
     kz_harm_run(&attack->harm);
     kz_families_run(&attack->families);
     kz_steward_run(&attack->steward);
@@ -62,7 +62,7 @@ static void do_fault(struct attack *attack, const struct kz_sim_fault *fault)
 
 static void attack_cluster(struct attack *attack)
 {
-    const struct kz_preferences *plan = attack->plan;
+    const struct kz_plan *plan = attack->plan;
     while (attack->sim.now_ms < plan->run_ms || attack->harm.put_back != 0) {
         while (attack->next < plan->count && plan->faults[attack->next].at_ms <= attack->sim.now_ms)
             do_fault(attack, &plan->faults[attack->next++]);
@@ -161,7 +161,7 @@ static void recover(struct attack *attack)
             kz_broken("no majority is whole within %d ms of healing", SETTLE_MS);
         tick(attack);
     }
-    kz_membership_check_result->recover_ms = attack->sim.now_ms - begun_ms;
+    kz_verdict->recover_ms = attack->sim.now_ms - begun_ms;
 }
 
 static bool is_converged(const struct attack *attack)
@@ -218,7 +218,7 @@ static void settle(struct attack *attack)
         tick(attack);
 }
 
-static FILE *open_journal(const struct kz_preferences *plan)
+static FILE *open_journal(const struct kz_plan *plan)
 {
     if (plan->trace == NULL) return NULL;
     if (strcmp(plan->trace, "-") == 0) return stdout;
@@ -227,10 +227,10 @@ static FILE *open_journal(const struct kz_preferences *plan)
     return file;
 }
 
-void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_result *verdict)
+void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict)
 {
     static struct attack attack;
-    kz_membership_check_result = verdict;
+    kz_verdict = verdict;
     attack.plan = plan;
     struct kz_sim_options options = plan->options;
     options.names_keys = true; /* all whom a node knows may be gone when it comes back */
@@ -256,7 +256,7 @@ void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_res
     if (plan->mode == KZ_MODE_BEYOND) kz_go_beyond(&attack.sim, &attack.checks);
 
     verdict->answers = attack.families.answers;
-    kz_family_model_finish(&attack.families);
+    kz_families_finish(&attack.families);
     kz_steward_finish(&attack.steward);
     kz_harm_finish(&attack.harm);
     kz_sim_finish(&attack.sim);
@@ -264,10 +264,9 @@ void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_res
     verdict->passed = true;
 }
 
-void kz_attack_apart(const struct kz_preferences *plan,
-                     struct kz_membership_check_result *out_verdict)
+void kz_attack_apart(const struct kz_plan *plan, struct kz_verdict *out_verdict)
 {
-    struct kz_membership_check_result *shared =
+    struct kz_verdict *shared =
         mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     KZ_ASSERT(shared != MAP_FAILED);
     (void)fflush(NULL);

@@ -8,10 +8,9 @@
 #include "tests/simulation/verdict.h"
 
 /* Runs PLAN in this process and fills VERDICT in; ends the process when something breaks. */
-void kz_attack(const struct kz_preferences *plan, struct kz_membership_check_result *verdict);
+void kz_attack(const struct kz_plan *plan, struct kz_verdict *verdict);
 
 /* Runs PLAN in a process of its own. */
-void kz_attack_apart(const struct kz_preferences *plan,
-                     struct kz_membership_check_result *out_verdict);
+void kz_attack_apart(const struct kz_plan *plan, struct kz_verdict *out_verdict);
 
 #endif

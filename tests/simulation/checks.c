@@ -162,7 +162,7 @@ static void commit_entry(struct kz_checks *checks, const struct kz_sim_entry *st
                                        (enum kz_result)committed->result);
     if (wrong != NULL) kz_broken("entry %" PRIu64 " %s", checks->count, wrong);
     note_members(checks, &entry);
-    kz_membership_check_result->entries = checks->count;
+    kz_verdict->entries = checks->count;
 }
 
 /* ---- A node's step ---- */
@@ -347,7 +347,7 @@ static void compare_texts(const struct kz_sim_node *a, const struct kz_sim_node 
     }
 }
 
-void kz_checks_end(const struct kz_checks *checks, const struct kz_family_model *families,
+void kz_checks_end(const struct kz_checks *checks, const struct kz_families *families,
                    const bool *is_out)
 {
     for (unsigned id = 1; id <= checks->sim->options.nodes; id++) {

@@ -67,7 +67,7 @@ bool kz_checks_has(const struct kz_checks *checks, const struct kz_sim_disk *dis
 void kz_checks_domain(const struct kz_checks *checks);
 /* Once all has healed and converged: the disks are equal but for those of nodes that IS_OUT says
  * are no part any more, and what was told to families stands there. */
-void kz_checks_end(const struct kz_checks *checks, const struct kz_family_model *families,
+void kz_checks_end(const struct kz_checks *checks, const struct kz_families *families,
                    const bool *is_out);
 
 #endif

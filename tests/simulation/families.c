@@ -21,14 +21,14 @@
 
 static const uint8_t code[KZ_CODE_SIZE] = {1, 2, 3}; /* of all families */
 
-static uint64_t chance(struct kz_family_model *families, uint64_t below)
+static uint64_t chance(struct kz_families *families, uint64_t below)
 {
     return kz_sim_random(families->sim, below);
 }
 
 /* ---- What they want ---- */
 
-static struct kz_errand *add_errand(struct kz_family_model *families, enum kz_entry_type type,
+static struct kz_errand *add_errand(struct kz_families *families, enum kz_entry_type type,
                                     uint32_t actor)
 {
     if (families->count == KZ_ERRANDS_MAX) return NULL;
@@ -40,14 +40,14 @@ static struct kz_errand *add_errand(struct kz_family_model *families, enum kz_en
     return errand;
 }
 
-static void add_kindergarten(struct kz_family_model *families, uint32_t number)
+static void add_kindergarten(struct kz_families *families, uint32_t number)
 {
     struct kz_errand *errand = add_errand(families, KZ_KINDERGARTEN, 1);
     errand->entry.kindergarten = (struct kz_kindergarten_fields){
         .kindergarten = number, .territory = 1, .name = {"Balapan", 7}, .open = true};
 }
 
-static void add_actor(struct kz_family_model *families, uint32_t number, enum kz_role role,
+static void add_actor(struct kz_families *families, uint32_t number, enum kz_role role,
                       uint32_t kindergarten)
 {
     struct kz_errand *errand = add_errand(families, KZ_ACTOR, 1);
@@ -58,7 +58,7 @@ static void add_actor(struct kz_family_model *families, uint32_t number, enum kz
 }
 
 /* The city, in the order in which it has to be. */
-static void set_up_city(struct kz_family_model *families)
+static void set_up_city(struct kz_families *families)
 {
     if (families->with_actors) {
         add_actor(families, 1, KZ_ADMINISTRATOR, 0);
@@ -89,12 +89,12 @@ static void set_up_city(struct kz_family_model *families)
         add_actor(families, BY_KINDERGARTEN(number), KZ_ROLE_KINDERGARTEN, number);
 }
 
-static bool city_stands(const struct kz_family_model *families)
+static bool city_stands(const struct kz_families *families)
 {
     return families->next_of_city >= families->city_count;
 }
 
-static void want_application(struct kz_family_model *families)
+static void want_application(struct kz_families *families)
 {
     uint8_t category = (uint8_t)chance(families, KZ_CATEGORY_END);
     uint32_t actor = category == KZ_GENERAL ? PORTAL : CLERK; /* who has seen a paper */
@@ -109,7 +109,7 @@ static void want_application(struct kz_family_model *families)
 }
 
 /* Returns: the number of an application that somebody was told of; 0: none yet. */
-static uint64_t known_application(struct kz_family_model *families)
+static uint64_t known_application(struct kz_families *families)
 {
     for (int tries = 0; tries < 10; tries++) {
         const struct kz_errand *errand = &families->errands[chance(families, families->count)];
@@ -121,7 +121,7 @@ static uint64_t known_application(struct kz_family_model *families)
     return 0;
 }
 
-static void want_of_application(struct kz_family_model *families)
+static void want_of_application(struct kz_families *families)
 {
     static const enum kz_entry_type types[] = {KZ_CLAIM,      KZ_CLAIM,    KZ_CLAIM, KZ_DECLINE,
                                                KZ_WITHDRAW,   KZ_READY,    KZ_ENROL, KZ_ENROL,
@@ -147,7 +147,7 @@ static void want_of_application(struct kz_family_model *families)
     }
 }
 
-static void want_places(struct kz_family_model *families)
+static void want_places(struct kz_families *families)
 {
     uint32_t kindergarten = 1 + (uint32_t)chance(families, KZ_KINDERGARTENS);
     enum kz_entry_type type = chance(families, 5) == 0 ? KZ_RETRACT : KZ_VACANCY;
@@ -159,7 +159,7 @@ static void want_places(struct kz_family_model *families)
                                   .places = 1 + (int32_t)chance(families, 4)};
 }
 
-static void want_something(struct kz_family_model *families)
+static void want_something(struct kz_families *families)
 {
     if (families->count == KZ_ERRANDS_MAX - 1) return; /* one is kept for kz_families_probe() */
     uint64_t what = chance(families, 10);
@@ -173,7 +173,7 @@ static void want_something(struct kz_family_model *families)
 
 /* ---- Connections ---- */
 
-static void disconnect(struct kz_family_model *families, unsigned i)
+static void disconnect(struct kz_families *families, unsigned i)
 {
     struct kz_family *family = &families->families[i];
     if (!family->connected) return;
@@ -190,7 +190,7 @@ static void disconnect(struct kz_family_model *families, unsigned i)
 }
 
 /* The client dies and forgets what it had under way. */
-static void crash(struct kz_family_model *families, unsigned i)
+static void crash(struct kz_families *families, unsigned i)
 {
     disconnect(families, i);
     for (uint32_t e = i; e < families->count; e += KZ_CLIENTS) {
@@ -200,7 +200,7 @@ static void crash(struct kz_family_model *families, unsigned i)
     }
 }
 
-static void connect_somewhere(struct kz_family_model *families, unsigned i)
+static void connect_somewhere(struct kz_families *families, unsigned i)
 {
     struct kz_family *family = &families->families[i];
     disconnect(families, i);
@@ -217,7 +217,7 @@ static void connect_somewhere(struct kz_family_model *families, unsigned i)
 
 /* ---- Answers ---- */
 
-static void settle(struct kz_family_model *families, struct kz_errand *errand, uint64_t index,
+static void settle(struct kz_families *families, struct kz_errand *errand, uint64_t index,
                    uint8_t result)
 {
     if (errand->forged) kz_broken("entry %" PRIu64 " acts for somebody else", index);
@@ -227,13 +227,13 @@ static void settle(struct kz_family_model *families, struct kz_errand *errand, u
     if (index > families->heard) families->heard = index;
 }
 
-static void try_again(struct kz_family_model *families, struct kz_errand *errand, uint32_t wait_ms)
+static void try_again(struct kz_families *families, struct kz_errand *errand, uint32_t wait_ms)
 {
     errand->state = KZ_ERRAND_NEW;
     errand->due_ms = families->sim->now_ms + wait_ms + chance(families, 50);
 }
 
-static void take_result(struct kz_family_model *families, unsigned i, struct kz_errand *errand,
+static void take_result(struct kz_families *families, unsigned i, struct kz_errand *errand,
                         const struct kz_answer *answer)
 {
     families->answers++;
@@ -269,7 +269,7 @@ static void take_result(struct kz_family_model *families, unsigned i, struct kz_
     }
 }
 
-static struct kz_errand *errand_of(struct kz_family_model *families, unsigned i, uint64_t tag)
+static struct kz_errand *errand_of(struct kz_families *families, unsigned i, uint64_t tag)
 {
     for (uint32_t e = i; e < families->count; e += KZ_CLIENTS) {
         struct kz_errand *errand = &families->errands[e];
@@ -279,7 +279,7 @@ static struct kz_errand *errand_of(struct kz_family_model *families, unsigned i,
 }
 
 /* What became of an errand, as the cluster says now. */
-static void take_fate(struct kz_family_model *families, struct kz_errand *errand,
+static void take_fate(struct kz_families *families, struct kz_errand *errand,
                       const struct kz_answer_header *header, struct kz_reader *content)
 {
     if (!header->found) {
@@ -299,7 +299,7 @@ static void take_fate(struct kz_family_model *families, struct kz_errand *errand
     if (errand->state != KZ_ERRAND_DONE) settle(families, errand, fate.index, fate.result);
 }
 
-static void take_answer(struct kz_family_model *families, unsigned i, const struct kz_frame *frame)
+static void take_answer(struct kz_families *families, unsigned i, const struct kz_frame *frame)
 {
     struct kz_answer_header header;
     struct kz_reader content;
@@ -327,7 +327,7 @@ static void take_answer(struct kz_family_model *families, unsigned i, const stru
     if (errand != NULL) take_fate(families, errand, &header, &content);
 }
 
-static void take_results(struct kz_family_model *families, unsigned i, const struct kz_frame *frame)
+static void take_results(struct kz_families *families, unsigned i, const struct kz_frame *frame)
 {
     struct kz_answer answer;
     uint16_t count;
@@ -337,7 +337,7 @@ static void take_results(struct kz_family_model *families, unsigned i, const str
     if (errand != NULL) take_result(families, i, errand, &answer);
 }
 
-static void take_frames(struct kz_family_model *families, unsigned i)
+static void take_frames(struct kz_families *families, unsigned i)
 {
     struct kz_family *family = &families->families[i];
     struct kz_frame frame;
@@ -358,7 +358,7 @@ static void take_frames(struct kz_family_model *families, unsigned i)
 
 /* ---- Each millisecond ---- */
 
-static void ask(struct kz_family_model *families, unsigned i, uint32_t e)
+static void ask(struct kz_families *families, unsigned i, uint32_t e)
 {
     struct kz_family *family = &families->families[i];
     struct kz_query query = {.what = KZ_QUERY_STATUS};
@@ -381,7 +381,7 @@ static void ask(struct kz_family_model *families, unsigned i, uint32_t e)
     }
 }
 
-static void send_errand(struct kz_family_model *families, unsigned i, struct kz_errand *errand)
+static void send_errand(struct kz_families *families, unsigned i, struct kz_errand *errand)
 {
     struct kz_sim_client *client = &families->families[i].client;
     /* The city, a repeat and a probe want an entry, also when they are refused. */
@@ -396,7 +396,7 @@ static void send_errand(struct kz_family_model *families, unsigned i, struct kz_
     errand->due_ms = families->sim->now_ms + PATIENCE_MS;
 }
 
-static void look_after(struct kz_family_model *families, unsigned i, uint32_t e)
+static void look_after(struct kz_families *families, unsigned i, uint32_t e)
 {
     struct kz_errand *errand = &families->errands[e];
     bool asks = families->families[i].question.tag == 0;
@@ -422,14 +422,14 @@ static void look_after(struct kz_family_model *families, unsigned i, uint32_t e)
     }
 }
 
-static void follow_city(struct kz_family_model *families)
+static void follow_city(struct kz_families *families)
 {
     while (families->next_of_city < families->city_count &&
            families->errands[families->next_of_city].state == KZ_ERRAND_DONE)
         families->next_of_city++;
 }
 
-static void run_family(struct kz_family_model *families, unsigned i)
+static void run_family(struct kz_families *families, unsigned i)
 {
     struct kz_family *family = &families->families[i];
     if (family->connected) take_frames(families, i);
@@ -452,7 +452,7 @@ static void run_family(struct kz_family_model *families, unsigned i)
     ask(families, i, fate ? e : KZ_ERRANDS_MAX);
 }
 
-void kz_families_run(struct kz_family_model *families)
+void kz_families_run(struct kz_families *families)
 {
     follow_city(families);
     for (unsigned i = 0; i < KZ_CLIENTS; i++)
@@ -461,24 +461,24 @@ void kz_families_run(struct kz_family_model *families)
     if (chance(families, families->every_ms) == 0) want_something(families);
 }
 
-void kz_families_rush(struct kz_family_model *families, uint64_t count)
+void kz_families_rush(struct kz_families *families, uint64_t count)
 {
     for (uint64_t i = 0; i < count && city_stands(families); i++)
         want_something(families);
 }
 
-void kz_families_probe(struct kz_family_model *families)
+void kz_families_probe(struct kz_families *families)
 {
     families->probing = true;
     want_application(families);
 }
 
-void kz_families_close(struct kz_family_model *families)
+void kz_families_close(struct kz_families *families)
 {
     families->closing = true;
 }
 
-uint32_t kz_families_unsettled(const struct kz_family_model *families)
+uint32_t kz_families_unsettled(const struct kz_families *families)
 {
     for (uint32_t e = 0; e < families->count; e++) {
         enum kz_errand_state state = families->errands[e].state;
@@ -487,16 +487,16 @@ uint32_t kz_families_unsettled(const struct kz_family_model *families)
     return KZ_ERRANDS_MAX;
 }
 
-void kz_families_init(struct kz_family_model *families, struct kz_sim *sim)
+void kz_families_init(struct kz_families *families, struct kz_sim *sim)
 {
-    *families = (struct kz_family_model){.sim = sim};
+    *families = (struct kz_families){.sim = sim};
     families->every_ms = 10 + (uint32_t)chance(families, 60);
     families->with_actors = chance(families, 2) == 0;
     set_up_city(families);
     families->city_count = families->count;
 }
 
-void kz_family_model_finish(struct kz_family_model *families)
+void kz_families_finish(struct kz_families *families)
 {
     for (unsigned i = 0; i < KZ_CLIENTS; i++)
         disconnect(families, i);

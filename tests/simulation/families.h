@@ -54,7 +54,7 @@ struct kz_family {
     struct kz_question question;
 };
 
-struct kz_family_model {
+struct kz_families {
     struct kz_sim *sim;
     struct kz_family families[KZ_CLIENTS];
     struct kz_errand errands[KZ_ERRANDS_MAX]; /* errand i is family (i mod KZ_CLIENTS)'s */
@@ -69,17 +69,17 @@ struct kz_family_model {
     uint64_t answers;
 };
 
-void kz_families_init(struct kz_family_model *families, struct kz_sim *sim);
-void kz_family_model_finish(struct kz_family_model *families);
+void kz_families_init(struct kz_families *families, struct kz_sim *sim);
+void kz_families_finish(struct kz_families *families);
 /* One millisecond of their doings. */
-void kz_families_run(struct kz_family_model *families);
+void kz_families_run(struct kz_families *families);
 /* COUNT new errands at once. */
-void kz_families_rush(struct kz_family_model *families, uint64_t count);
+void kz_families_rush(struct kz_families *families, uint64_t count);
 /* One new errand, for which room is kept. */
-void kz_families_probe(struct kz_family_model *families);
+void kz_families_probe(struct kz_families *families);
 /* Nothing new any more: what is unsure is asked about until it is settled. */
-void kz_families_close(struct kz_family_model *families);
+void kz_families_close(struct kz_families *families);
 /* Returns: the first errand that waits for anything; KZ_ERRANDS_MAX for none. */
-uint32_t kz_families_unsettled(const struct kz_family_model *families);
+uint32_t kz_families_unsettled(const struct kz_families *families);
 
 #endif

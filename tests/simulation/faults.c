@@ -82,7 +82,7 @@ static uint64_t draw(uint64_t *state, uint64_t below)
     return (z ^ z >> 31) % below;
 }
 
-static void add(struct kz_preferences *plan, const struct kz_sim_fault *fault)
+static void add(struct kz_plan *plan, const struct kz_sim_fault *fault)
 {
     plan->faults =
         kz_memory_reserve(plan->faults, plan->count, &plan->capacity, sizeof(*plan->faults));
@@ -94,8 +94,7 @@ static void add(struct kz_preferences *plan, const struct kz_sim_fault *fault)
 
 /* ---- From a seed ---- */
 
-static uint64_t draw_subject(const struct kz_preferences *plan, uint64_t *chance,
-                             enum subject subject)
+static uint64_t draw_subject(const struct kz_plan *plan, uint64_t *chance, enum subject subject)
 {
     uint64_t nodes = plan->options.nodes;
     uint64_t a = 1 + draw(chance, nodes);
@@ -133,7 +132,7 @@ static uint64_t draw_measure(uint64_t *chance, enum measure measure)
 }
 
 /* A swarm: half of all kinds, at rates from rare to thick. */
-static void draw_faults(struct kz_preferences *plan, uint64_t *chance)
+static void draw_faults(struct kz_plan *plan, uint64_t *chance)
 {
     for (int kind = 0; kind < KZ_FAULT_KIND_END; kind++) {
         bool on = draw(chance, 2) == 0;
@@ -154,7 +153,7 @@ static void draw_faults(struct kz_preferences *plan, uint64_t *chance)
 }
 
 /* What follows from seed and mode before any fault. */
-static void set_options(struct kz_preferences *plan, uint64_t *chance)
+static void set_options(struct kz_plan *plan, uint64_t *chance)
 {
     static const uint32_t rates[] = {0, 0, 2000, 10000, 30000};
     plan->options = (struct kz_sim_options){
@@ -185,15 +184,15 @@ static void set_options(struct kz_preferences *plan, uint64_t *chance)
     if (plan->mode == KZ_MODE_MEMBERS) plan->run_ms *= 2;
 }
 
-static uint64_t start_plan(struct kz_preferences *plan, uint64_t seed, enum kz_attack_mode mode)
+static uint64_t start_plan(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
 {
-    *plan = (struct kz_preferences){.seed = seed, .mode = mode};
+    *plan = (struct kz_plan){.seed = seed, .mode = mode};
     uint64_t chance = seed * UINT64_C(0xd1342543de82ef95) + (uint64_t)mode;
     set_options(plan, &chance);
     return chance;
 }
 
-void kz_plan_make(struct kz_preferences *plan, uint64_t seed, enum kz_attack_mode mode)
+void kz_plan_make(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode)
 {
     uint64_t chance = start_plan(plan, seed, mode);
     draw_faults(plan, &chance);
@@ -201,7 +200,7 @@ void kz_plan_make(struct kz_preferences *plan, uint64_t seed, enum kz_attack_mod
         add(plan, &(struct kz_sim_fault){0, KZ_FAULT_PLACE, id, draw_measure(&chance, WAYS_MS)});
 }
 
-void kz_plan_finish(struct kz_preferences *plan)
+void kz_plan_finish(struct kz_plan *plan)
 {
     free(plan->faults);
     plan->faults = NULL;
@@ -209,7 +208,7 @@ void kz_plan_finish(struct kz_preferences *plan)
 
 /* ---- Files ---- */
 
-static bool read_fault(struct kz_preferences *plan, const char *line)
+static bool read_fault(struct kz_plan *plan, const char *line)
 {
     char name[32];
     struct kz_sim_fault fault;
@@ -226,14 +225,14 @@ static bool read_fault(struct kz_preferences *plan, const char *line)
     return false;
 }
 
-bool kz_plan_read(struct kz_preferences *plan, FILE *file, unsigned *out_line)
+bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line)
 {
     char line[LINE_MAX_SIZE];
     char mode[32];
     uint64_t seed = 0;
     bool has_seed = false;
     bool has_mode = false;
-    *plan = (struct kz_preferences){0};
+    *plan = (struct kz_plan){0};
     for (*out_line = 1; fgets(line, sizeof line, file) != NULL; ++*out_line) {
         if (line[0] == '#' || line[0] == '\n') continue;
         if (!has_seed) {
@@ -250,7 +249,7 @@ bool kz_plan_read(struct kz_preferences *plan, FILE *file, unsigned *out_line)
     return has_mode;
 }
 
-void kz_plan_write(const struct kz_preferences *plan, FILE *file)
+void kz_plan_write(const struct kz_plan *plan, FILE *file)
 {
     (void)fprintf(file, "seed %" PRIu64 "\nmode %s\n", plan->seed, kz_mode_name(plan->mode));
     for (uint32_t i = 0; i < plan->count; i++) {

@@ -72,7 +72,7 @@ struct kz_sim_fault {
     uint64_t b;
 };
 
-struct kz_preferences {
+struct kz_plan {
     uint64_t seed;
     enum kz_attack_mode mode;
     struct kz_sim_options options; /* follow from seed and mode */
@@ -85,12 +85,12 @@ struct kz_preferences {
 };
 
 /* Makes the plan of a seed, with its faults. */
-void kz_plan_make(struct kz_preferences *plan, uint64_t seed, enum kz_attack_mode mode);
-void kz_plan_finish(struct kz_preferences *plan);
+void kz_plan_make(struct kz_plan *plan, uint64_t seed, enum kz_attack_mode mode);
+void kz_plan_finish(struct kz_plan *plan);
 
 /* Returns: false for what is no such file, with the line in OUT_LINE. */
-bool kz_plan_read(struct kz_preferences *plan, FILE *file, unsigned *out_line);
-void kz_plan_write(const struct kz_preferences *plan, FILE *file);
+bool kz_plan_read(struct kz_plan *plan, FILE *file, unsigned *out_line);
+void kz_plan_write(const struct kz_plan *plan, FILE *file);
 
 const char *kz_fault_name(enum kz_fault_kind kind);
 const char *kz_mode_name(enum kz_attack_mode mode);

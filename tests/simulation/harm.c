@@ -521,7 +521,7 @@ void kz_harm_heal(struct kz_harm *harm)
         look_after(harm, id);
 }
 
-void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_family_model *families,
+void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *families,
                   const struct kz_checks *checks)
 {
     *harm = (struct kz_harm){.sim = sim, .families = families, .checks = checks};

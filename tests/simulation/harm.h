@@ -33,7 +33,7 @@ struct kz_undo {
 
 struct kz_harm {
     struct kz_sim *sim;
-    struct kz_family_model *families;
+    struct kz_families *families;
     const struct kz_checks *checks; /* knows who is a member, and what is committed */
     struct kz_undo undos[KZ_UNDOS_MAX];
     uint32_t undo_count;
@@ -52,7 +52,7 @@ struct kz_harm {
     bool restarts[KZ_SIM_NODES_MAX + 1]; /* it halted, and is started again soon */
 };
 
-void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_family_model *families,
+void kz_harm_init(struct kz_harm *harm, struct kz_sim *sim, struct kz_families *families,
                   const struct kz_checks *checks);
 void kz_harm_finish(struct kz_harm *harm);
 /* Carries FAULT out, now. A fault that finds nothing to harm does nothing. */

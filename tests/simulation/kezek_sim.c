@@ -48,8 +48,7 @@ static double seconds(void)
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
-static void tell(const struct kz_preferences *plan,
-                 const struct kz_membership_check_result *verdict)
+static void tell(const struct kz_plan *plan, const struct kz_verdict *verdict)
 {
     printf("seed %" PRIu64 " %s trace %016" PRIx64 " ms %" PRIu64 " entries %" PRIu64
            " answers %" PRIu64 " faults %u recovered_ms %" PRIu64 "\n",
@@ -57,8 +56,8 @@ static void tell(const struct kz_preferences *plan,
            verdict->entries, verdict->answers, plan->count, verdict->recover_ms);
 }
 
-static void write_shrunk(const struct options *options, const struct kz_preferences *plan,
-                         const struct kz_membership_check_result *verdict)
+static void write_shrunk(const struct options *options, const struct kz_plan *plan,
+                         const struct kz_verdict *verdict)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "sim-%" PRIu64 ".faults", plan->seed);
@@ -74,8 +73,8 @@ static void write_shrunk(const struct options *options, const struct kz_preferen
     printf("shrunk to %u faults: kezek-sim --replay %s\n", plan->count, path);
 }
 
-static int break_down(const struct options *options, struct kz_preferences *plan,
-                      struct kz_membership_check_result *verdict)
+static int break_down(const struct options *options, struct kz_plan *plan,
+                      struct kz_verdict *verdict)
 {
     printf("seed %" PRIu64 " (%s) broken at %" PRIu64 " ms: %s\n", plan->seed,
            kz_mode_name(plan->mode), verdict->at_ms, verdict->broken);
@@ -96,8 +95,8 @@ static int run_seeds(const struct options *options)
     uint64_t entries = 0;
     uint64_t slowest_ms = 0;
     for (uint64_t i = 0; i < options->seeds; i++) {
-        struct kz_preferences plan;
-        struct kz_membership_check_result verdict;
+        struct kz_plan plan;
+        struct kz_verdict verdict;
         kz_plan_make(&plan, options->from + i, options->mode);
         kz_attack_apart(&plan, &verdict);
         virtual_ms += verdict.at_ms;
@@ -117,9 +116,9 @@ static int run_seeds(const struct options *options)
     return 0;
 }
 
-static int run_plan(const struct options *options, struct kz_preferences *plan)
+static int run_plan(const struct options *options, struct kz_plan *plan)
 {
-    struct kz_membership_check_result verdict;
+    struct kz_verdict verdict;
     plan->trace = options->trace;
     kz_attack_apart(plan, &verdict);
     plan->trace = NULL;
@@ -131,7 +130,7 @@ static int run_plan(const struct options *options, struct kz_preferences *plan)
 
 static int replay(const struct options *options)
 {
-    struct kz_preferences plan;
+    struct kz_plan plan;
     unsigned line;
     FILE *file = fopen(options->replay, "r");
     if (file == NULL) {
@@ -227,7 +226,7 @@ int main(int argc, char **argv)
     if (!can_write(options.trace)) return 2;
     if (options.replay != NULL) return replay(&options);
     if (!options.one) return run_seeds(&options);
-    struct kz_preferences plan;
+    struct kz_plan plan;
     kz_plan_make(&plan, options.from, options.mode);
     return run_plan(&options, &plan);
 }

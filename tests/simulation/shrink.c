@@ -6,8 +6,7 @@
 #include <string.h>
 
 /* Makes OUT the plan without faults FROM … TO − 1. */
-static void leave_out(const struct kz_preferences *plan, uint32_t from, uint32_t to,
-                      struct kz_preferences *out)
+static void leave_out(const struct kz_plan *plan, uint32_t from, uint32_t to, struct kz_plan *out)
 {
     *out = *plan;
     out->faults = kz_memory_resize(NULL, (plan->count + 1) * sizeof(*out->faults));
@@ -18,11 +17,11 @@ static void leave_out(const struct kz_preferences *plan, uint32_t from, uint32_t
 }
 
 /* Returns: whether PLAN still breaks without the part, which is then left out. */
-static bool try_without(struct kz_preferences *plan, uint32_t from, uint32_t to,
-                        struct kz_membership_check_result *verdict)
+static bool try_without(struct kz_plan *plan, uint32_t from, uint32_t to,
+                        struct kz_verdict *verdict)
 {
-    struct kz_preferences smaller;
-    struct kz_membership_check_result found;
+    struct kz_plan smaller;
+    struct kz_verdict found;
     leave_out(plan, from, to, &smaller);
     kz_attack_apart(&smaller, &found);
     if (found.passed) {
@@ -35,8 +34,7 @@ static bool try_without(struct kz_preferences *plan, uint32_t from, uint32_t to,
     return true;
 }
 
-unsigned kz_shrink(struct kz_preferences *plan, unsigned runs_max,
-                   struct kz_membership_check_result *verdict)
+unsigned kz_shrink(struct kz_plan *plan, unsigned runs_max, struct kz_verdict *verdict)
 {
     unsigned runs = 0;
     uint32_t size = plan->count / 2;

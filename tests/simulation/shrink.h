@@ -8,7 +8,6 @@
 
 /* Takes faults out of PLAN, which breaks something, until no single one can be left out, or after
  * RUNS_MAX runs. VERDICT is the last broken run's. Returns: the number of runs. */
-unsigned kz_shrink(struct kz_preferences *plan, unsigned runs_max,
-                   struct kz_membership_check_result *verdict);
+unsigned kz_shrink(struct kz_plan *plan, unsigned runs_max, struct kz_verdict *verdict);
 
 #endif

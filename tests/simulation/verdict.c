@@ -7,14 +7,13 @@
 #include <stdio.h>
 #include <unistd.h>
 
-struct kz_membership_check_result *kz_membership_check_result;
+struct kz_verdict *kz_verdict;
 
 _Noreturn void kz_broken(const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    (void)vsnprintf(kz_membership_check_result->broken, sizeof kz_membership_check_result->broken,
-                    format, arguments);
+    (void)vsnprintf(kz_verdict->broken, sizeof kz_verdict->broken, format, arguments);
     va_end(arguments);
     (void)fflush(NULL);
     _exit(1);

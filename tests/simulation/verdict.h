@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct kz_membership_check_result {
+struct kz_verdict {
     bool passed;
     char broken[512];    /* what broke, when it did not */
     uint64_t at_ms;      /* virtual time, all through the run */
@@ -18,7 +18,7 @@ struct kz_membership_check_result {
 };
 
 /* Of the run in this process. */
-extern struct kz_membership_check_result *kz_membership_check_result;
+extern struct kz_verdict *kz_verdict;
 
 /* Ends the run: what it says has to hold does not. */
 _Noreturn void kz_broken(const char *format, ...) __attribute__((format(printf, 1, 2)));
