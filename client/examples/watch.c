@@ -14,10 +14,12 @@ static int ended;
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
     (void)data;
-    if (entries == NULL) ended = 1; /* main() prints the reason. */
+    /* The watch has ended, and main() prints the reason. */
+    if (entries == NULL) ended = 1;
     for (uint32_t i = 0; i < count && !ended; i++) {
         struct kezek_command command = {.size = sizeof command};
-        const char *type = "?"; /* Printed if the entry is too new for the library. */
+        /* The "?" is printed if the entry's format is too new for the library. */
+        const char *type = "?";
         if (kezek_entry_read(&entries[i], &command, NULL) == KEZEK_OK) type = command.type;
         printf("%llu %s %s", (unsigned long long)entries[i].index, type, entries[i].result);
         if (command.application != 0) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (`keys`) or the
- * notification service (`messages`). The HTTP server itself starts `trial DIR` for a what-if
- * simulation. */
+/* The entry point of kezek-gateway. It runs the HTTP server, the pseudonym server (subcommand
+ * `keys`) or the notifier (subcommand `messages`). The subcommand `trial DIR` is internal: the HTTP
+ * server starts it as a child process to run a what-if simulation. */
 #include "client/gateway/notify/process.h"
 #include "client/gateway/pseudonyms/server.h"
 #include "client/gateway/service.h"
@@ -40,7 +40,8 @@ static int run(int argc, char **argv)
     if (kz_gateway_options_read(argc - skipped, argv + skipped, command, &options, &error) !=
         KZ_OK) {
         (void)fprintf(stderr, "kezek-gateway: %s\n", error.text);
-        return error.status == KZ_IO ? 1 : 2; /* systemd does not restart after code 2. */
+        /* Exit code 2 means invalid options, after which systemd does not restart the service. */
+        return error.status == KZ_IO ? 1 : 2;
     }
     if (options.help) {
         kz_gateway_options_print_help(stdout);

@@ -11,14 +11,15 @@
 
 #define RATE_LIMIT_MAX 100000000
 
-/* The subcommands that have an option. */
+/* Bit flags that specify which subcommands accept an option. */
 enum {
     SERVE = 1 << KZ_COMMAND_SERVE,
     KEYS = 1 << KZ_COMMAND_KEYS,
     MESSAGES = 1 << KZ_COMMAND_MESSAGES,
 };
 
-/* The parse function, variable and size of a text option. */
+/* Expands to the table columns of a text option: its parse function, the field of `options` that
+ * receives the text, and the size of that field. */
 #define TEXT(member) kz_option_text_copy, options->member, .max = sizeof options->member
 
 static enum kz_status parse_listener(const struct kz_option *option, const char *text,

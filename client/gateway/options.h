@@ -12,15 +12,16 @@
 
 #define KZ_OPTION_SIZE 1024 /* The size of a text option, including its terminating zero. */
 
-/* The process that the first argument selects. */
+/* The mode of kezek-gateway, which the first command-line argument selects. */
 enum kz_gateway_command {
     KZ_COMMAND_SERVE,    /* The HTTP server, which has no subcommand name. */
     KZ_COMMAND_KEYS,     /* `keys`, the pseudonym server. */
-    KZ_COMMAND_MESSAGES, /* `messages`, the notification service. */
+    KZ_COMMAND_MESSAGES, /* `messages`, the notifier, which sends families' notifications. */
     KZ_COMMAND_END,
 };
 
-/* A text option that was not given is empty. The table in options.c describes each option. */
+/* The parsed options. A text option that was not given is an empty string. The table in options.c
+ * describes each option. */
 struct kz_gateway_options {
     struct kz_address listen;
     char cluster_file[KZ_OPTION_SIZE];
@@ -35,7 +36,7 @@ struct kz_gateway_options {
     uint64_t pseudonyms_a_day;
     uint64_t applications_an_hour;
     char origins[KZ_OPTION_SIZE];
-    char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notification service. */
+    char messages[KZ_OPTION_SIZE]; /* The Unix socket of the notifier process. */
     char addresses[KZ_OPTION_SIZE];
     char portal[KZ_OPTION_SIZE];
     char program[KZ_OPTION_SIZE];

@@ -149,8 +149,8 @@ static void on_event(void *context, enum kz_logger_level level, const char *text
                         service->options->data);
 }
 
-/* Opens a second client with the administrator's key of a demonstration. It authorizes visitors'
- * devices, so that they can try the staff pages. */
+/* Opens a second libkezek client, which uses the administrator's key from --demo-key. In demo mode,
+ * this client registers visitors' browsers as staff, so that they can try the staff pages. */
 static bool open_administrator(struct service *service, const struct kezek_options *options)
 {
     struct kezek_options demo_options = *options;

@@ -92,7 +92,8 @@ static enum kz_status load_file(struct kz_files *files, const char *path, size_t
     return status;
 }
 
-/* A directory that is being read, and the chain of those that contain it. */
+/* A directory that is being read, linked to its parent directories. The chain is used to detect
+ * cycles of symbolic links. */
 struct ancestor {
     const struct stat *file;
     const struct ancestor *parent;
@@ -227,7 +228,8 @@ void kz_files_close(struct kz_files *files)
     free(files);
 }
 
-/* Returns true if the path segment PART is a parameter for a page's script. */
+/* Returns true if the URL path segment PART is not a file name but a parameter that the page's
+ * JavaScript reads: a number or a kind of queue. */
 static bool is_for_script(const char *part)
 {
     uint8_t kind;

@@ -12,7 +12,7 @@
 #define KZ_FILES_SIZE_MAX (64 * 1024 * 1024) /* The limit for all files together, in bytes. */
 
 struct kz_file_bytes {
-    char *bytes; /* The content, or NULL if this variant does not exist. */
+    char *bytes; /* The content, or NULL if the file does not exist in this encoding. */
     size_t size;
 };
 

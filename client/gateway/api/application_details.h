@@ -6,9 +6,9 @@
 
 #include "client/gateway/api/call.h"
 
-/* Writes application NUMBER to OUT as NUL-terminated JSON, in the schema Application of
- * openapi.json. WITH_FAMILY adds the private member `family`. Returns the length of the text, or 0
- * if the application does not exist. */
+/* Writes the application with the ID NUMBER to OUT as NUL-terminated JSON, in the schema
+ * Application of openapi.json. If WITH_FAMILY is true, the JSON includes the private details in its
+ * `family` object. Returns the length of the text, or 0 if the application does not exist. */
 size_t kz_application_write(const struct kz_call *call, uint64_t number, bool with_family,
                             char out[static KZ_APPLICATION_TEXT_SIZE]);
 
@@ -23,9 +23,9 @@ json_t *kz_application_changes(const struct kz_call *call, uint64_t number, int3
 /* Returns the position that application NUMBER had when it joined its queue. */
 uint32_t kz_application_first_position(const struct kz_call *call, uint64_t number);
 
-/* Writes two localized texts about APPLICATION, which is a result of kz_application_read().
- * OUT_POSITION receives its position, or the name of its state if it has no position. OUT_NEXT
- * receives the message that explains to the family what happens next. */
+/* Writes two localized texts about APPLICATION, which is a JSON value from kz_application_read().
+ * OUT_POSITION receives its position in the queue, or the name of its state if it has no position.
+ * OUT_NEXT receives the message that explains to the family what happens next. */
 void kz_application_describe(const struct kz_call *call, const json_t *application,
                              char out_position[static 64], char out_next[static 512]);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Authenticates families by their code, and staff and partners by a JWS. Roles come from the actors
- * in the mirror. */
+/* Authenticates families by their secret code, and staff and partners by a JSON Web Signature
+ * (JWS). The roles of a key are looked up in the gateway's mirror of the ledger. */
 #include "client/gateway/api/authentication.h"
 
 #include "client/gateway/api/jws.h"

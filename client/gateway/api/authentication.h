@@ -6,12 +6,13 @@
 
 #include "client/gateway/api/call.h"
 
-/* Verifies whichever of the two headers are present, and records the principal in CALL. A family
- * code must belong to the application whose number is the first parameter of the path. Returns NULL
- * on success, or an error message for developers. It never sends a response. */
+/* Verifies the headers Authorization and Kezek-Partner, if present, and records the authenticated
+ * client in CALL. A family code (the family's secret) must belong to the application whose ID is in
+ * the URL path. Returns NULL on success, or an error message for developers. It never sends a
+ * response. */
 const char *kz_auth_authenticate(struct kz_call *call);
 
-/* Returns true if the ledger has an actor with KEY_HASH and ROLE, in any territory. */
+/* Returns true if the ledger registers the key with KEY_HASH for ROLE, in any territory. */
 bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[static KZ_HASH_SIZE],
                           enum kz_role role);
 
@@ -21,8 +22,8 @@ bool kz_auth_key_has_role(const struct kz_call *call, const uint8_t key_hash[sta
 bool kz_auth_has_role(const struct kz_call *call, enum kz_role role, uint32_t territory,
                       uint32_t kindergarten);
 
-/* Returns true if the principal may see the private details of APPLICATION. They are visible to its
- * family, the clerks of its territory and the staff of its kindergarten. */
+/* Returns true if the authenticated client may see the private details of APPLICATION. They are
+ * visible to its family, the clerks of its territory and the staff of its kindergarten. */
 bool kz_auth_may_see_private(const struct kz_call *call, uint64_t application);
 
 #endif

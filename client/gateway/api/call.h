@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An API call in progress (struct kz_call), and the functions that send its response. A call holds
- * an HTTP request, its parsed parameters and its principal.
+ * an HTTP request, its parsed parameters and the client's identity.
  *
  * Invariants:
  * 1. Each call gets exactly one response, from one of the kz_reply functions. That function frees
@@ -16,11 +16,12 @@
 
 struct kz_cached;
 
-/* The principal of a request: the client, as far as it has authenticated itself. */
+/* The identity that the client of a request has proved. It is all zeros for an anonymous client. */
 struct kz_api_principal {
-    /* True if the client presented the family code of the application in the path. */
+    /* True if the client presented the secret code of the application that the URL path names. */
     bool is_family;
-    /* True if the request has a valid staff signature. The key need not be in the ledger. */
+    /* True if the request has a valid signature in an "Authorization: Staff" header or a signed
+     * command. This does not imply that the signing key has any role. */
     bool is_staff;
     /* True if a registered partner sent the request, possibly on behalf of a family. */
     bool is_partner;
@@ -36,8 +37,8 @@ struct kz_call {
     enum kz_language language;
     /* True if the client requested `language`, and false if it is the default. */
     bool has_explicit_language;
-    /* The path's parameters, in order. A numeric parameter is stored in `numbers`, and a text
-     * parameter at its index in `texts`. */
+    /* The parameters in the URL path. If the i-th parameter is numeric, it is `numbers[i]`.
+     * Otherwise it is `texts[i]`. */
     uint64_t numbers[KZ_CALL_PARAMETERS_MAX];
     const char *texts[KZ_CALL_PARAMETERS_MAX];
     struct kz_api_principal principal;
@@ -45,8 +46,8 @@ struct kz_call {
     void (*run)(struct kz_call *call);
 };
 
-/* Returns the inputs for building CALL's response, including the state after the last applied
- * entry. */
+/* Returns the inputs for building CALL's response: the mirror's current state machine, the
+ * cluster's time, the language and the contact details. */
 struct kz_view kz_call_view(const struct kz_call *call);
 
 /* Returns true if the gateway can respond from its mirror. This requires that the mirror has been
@@ -76,11 +77,13 @@ void kz_reply_bytes(struct kz_call *call, const struct kz_http_response *answer)
 void kz_reply_file(struct kz_call *call, const char *type, const char *name, char *text,
                    size_t size);
 
-/* The contents of an error response (application/problem+json). Only the error code is required;
- * the other members may be zero. */
+/* The contents of an error response (application/problem+json). Only `code` is required; the other
+ * fields may be zero. */
 struct kz_problem {
-    const char *code; /* The error code: a result of the rules, or a code from openapi.json. */
-    /* The catalogue key of the localized title, or NULL to use the error code as the key. */
+    /* The error code, such as "no_place" from the queue rules, or one from openapi.json. */
+    const char *code;
+    /* The key of the error's title in the translation catalogue, or NULL to use `code` as the
+     * key. */
     const char *title_key;
     unsigned status;    /* The HTTP status, or 0 to derive it from the error code. */
     const char *allow;  /* The value of the Allow header, or NULL to omit that header. */
@@ -91,7 +94,8 @@ struct kz_problem {
     /* The time that fills {date} and {hour} in the title, in milliseconds since 1970. */
     int64_t at;
     uint32_t territory; /* The territory in whose local time `at` is shown. */
-    /* The current value, if the client's copy was outdated. The response takes ownership of it. */
+    /* The current version of the resource, if the request was based on an outdated copy, or else
+     * NULL. The response takes ownership of it. */
     json_t *now;
 };
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The identity and the members of the cluster that the gateway is connected to. */
+/* The id and the nodes of the cluster that the gateway is connected to. */
 #ifndef KZ_API_CLUSTER_H
 #define KZ_API_CLUSTER_H
 
 #include "client/gateway/api/gateway.h"
 
-/* Returns the cluster file as a new JSON value, with the nodes' current keys. Returns NULL if no
- * node has been reached yet. */
+/* Returns the cluster file, which lists the nodes' addresses and current keys, as a new JSON value.
+ * Returns NULL if no node has been reached yet. */
 json_t *kz_cluster_file(const struct kz_gateway *gateway);
 
 /* Writes the cluster id, which is part of the text that staff sign for each command. Returns false

@@ -8,7 +8,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#define FIRST_MS 200 /* The poll interval until the rate is known. */
+/* The poll interval at startup, until the speed of the cluster's clock has been measured. */
+#define FIRST_MS 200
 #define LATER_MS 1000
 
 struct kz_cluster_clock {
@@ -27,8 +28,9 @@ struct kz_cluster_clock {
 
 static void on_timer(uv_timer_t *timer);
 
-/* Records a sample. A clock that was set forward appears fast between two samples, so the rate is
- * the lowest of the last three measurements. */
+/* Records that the node's clock showed SAMPLE_MS at the monotonic time SAMPLE_NS, and updates the
+ * estimate of that clock's speed. A single jump forward would look like a high speed, so the
+ * estimate is the lowest of the last three measurements. */
 static void add_sample(struct kz_cluster_clock *clock, uint64_t sample_ns, int64_t sample_ms)
 {
     double passed_ms = (double)(sample_ns - clock->sample_ns) / 1e6;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An estimate of the time on the cluster's nodes. The queue's schedule follows the nodes' clocks,
- * so the gateway does not use its own clock for it. The estimate also tracks the accelerated clock
- * of a demonstration, without any configuration. */
+/* An estimate of the time on the cluster's nodes. Deadlines and opening hours are determined by the
+ * nodes' clocks, so the gateway does not use its own clock for them. The estimate also follows the
+ * nodes' clocks when a demo runs them faster than real time. */
 #ifndef KZ_API_CLUSTER_CLOCK_H
 #define KZ_API_CLUSTER_CLOCK_H
 
@@ -15,9 +15,9 @@ struct kz_cluster_clock *kz_cluster_clock_open(uv_loop_t *loop, struct kezek_cli
 /* Stops polling. The event loop frees CLOCK later. */
 void kz_cluster_clock_close(struct kz_cluster_clock *clock);
 
-/* Returns the cluster's current time, in milliseconds since 1970 UTC. LEDGER_TIME is the time of
- * the last entry. It is returned instead if it is later, or if no node has reported its time
- * yet. */
+/* Returns the cluster's estimated current time, in milliseconds since 1970 UTC. LEDGER_TIME is the
+ * timestamp of the last ledger entry. The function returns LEDGER_TIME if that is later than the
+ * estimate, or if no node has reported its time yet. */
 int64_t kz_cluster_clock_now(const struct kz_cluster_clock *clock, int64_t ledger_time);
 
 /* Returns true once a node has reported its time. */

@@ -11,10 +11,10 @@
 
 #define SEGMENT_SHIFT 12
 
-/* Invariant: every application up to number `last` is indexed under its current code. Replaced
- * codes stay in the index, so a lookup checks each match against the state machine. */
+/* The index. Every application with an ID up to `last` is indexed under its current family code.
+ * Replaced codes stay in the index, so a lookup checks each match against the state machine. */
 struct kz_code_index {
-    struct kz_table numbers; /* The application numbers. */
+    struct kz_table numbers; /* The IDs of the indexed applications. */
     struct kz_index index;   /* Maps the hash of a code to a slot of `numbers`. */
     uint64_t last;
 };

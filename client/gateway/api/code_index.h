@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* An in-memory index from family codes to applications, for families that have lost their
- * application number. */
+/* An in-memory index that finds an application by the hash of its family's secret code. It serves
+ * families that have lost their application number. */
 #ifndef KZ_API_CODE_INDEX_H
 #define KZ_API_CODE_INDEX_H
 
@@ -11,7 +11,7 @@ struct kz_code_index;
 struct kz_code_index *kz_code_index_create(void);
 void kz_code_index_destroy(struct kz_code_index *codes);
 
-/* Updates the index if ENTRY gives an application a new code. */
+/* Updates the index if ENTRY replaces the secret code of an application. */
 void kz_code_index_update(struct kz_code_index *codes, const struct kz_mirror_entry *entry);
 
 /* Returns the number of the application whose code has the SHA-256 hash HASH, or 0 if there is

@@ -24,7 +24,8 @@ struct waiter {
     struct waiter *next;
 };
 
-/* While `work` is running, the worker thread owns `read` and all members after it. */
+/* The state of the ledger scan. While a scan is running, only the worker thread may access the
+ * field `read` and the fields after it. */
 struct kz_device_activity {
     uv_work_t work;
     struct waiter *waiters;

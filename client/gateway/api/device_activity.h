@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The times at which each actor was authorized and last wrote an entry. They help an administrator
- * to identify a lost tablet in order to remove it.
+/* The times at which each actor (a registered key, usually a staff device) was authorized and last
+ * wrote a ledger entry. They help an administrator to identify a lost tablet in order to remove it.
  *
  * The state machine does not keep these times, so a worker thread scans the ledger. The first
  * request scans all of it, at about a million entries per second. Later requests scan only the new
@@ -16,8 +16,8 @@ struct kz_device_activity;
 struct kz_device_activity *kz_device_activity_create(void);
 void kz_device_activity_destroy(struct kz_device_activity *devices);
 
-/* Scans the new entries, and then calls RESPOND with CALL. If the ledger cannot be read, it
- * responds with the error `busy` instead. */
+/* Scans the ledger entries that were added since the last scan, and then calls RESPOND with CALL.
+ * If the ledger cannot be read, it sends the error response `busy` instead. */
 void kz_device_activity_scan(struct kz_call *call, void (*respond)(struct kz_call *call));
 
 /* Gets the times at which actor NUMBER was authorized (OUT_SINCE) and last wrote an entry

@@ -34,15 +34,15 @@ struct kz_gateway {
     uv_loop_t *loop;
     struct kz_mirror *mirror;
     struct kezek_uv *kezek;
-    /* The client with the administrator's key of a demonstration, or NULL if there is none. */
+    /* In demo mode, a libkezek client that uses an administrator's key. Otherwise NULL. */
     struct kezek_uv *administrator;
     struct kz_http_server *server;
     /* The portal's files, or NULL if the gateway serves no pages. */
     struct kz_files *pages;
-    /* The connection to the pseudonym server. If it is NULL, the gateway cannot accept identity
-     * numbers. */
+    /* The connection to the server that converts children's identity numbers to pseudonyms. If it
+     * is NULL, the gateway refuses requests that contain an identity number. */
     struct kz_pseudonyms *pseudonyms;
-    /* The connection to the notifier, or NULL if none is configured. */
+    /* The connection to the process that sends notifications, or NULL if none is configured. */
     struct kz_ipc_client *notifier;
     struct kz_cluster_clock *clock;
     struct kz_cache *cache;
@@ -56,15 +56,16 @@ struct kz_gateway {
     struct kz_whatif_launcher *whatif;
     struct kz_catalogue *catalogues[KZ_LANGUAGE_END];
     json_t *contacts; /* The operator's file of contact details, or NULL if none is configured. */
-    /* The index of the last entry whose time was read for a proof. The next member caches that
-     * time. */
+    /* A cache that saves a disk read for each proof: `proven` is the index of a ledger entry, and
+     * `proven_time` is that entry's timestamp. */
     uint64_t proven;
     int64_t proven_time;
     const char *cluster_file;
-    /* The file to which a demonstration writes the time that its clock should jump to, or NULL. */
+    /* In demo mode, the file to which the gateway writes the time that the nodes' clocks should
+     * jump to. It is NULL if the clocks cannot be moved. */
     const char *demo_clock_file;
     bool is_demo;
-    /* True if anyone may download complete entries, and false if only auditors may. */
+    /* True if anyone may download complete ledger entries, and false if only auditors may. */
     bool has_public_entries;
     bool was_current; /* True if the mirror has been up to date at least once since the start. */
     bool is_stopping;

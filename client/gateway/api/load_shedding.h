@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Measures the CPU time that the event loop's thread uses in each second. When little time is left,
- * the gateway refuses expensive requests in favour of claims. Load from other processes is not
- * counted. */
+/* Measures the CPU time that the event loop's thread uses in each second. When the thread is nearly
+ * saturated, the gateway refuses expensive reads, so that families can still claim kindergarten
+ * places. Load from other processes is not counted. */
 #ifndef KZ_API_LOAD_SHEDDING_H
 #define KZ_API_LOAD_SHEDDING_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Derives the opening times of free places from a territory's bulletins and schedule. */
+/* Derives the times at which free kindergarten places can be claimed, from a territory's daily
+ * schedule and its bulletins (published lists of free places). */
 #include "client/gateway/api/opening_times.h"
 
 #include <string.h>
@@ -11,7 +12,8 @@ static bool is_same_queue(struct kz_queue_id a, struct kz_queue_id b)
     return a.territory == b.territory && a.birth_year == b.birth_year && a.kind == b.kind;
 }
 
-/* Finds the bulletin of QUEUE that was published by entry INDEX. Returns false if there is none. */
+/* Finds the bulletin (list of free places) that the ledger entry INDEX published for QUEUE. Returns
+ * false if there is none. */
 static bool find_bulletin(const struct kz_machine *machine, struct kz_queue_id queue,
                           uint64_t index, struct kz_bulletin_view *out_bulletin)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes past positions by replaying a queue's steps. Each set of waiting children (a category,
- * or those who are owed a place) has a Fenwick tree over all children, ordered by date of
- * application. A child's rank in its set is therefore a sum of log n numbers. */
+/* Computes past positions by replaying the recorded changes ("steps") of a queue. The waiting
+ * children are divided into sets: one for each category, and one for those who must be offered a
+ * place first. Each set has a Fenwick tree over all children, ordered by date of application, so a
+ * child's rank in its set is computed in O(log n) time. */
 #include "client/gateway/api/past_positions.h"
 
 #include "statemachine/base/allocator.h"
@@ -13,20 +14,23 @@
 
 #define BUCKETS 1024
 
-/* The past position of a child that has since moved here from another queue. */
+/* Marks a child whose past position is unknown, because it has since moved from another queue. */
 #define UNKNOWN UINT32_MAX
 
 struct child {
     int64_t applied_at;
     uint32_t application;
-    uint32_t set; /* The waiting set that the child is in after the last replayed step. */
+    /* The child's group among the waiting children (usually its category), or KZ_NOT_WAITING, at
+     * the current point of the replay. */
+    uint32_t set;
     struct kz_past_position past;
 };
 
 struct queue {
     struct kz_queue_id id;
-    int32_t today;          /* The date on which the positions were computed. */
-    uint64_t last;          /* The index of the last applied entry at that time. */
+    int32_t today; /* The date on which the positions were computed. */
+    /* The index of the last applied ledger entry when the positions were computed. */
+    uint64_t last;
     struct child *children; /* The children, sorted by date of application. */
     uint32_t count;
     struct queue *next;
@@ -96,12 +100,13 @@ static void collect(struct queue *queue, const struct kz_step *steps, uint32_t c
     queue->children = children;
 }
 
-/* ---- Replaying the steps ---- */
+/* ---- Replaying the queue's recorded changes ---- */
 
 struct walk {
     struct queue *queue;
     struct kz_calling calling;
-    uint32_t (*sums)[KZ_WAITING_SETS]; /* One Fenwick tree per set, indexed from 1. */
+    /* One Fenwick tree for each set of waiting children, indexed from 1. */
+    uint32_t (*sums)[KZ_WAITING_SETS];
 };
 
 static void count_child(struct walk *walk, const struct child *child, uint32_t by)
@@ -121,7 +126,8 @@ static struct child *apply_step(struct walk *walk, const struct kz_step *step)
     if (step->application == 0) return NULL;
     struct child *child = find_child(walk->queue, step->applied_at, step->application);
     KZ_ASSERT(child != NULL);
-    count_child(walk, child, UINT32_MAX); /* This wraps around and subtracts 1. */
+    /* Adding UINT32_MAX wraps around, so this subtracts 1 from the child's old set. */
+    count_child(walk, child, UINT32_MAX);
     child->set = step->set_after;
     count_child(walk, child, 1);
     return child;

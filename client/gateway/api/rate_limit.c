@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Rate limit counters, in hash tables of a fixed size. Each limit has its own table. When two
- * subjects collide in a slot, the newer one replaces the older one and starts from zero. */
+ * subjects (such as IP addresses) hash to the same slot, the newer one replaces the older one and
+ * starts from zero. */
 #include "client/gateway/api/rate_limit.h"
 
 #include "statemachine/base/allocator.h"
@@ -31,7 +32,7 @@ static const struct quota defaults[KZ_LIMIT_END] = {
 };
 
 struct counter {
-    uint64_t hash; /* The hash of the subject. */
+    uint64_t hash; /* The hash of the rate-limited subject, such as an IP address. */
     uint64_t since_ms;
     uint32_t count;
 };
@@ -46,7 +47,7 @@ struct kz_rate_limit *kz_rate_limit_create(void)
 {
     struct kz_rate_limit *limits = kz_allocator_system.allocate(NULL, sizeof *limits);
     ssize_t size = getrandom(&limits->seed, sizeof limits->seed, 0);
-    /* A read this small is never short; see getrandom(2). */
+    /* getrandom(2) never returns a partial result for such a small request. */
     KZ_ASSERT(size == sizeof limits->seed);
     memcpy(limits->quotas, defaults, sizeof defaults);
     return limits;

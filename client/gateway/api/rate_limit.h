@@ -11,11 +11,12 @@
 enum kz_limit {
     KZ_LIMIT_APPLICATIONS_OF_CHILD,
     KZ_LIMIT_APPLICATIONS_OF_ADDRESS,
-    KZ_LIMIT_CLAIMS,     /* Refused claims, per application. */
-    KZ_LIMIT_MISSES,     /* Identity numbers that did not match, per family code or staff device. */
+    KZ_LIMIT_CLAIMS, /* Refused attempts to claim a kindergarten place, per application. */
+    /* Lookups of a child's identity number that found no match, per application or staff key. */
+    KZ_LIMIT_MISSES,
     KZ_LIMIT_PSEUDONYMS, /* Pseudonyms computed for an administrator or a partner. */
-    KZ_LIMIT_CONFIRMATIONS, /* Confirmation messages, per notification address and per application.
-                             */
+    /* Messages that ask a family to confirm an address, per address and per application. */
+    KZ_LIMIT_CONFIRMATIONS,
     KZ_LIMIT_END,
 };
 

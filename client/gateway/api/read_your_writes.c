@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Waits for entries in the mirror. Each wait has its own timer. */
+/* Waits until the gateway's mirror of the ledger has applied a given entry. Each wait has its own
+ * timer for the timeout. */
 #include "client/gateway/api/read_your_writes.h"
 
 #include "client/gateway/api/cluster_clock.h"
@@ -109,8 +110,9 @@ static void on_status(void *data, const struct kezek_answer *answer)
     kz_mirror_wait(awaited->gateway->mirror, awaited->index, on_applied, awaited);
 }
 
-/* The entry has not arrived yet. Either the client saw it at a faster gateway, or it saw a
- * different ledger. The cluster's last index distinguishes the two cases. */
+/* Queries the cluster's last index, because the entry that the client has seen has not reached the
+ * mirror yet. If the cluster has the entry, this gateway is merely lagging and keeps waiting. If it
+ * does not, the client saw a different ledger, and waiting for that entry is pointless. */
 static void on_query_due(uv_timer_t *timer)
 {
     static const struct kezek_question query = {sizeof query, .what = KEZEK_ASK_STATUS};

@@ -17,9 +17,9 @@ void kz_await_entry(struct kz_gateway *gateway, uint64_t index,
 void kz_await_written(struct kz_gateway *gateway, const struct kezek_outcome *outcome,
                       void (*done)(void *data, bool is_applied), void *data);
 
-/* Like kz_await_entry(), for an INDEX that a client says it has seen. If the cluster's ledger ends
- * before INDEX, the client has seen a different ledger, and the function waits only for the
- * cluster's last entry. */
+/* Like kz_await_entry(), for an INDEX that an HTTP client says it has seen. If the cluster's ledger
+ * ends before INDEX, for example after a restore from a backup, that entry may never arrive. The
+ * function then waits only for the cluster's last entry. */
 void kz_await_seen(struct kz_gateway *gateway, uint64_t index,
                    void (*done)(void *data, bool is_applied), void *data);
 

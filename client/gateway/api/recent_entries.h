@@ -6,7 +6,8 @@
 
 #include "client/replay/mirror/mirror.h"
 
-/* The public summary of an entry. It deliberately omits the kindergarten of a claim. */
+/* The public summary of a ledger entry. For privacy, it omits the kindergarten at which a family
+ * claimed a place. */
 struct kz_entry_summary {
     uint64_t index;
     int64_t time;

@@ -129,7 +129,7 @@ void kz_reply_cached(struct kz_call *call, const struct kz_cached *cached)
         "Cache-Control: max-age=1\r\nETag: %s\r\nVary: Accept-Language, Authorization\r\n"
         "Kezek-Index: %" PRIu64 "\r\n",
         tag, cached->index);
-    /* A proxy may prefix the tag with W/. */
+    /* Search for a substring, because a proxy may turn the ETag into a weak one by prefixing W/. */
     bool is_unmodified = client_tags != NULL && strstr(client_tags, tag) != NULL;
     const struct kz_http_response response = {
         .status = is_unmodified ? 304 : 200,
@@ -196,8 +196,9 @@ static const char *detail_of(const char *code)
     return NULL;
 }
 
-/* Writes the localized title for the error CODE. The refusals that families commonly see are in the
- * catalogue's group `answer`, and all other codes are in the group `problem`. */
+/* Writes the localized title for the error CODE. In the translation catalogue, the four refusals
+ * that families commonly see are in the section `answer`, and all other codes are in the section
+ * `problem`. */
 static void write_title(const struct kz_call *call, const char *code, const char *date,
                         const char *hour, char *out, size_t capacity)
 {
@@ -212,8 +213,8 @@ static void write_title(const struct kz_call *call, const char *code, const char
                         capacity);
 }
 
-/* Adds the localized title to JSON. The date and hour in the title are also added as separate
- * members, for pages that build their own text. */
+/* Adds the error's localized title to the response body JSON. The date and hour in the title are
+ * also added as separate JSON fields, for pages that build their own text. */
 static void add_title(const struct kz_call *call, const struct kz_problem *problem, json_t *json)
 {
     const struct kz_view view = kz_call_view(call);
@@ -250,8 +251,9 @@ void kz_reply_problem(struct kz_call *call, const struct kz_problem *problem)
         (void)json_object_set_new(json, "request", json_string(request));
     }
     if (problem->now != NULL) (void)json_object_set_new(json, "now", problem->now);
-    /* Omit Kezek-Index if the request was not routed to a handler, because the gateway has then not
-     * waited for the entry that the client has seen. */
+    /* Clients rely on the Kezek-Index header never going backwards. A request that was not routed
+     * to a handler has not waited for the mirror to reach the client's last index, so its response
+     * omits the header. */
     if (call->run != NULL && status < 500) write_private_headers(call, headers);
     size_t size = strlen(headers);
     if (problem->allow != NULL)

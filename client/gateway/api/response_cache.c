@@ -9,8 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SLOTS       4096 /* Each slot holds one body. A newer body replaces it. */
-#define TARGET_SIZE 160  /* Responses with a longer key are not shared. */
+#define SLOTS 4096 /* Each slot holds one body. A newer body replaces it. */
+/* The buffer size for a cache key. A response with a longer key is not reused. */
+#define TARGET_SIZE 160
 
 struct slot {
     char target[TARGET_SIZE]; /* The cache key: language, path and query. */

@@ -9,7 +9,7 @@
 struct kz_cache;
 
 struct kz_cached {
-    uint64_t index; /* The index of the last entry that the body reflects. */
+    uint64_t index; /* The index of the last ledger entry that the body reflects. */
     uint64_t hash;
     size_t size;
     char *body;

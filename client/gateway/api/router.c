@@ -18,8 +18,11 @@
 
 #define NUMBER_MAX INT64_MAX
 #define FRESH_MS   1000 /* The maximum age of a cached response. */
-#define STALE_MS   5000 /* The maximum age under heavy load. */
-#define READS_MS   700  /* The CPU time per second for reads. The rest is for claims. */
+/* The maximum age of a cached response while the gateway is overloaded. */
+#define STALE_MS 5000
+/* The CPU time per second above which the gateway counts as overloaded and refuses public reads.
+ * The remaining time is reserved for families that claim kindergarten places. */
+#define READS_MS 700
 
 /* An endpoint. In `path`, # matches a number, * matches the last segment, and + matches the rest of
  * the path. */
@@ -27,13 +30,13 @@ struct route {
     enum kz_http_method method;
     const char *path;
     void (*run)(struct kz_call *call);
-    /* True if requests without Authorization are served from the response cache when possible, and
-     * are otherwise refused under heavy load in favour of claims. */
+    /* True if anonymous requests to this endpoint are served from the response cache when possible.
+     * On a cache miss, an overloaded gateway refuses them. */
     bool is_shared;
 };
 
-/* GET /api/v1/applications/N is neither cached nor shed, because refusing it costs as much as
- * building its response. */
+/* The endpoints. GET /api/v1/applications/N is neither cached nor refused under overload, because
+ * an error response would cost as much as the real one. */
 static const struct route routes[] = {
     {KZ_HTTP_GET, "/livez", kz_get_livez, false},
     {KZ_HTTP_GET, "/readyz", kz_get_readyz, false},
@@ -206,8 +209,9 @@ static bool reply_from_cache(struct kz_call *call, uint32_t age_ms)
     return cached != NULL;
 }
 
-/* Returns the reason why the gateway cannot serve CALL now, or NULL if it can. After its mirror has
- * stopped, the gateway still serves reads from the last state, but refuses writes. */
+/* Returns the reason why the gateway cannot serve CALL now, or NULL if it can. If an error has
+ * stopped the mirror from following the cluster, the gateway still serves reads from the last
+ * state, but refuses writes. */
 static const char *unavailable_reason(const struct route *route, const struct kz_call *call)
 {
     const char *reason = NULL;
@@ -249,7 +253,9 @@ static void run(const struct route *route, struct kz_call *call)
         } else {
             run_now(call, true);
         }
-    } else { /* Wait, so that a client never sees its own data go back in time. */
+    } else {
+        /* Wait until the mirror has the last entry that the client has seen, so that the client
+         * never gets older data than before. */
         kz_await_seen(gateway, read_seen(call), run_now, call);
     }
 }
@@ -313,7 +319,8 @@ void kz_router_dispatch(void *gateway, struct kz_exchange *exchange)
     }
 }
 
-/* The request is malformed, so no part of it is used, not even its language. */
+/* Responds to a request that the HTTP parser refused. No part of the malformed request is used, not
+ * even its preferred language. */
 void kz_router_refuse(void *gateway, struct kz_exchange *exchange, unsigned status)
 {
     static const struct {

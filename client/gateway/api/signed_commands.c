@@ -38,8 +38,9 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
         signature_size != sizeof signature)
         return "signature: must be 64 bytes, in base64";
 
-    /* Move the signed time from the record's header to its trailer. See "The signature" in
-     * docs/reference/ledger-format.md. */
+    /* The browser put the time of signing into the record's header, but the cluster expects it in
+     * the signature trailer. Append that trailer, and clear the time in the header. See "The
+     * signature" in docs/reference/ledger-format.md. */
     struct kz_writer tail = kz_writer_init(record + size, KZ_TRAILER_SIZE_MAX);
     kz_write_u64(&tail, (uint64_t)kz_record_time(record));
     kz_write_u8(&tail, (uint8_t)key_size);
@@ -92,8 +93,9 @@ static bool are_settings_as_seen(const struct kz_call *call, const struct kz_pol
     return is_same;
 }
 
-/* Returns true if the application still matches what the client saw on the screen. Staff must
- * include the required fields in `seen`, whereas a family may send only its wishes. */
+/* Returns true if the application still matches the object `seen` in the request body, which holds
+ * the values that the user saw on the screen. A field that is missing from `seen` is not compared,
+ * except that staff must send the fields marked `is_needed`. */
 static bool is_as_seen(const struct kz_call *call)
 {
     static const struct {

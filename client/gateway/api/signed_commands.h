@@ -24,10 +24,11 @@ const char *kz_signed_read(const struct kz_call *call, enum kz_entry_type type,
  * CALL. Call this before responding with anything that only the signer may see. */
 bool kz_signed_verify(struct kz_call *call, const struct kz_signed_command *command);
 
-/* Refuses a write that is based on outdated data. It compares the body's member `seen` with the
- * territory's current settings if POLICY is not NULL, and otherwise with the current application.
- * If they differ, it responds with the error `changed` and returns true. It returns false if they
- * match, or if the write is a retry of a command that is already in the ledger. */
+/* Refuses a write that is based on outdated data. The field `seen` of the request body holds the
+ * values that the user saw. They are compared with the territory's current settings if POLICY is
+ * not NULL, and otherwise with the current application. If they differ, the function responds with
+ * the error `changed` and returns true. It returns false if they match, or if the write is a retry
+ * of a command that is already in the ledger. */
 bool kz_signed_refuse_changed(struct kz_write *write, const struct kz_policy_fields *policy);
 
 /* Verifies the signed command in CALL's body and submits it, unless kz_signed_refuse_changed()

@@ -47,7 +47,8 @@ struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client
 
     write->call = call;
     write->client = client;
-    /* On failure, libkezek generates an id later. */
+    /* If this fails, the id stays zero, and libkezek generates one when the command is
+     * submitted. */
     (void)kezek_draw_request(write->request, NULL);
     return write;
 }

@@ -11,14 +11,17 @@ struct kz_write {
     struct kz_call *call;
     struct kezek_client *client; /* The libkezek client that submits the command. */
     uint8_t request[KZ_ID_SIZE];
-    uint64_t index;   /* The index of the resulting entry. */
+    uint64_t index;   /* The index of the ledger entry that the command produced. */
     bool is_repeated; /* True if this is a retry, and the entry already existed. */
     void (*done)(struct kz_write *write);
-    /* Called when the rules accept or refuse the command, but not for a retry. May be NULL. */
+    /* An optional callback for when the cluster has accepted or refused the command. It is not
+     * called for a retry of a command that is already in the ledger. */
     void (*on_decided)(struct kz_write *write);
     uint8_t child[KZ_ID_SIZE]; /* The child's pseudonym, if the command creates an application. */
-    uint32_t number;           /* The actor's number, if the command creates an actor. */
-    /* The kindergarten of a claim that a clerk signed, or 0 for any other command. */
+    /* The new actor's ID, if the command registers an actor (a key with a role). */
+    uint32_t number;
+    /* If the command is a claim that a clerk signed, the kindergarten whose place is claimed.
+     * Otherwise 0. */
     uint32_t kindergarten;
 };
 
@@ -30,8 +33,8 @@ bool kz_write_read_id(const char *text, uint8_t out[static KZ_ID_SIZE]);
  * sends an error response and returns NULL. */
 struct kz_write *kz_write_begin(struct kz_call *call);
 
-/* Begins a write that the HTTP client cannot retry. It gets a random request id, and is submitted
- * through CLIENT. */
+/* Begins a write without an Idempotency-Key. The write gets a random request id, and is submitted
+ * through the libkezek client CLIENT. */
 struct kz_write *kz_write_begin_random(struct kz_call *call, struct kezek_client *client);
 
 /* Submits COMMAND with the write's request id. When the mirror has applied the entry, DONE is

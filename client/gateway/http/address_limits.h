@@ -17,9 +17,9 @@ struct kz_http_client {
     uint16_t bucket;
 };
 
-/* The connection counts, by the hash of the address. Addresses with the same hash share a count,
- * which is rare. Only the first 64 bits of an IPv6 address are used, because one household usually
- * has a whole /64 network. */
+/* The number of open connections for each hash of an IP address. Addresses with the same hash share
+ * a count, which is rare. Only the first 64 bits of an IPv6 address are used, because one household
+ * usually has a whole /64 network. */
 struct kz_address_limits {
     uint64_t seed;
     uint16_t counts[KZ_ADDRESS_LIMITS_BUCKETS];

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Parses HTTP requests with llhttp. The head is buffered completely before it is parsed. */
+/* Parses HTTP requests with llhttp. The request line and headers (the "head") are buffered
+ * completely before they are parsed. */
 #include "client/gateway/http/request.h"
 
 #include <stdint.h>
@@ -45,7 +46,8 @@ static int on_header_field(llhttp_t *parser, const char *at, size_t size)
     return 0;
 }
 
-/* llhttp reports the value of a folded header in two parts, so a second part is refused. */
+/* Records a header's value. Values that continue on a second line (obsolete line folding) are
+ * refused. llhttp reports them in two parts, so a second part is an error. */
 static int on_header_value(llhttp_t *parser, const char *at, size_t size)
 {
     struct spans *spans = parser->data;

@@ -34,16 +34,16 @@ struct kz_http_request {
     char *query; /* The text after the question mark, or "" if there is none. */
     unsigned header_count;
     struct kz_http_header headers[KZ_HTTP_HEADERS_MAX];
-    bool keeps_alive;      /* True if the client may send another request on this connection. */
-    bool expects_continue; /* True if the client waits for "100 Continue" before it sends the body.
-                            */
-    char *body;            /* The body, allocated and NUL-terminated, or NULL if there is none. */
-    size_t body_size;      /* The number of body bytes received so far. */
+    bool keeps_alive; /* True if the client may send another request on this connection. */
+    /* True if the client waits for "100 Continue" before it sends the body. */
+    bool expects_continue;
+    char *body;       /* The body, allocated and NUL-terminated, or NULL if there is none. */
+    size_t body_size; /* The number of body bytes received so far. */
     size_t body_size_expected;
     llhttp_t parser;
     bool is_chunked;  /* True if the body is chunked, so that its size is known only at its end. */
     size_t head_size; /* The number of bytes in `head` so far. */
-    bool has_head;    /* True once the head has been received completely. */
+    bool has_head;    /* True once the request line and all headers have been received. */
     char head[KZ_HTTP_HEAD_SIZE_MAX + 1];
 };
 

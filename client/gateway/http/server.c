@@ -144,7 +144,8 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 
     if (got == 0) return;
     if (got < 0 && has_request) {
-        exchange->closes = true; /* The client may still read the response. */
+        /* The client has stopped sending, but may still read the response, so close only later. */
+        exchange->closes = true;
     } else if (got < 0) {
         close_connection(exchange);
     } else if (has_request) {
@@ -339,7 +340,8 @@ void kz_exchange_stream(struct kz_exchange *exchange, const struct kz_http_respo
     exchange->on_disconnect = on_disconnect;
     exchange->data = data;
     exchange->phase = PHASE_STREAMING;
-    (void)uv_read_stop((uv_stream_t *)&exchange->tcp); /* Reading restarts below. */
+    /* Stop reading, in order to restart below with the callback for streams. */
+    (void)uv_read_stop((uv_stream_t *)&exchange->tcp);
     exchange->server->metrics.listeners++;
     if (kz_exchange_send(exchange, bytes, size) &&
         uv_read_start((uv_stream_t *)&exchange->tcp, on_allocate, on_stream_read) != 0) {
@@ -392,7 +394,9 @@ static void on_connection(uv_stream_t *listener, int status)
     (void)uv_timer_init(server->options.loop, &exchange->timer);
     exchange->tcp.data = exchange->timer.data = exchange;
     exchange->handles = 2;
-    exchange->client.is_local = true; /* It is not counted against an address yet. */
+    /* Local clients are not counted in the per-address limit. Mark this one as local until it has
+     * been counted, so that closing it early does not decrement a count. */
+    exchange->client.is_local = true;
     exchange->server = server;
     exchange->next = server->exchanges;
     if (exchange->next != NULL) exchange->next->previous = exchange;

@@ -105,7 +105,8 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
         } else if (connection->size < connection->server->line_max) {
             connection->line[connection->size++] = buffer->base[i];
         } else {
-            disconnect(connection); /* The line is too long, so the client is not a gateway. */
+            /* The line is longer than any valid request. */
+            disconnect(connection);
         }
     }
     if (got > 0) explicit_bzero(buffer->base, (size_t)got);

@@ -26,14 +26,14 @@
 struct notification_job {
     struct kz_dispatcher *dispatcher;
     struct notification_job *next;
-    /* The subscription's number. It is not a pointer because the subscription may be erased while
+    /* The subscription's ID. The job holds no pointer, because the subscription may be erased while
      * the job waits. */
     uint64_t subscription;
     uint8_t channel;
     unsigned attempts;
     uint64_t due_ms;                   /* The time of the next retry, on the event loop's clock. */
     enum kz_notification notification; /* The notification that is in flight. */
-    /* The subscription's last notified state once that notification has been sent. */
+    /* The value to store in the subscription's `notified` field once the notification is sent. */
     struct kz_notified_state notified;
 };
 
@@ -55,8 +55,8 @@ struct kz_dispatcher {
     bool has_store_error;
     bool is_stopping;
     unsigned open_timers;
-    /* The number of messages sent since the last summary was logged. The next two members count
-     * retries and failures over the same period. */
+    /* The numbers of messages that were sent, were retried and failed since the last summary was
+     * logged. */
     uint64_t sent;
     uint64_t retried;
     uint64_t failed;
@@ -171,9 +171,10 @@ static bool is_equal(const struct kz_notified_state *a, const struct kz_notified
     return a->turn == b->turn && a->last_day == b->last_day && a->year == b->year;
 }
 
-/* Returns the notification that is due for SUBSCRIPTION, and writes the notified state that follows
- * it to OUT_NOTIFIED. Notifications that can expire are skipped if the application last changed
- * more than a day ago. */
+/* Returns the notification that is due for SUBSCRIPTION. OUT_NOTIFIED receives the value that the
+ * subscription's `notified` field must have once it is sent. A notification about an event, such as
+ * the offer of a place, is skipped as outdated if the application last changed more than a day
+ * ago. */
 static enum kz_notification find_due(struct kz_dispatcher *dispatcher,
                                      struct kz_subscription *subscription,
                                      const struct context *context,
@@ -223,7 +224,8 @@ void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
 static void finish(struct notification_job *job, struct kz_subscription *subscription)
 {
     subscription->is_queued = false;
-    /* The application may have changed while the message was in flight. */
+    /* Check the subscription again, because its application may have changed while the message was
+     * in flight. */
     kz_dispatcher_check(job->dispatcher, subscription);
     free(job);
 }

@@ -30,10 +30,10 @@ enum kz_delivery_result {
 
 typedef void (*kz_delivery_callback)(void *data, enum kz_delivery_result result);
 
-/* The interface of one channel, such as e-mail, through which messages are sent. */
+/* The interface of one delivery channel, such as e-mail or Web Push. */
 struct kz_sender {
-    /* Sends MESSAGE, which is valid only during the call, and calls SENT with DATA exactly once,
-     * usually after it has returned. The pointer is NULL if this channel is not enabled. */
+    /* Sends MESSAGE, which is valid only until this function returns. SENT is called with DATA
+     * exactly once, usually later. This function pointer is NULL if the channel is not enabled. */
     void (*send)(void *context, const struct kz_notification_text *message,
                  kz_delivery_callback sent, void *data);
     void *context;
@@ -73,8 +73,9 @@ void kz_dispatcher_check_all(struct kz_dispatcher *dispatcher);
 /* Schedules a check of SUBSCRIPTION, for example because it was just added or confirmed. */
 void kz_dispatcher_check(struct kz_dispatcher *dispatcher, struct kz_subscription *subscription);
 
-/* Brings the last notified state of SUBSCRIPTION up to date without sending a message. This is used
- * when the family is viewing its page and therefore already knows the current state. */
+/* Records that SUBSCRIPTION has been notified of its application's current state, without sending a
+ * message. This is used when the family is viewing its page and therefore already knows that
+ * state. */
 void kz_dispatcher_mark_notified(struct kz_dispatcher *dispatcher,
                                  struct kz_subscription *subscription);
 

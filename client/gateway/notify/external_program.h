@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The notification channel that runs an external program, which the department supplies, for
- * example to send an SMS. The program is started once for each message, without arguments, and
- * reads one line with a JSON object from its standard input:
+/* The notification channel that runs an external program, which the operator supplies, for example
+ * to send an SMS. The program is started once for each message, without arguments, and reads one
+ * line with a JSON object from its standard input:
  *
  *   {"to": "+77010000000", "language": "kk", "text": "…"}
  *

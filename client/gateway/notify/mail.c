@@ -28,7 +28,7 @@ struct kz_mail {
     char *server;
     char *from;
     char name[LOGIN_SIZE]; /* The login name, or empty if there is no login. */
-    /* The password. It points into `name`, after the name's terminating zero. */
+    /* The password. It is stored in the buffer `name`, after the login name's terminating zero. */
     const char *password;
     bool is_local;
 };
@@ -47,8 +47,8 @@ struct mail_delivery {
 
 /* ---- Formatting the message ---- */
 
-/* Returns the size of the longest prefix of TEXT that has at most LIMIT bytes and does not
- * split a UTF-8 character. */
+/* Returns the size of the longest prefix of TEXT that has at most LIMIT bytes and does not split a
+ * UTF-8 character. */
 static size_t prefix_size(const char *text, size_t limit)
 {
     size_t size = strlen(text);

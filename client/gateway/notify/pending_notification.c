@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Derives the pending notification by comparing an application with its last notified state. */
+/* Determines which notification is due, by comparing an application's current state with the state
+ * that was last reported to the family. */
 #include "client/gateway/notify/pending_notification.h"
 
 #include "statemachine/record/date.h"

@@ -10,12 +10,14 @@
 
 enum kz_notification {
     KZ_NOTIFICATION_NONE,
-    /* The application was called, and the family can choose a kindergarten. */
+    /* It is the family's turn to choose a kindergarten. */
     KZ_NOTIFICATION_TURN,
-    KZ_NOTIFICATION_PLACE, /* The child has a place, and the family must bring its documents. */
-    /* The last day of the call or of the referral is today or tomorrow. */
+    /* The child has a kindergarten place, and the family must bring its documents. */
+    KZ_NOTIFICATION_PLACE,
+    /* The deadline for choosing a kindergarten or for bringing the documents is today or
+     * tomorrow. */
     KZ_NOTIFICATION_LAST_DAY,
-    /* The place was taken back, and the application is now owed a call. */
+    /* The offered place was taken back, so the family will be first in line for the next one. */
     KZ_NOTIFICATION_OWED,
     /* The child has waited for a year. The message asks if it still needs a place. */
     KZ_NOTIFICATION_YEAR,
@@ -24,20 +26,21 @@ enum kz_notification {
     KZ_NOTIFICATION_END,
 };
 
-/* The last notified state: the facts that have already been reported to a subscription. */
+/* The facts about an application that have already been sent to one notification address. */
 struct kz_notified_state {
-    /* The bulletin of the reported call, or the number of the reported referral, or 0 if neither
-     * was reported. */
+    /* Identifies the offer that was last reported, or is 0 if there is none. It is the ID of the
+     * bulletin (list of free places) that the family may choose from, or the ID of the referral
+     * with which the family got a place. */
     uint64_t turn;
     /* The deadline for which a reminder was sent, as a date, or 0 if none was sent. */
     int32_t last_day;
     bool year;
 };
 
-/* Returns the notification that is due for APPLICATION at the time in LOCAL, given the last
- * notified state NOTIFIED, and writes the state after that notification to OUT_NOTIFIED.
- * APPLICATION must not have ended. The reminder of a last day is due from the evening publication
- * of the day before. */
+/* Returns the notification that is due for APPLICATION at the time in LOCAL. NOTIFIED holds the
+ * facts that the family has already been sent, and OUT_NOTIFIED receives them updated with this
+ * notification. APPLICATION must not be enrolled or withdrawn. The reminder of a deadline becomes
+ * due on the day before it, at the territory's evening hour. */
 enum kz_notification kz_notification_find(const struct kz_application_view *application,
                                           const struct kz_local *local,
                                           const struct kz_notified_state *notified,

@@ -33,13 +33,14 @@ struct process {
     struct kz_subscription_store *store;
     struct kz_dispatcher *dispatcher;
     struct kz_transfers *transfers;
-    /* The three channels. Each is NULL if the operator has not enabled it. */
+    /* The three delivery channels. Each is NULL if the operator has not enabled it. */
     struct kz_program *program;
     struct kz_mail *mail;
     struct kz_push *push;
     struct kz_subscription_requests requests;
     struct kz_ipc_server *server;
-    bool has_begun; /* True once the mirror has caught up and the initial check has started. */
+    /* True once the mirror has caught up after startup, so that notifications may be sent. */
+    bool has_begun;
 };
 
 /* ---- Following the ledger ---- */

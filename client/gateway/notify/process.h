@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The notifier process, `kezek-gateway messages`. It mirrors the ledger and notifies families when
- * their turn comes. It stores families' addresses, which must never be in the ledger. It is
- * therefore a separate process, which browsers cannot reach and which the queue never waits for. */
+ * it is their turn to get a kindergarten place. It is a separate process because it stores
+ * families' addresses, which must never be in the ledger. Browsers cannot connect to it, and the
+ * cluster never waits for it. */
 #ifndef KZ_NOTIFY_PROCESS_H
 #define KZ_NOTIFY_PROCESS_H
 

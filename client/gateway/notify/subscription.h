@@ -55,8 +55,8 @@ enum kz_message_outcome {
 struct kz_subscription {
     uint64_t number;
     uint64_t application;
-    /* The first bytes of the hash of the family code. The subscription is erased if the
-     * application's code changes. */
+    /* The first bytes of the hash of the family's secret code, as it was when the family
+     * subscribed. The subscription is erased if the application gets a new code. */
     uint8_t code[KZ_ID_SIZE];
     uint8_t token[KZ_ID_SIZE];
     uint8_t channel;
@@ -70,7 +70,7 @@ struct kz_subscription {
     uint8_t push_secret[KZ_PUSH_SECRET_SIZE];
     char *address; /* The address, allocated with malloc(). */
 
-    /* ---- The remaining members are not stored in the file ---- */
+    /* ---- The remaining fields exist only in memory, and are not saved to the file ---- */
     /* The time of the last entry that changed the application, or 0 if there was no recent one. */
     int64_t changed_at;
     bool is_queued; /* True while the dispatcher has a job for this subscription. */

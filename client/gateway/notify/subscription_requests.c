@@ -74,8 +74,8 @@ static json_t *describe(const struct subscription_request *request,
                      told_at == NULL ? json_null() : told_at);
 }
 
-/* Writes the public key that a browser needs in order to subscribe to OUT, in base64. Returns OUT,
- * or NULL if Web Push is disabled. */
+/* Writes the server's Web Push public key to OUT, in base64. A browser needs this key in order to
+ * subscribe. Returns OUT, or NULL if Web Push is disabled. */
 static const char *push_key(const struct kz_push *push,
                             char out[static KZ_BASE64_SIZE(KZ_POINT_SIZE) + 1])
 {
@@ -137,7 +137,8 @@ static struct kz_subscription *find(const struct subscription_request *request,
     return NULL;
 }
 
-/* Returns a new subscription, or NULL if the application already has the maximum number. */
+/* Returns a new subscription, or NULL if the application already has the maximum number of
+ * subscriptions. */
 static struct kz_subscription *make(const struct subscription_request *request,
                                     enum kz_channel channel, const char *text)
 {
@@ -272,7 +273,8 @@ static json_t *confirm(const struct subscription_request *request)
         if (memcmp(subscription->token, token, sizeof token) != 0) continue;
         if (!subscription->is_confirmed) {
             subscription->is_confirmed = true;
-            /* Report the current state even if the change that caused it is old. */
+            /* The dispatcher skips events that are more than a day old. Treat the application as
+             * just changed, so that the new subscriber is still notified of its state. */
             subscription->changed_at = request->now;
             if (kz_subscription_store_put(handler->store, subscription, &error) != KZ_OK) {
                 subscription->is_confirmed = false;

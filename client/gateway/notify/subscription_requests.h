@@ -30,7 +30,8 @@ struct kz_subscription_requests {
     struct kz_rate_limit *limits;
     uv_loop_t *loop;
     bool has_channel[KZ_CHANNEL_END];
-    /* The same callback as in struct kz_dispatcher_options. */
+    /* Writes the cluster's current time to OUT_NOW. Returns the mirror's state machine, or NULL
+     * while the mirror is behind the cluster. */
     const struct kz_machine *(*current_state)(void *context, int64_t *out_now);
     void *context;
 };

@@ -36,7 +36,8 @@ struct kz_subscription_store {
     int file;
     off_t size;       /* The size of the file up to the end of its last complete record. */
     uint32_t records; /* The number of records in the file. */
-    /* True if the file lacks a record or still contains an erased subscription. */
+    /* True if the file must be rewritten, because a write failed or because the file still contains
+     * an erased subscription. */
     bool is_stale;
     char path[KZ_PATH_SIZE];
 };
@@ -148,7 +149,8 @@ static size_t encode(const struct kz_subscription *subscription,
     return RECORD_HEADER_SIZE + size;
 }
 
-/* Closes a file in which appended records would not be durable. */
+/* Closes the file when it is no longer safe to append to it. The next write then rewrites the whole
+ * file. */
 static void abandon_file(struct kz_subscription_store *store)
 {
     if (store->file >= 0) (void)close(store->file);
@@ -196,7 +198,8 @@ static enum kz_status rewrite(struct kz_subscription_store *store, struct kz_err
 
     explicit_bzero(bytes, size);
     free(bytes);
-    /* If only the sync of the directory failed, the open file has already lost its name. */
+    /* Stop using the old file if it has been replaced. This can be so even after an error, if the
+     * rename succeeded and only the sync of the directory failed. */
     if (status == KZ_OK || !is_file_in_place(store)) abandon_file(store);
     if (status != KZ_OK) return status;
     store->file = open(store->path, O_WRONLY | O_CLOEXEC);
@@ -243,7 +246,8 @@ enum kz_status kz_subscription_store_put(struct kz_subscription_store *store,
     enum kz_status status = append(store, subscription, error);
     if (status != KZ_OK || fdatasync(store->file) == 0) return status;
     status = kz_file_fail("sync", store->path, error);
-    /* The kernel may have dropped the record, and a gap would hide all records after it. */
+    /* After a failed sync, the record may never reach the disk. Loading stops at the first invalid
+     * record, so any records appended after it would be lost too. */
     abandon_file(store);
     return status;
 }

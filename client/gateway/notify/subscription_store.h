@@ -11,11 +11,11 @@
  * Invariants:
  * 1. A record written by kz_subscription_store_put() is durable when the call returns. A record
  *    written by kz_subscription_store_put_unsynced() survives a crash of the process, but may be
- * lost if the machine crashes.
+ *    lost if the machine crashes.
  * 2. A torn record at the end of the file is dropped. The file is therefore read up to the first
  *    invalid record.
  * 3. After an erasure, the next kz_subscription_store_compact() rewrites the file, so that no trace
- * of the erased address remains in it.
+ *    of the erased address remains in it.
  */
 #ifndef KZ_NOTIFY_SUBSCRIPTION_STORE_H
 #define KZ_NOTIFY_SUBSCRIPTION_STORE_H
@@ -38,7 +38,7 @@ enum kz_status kz_subscription_store_open(const char *directory,
 /* Closes and frees STORE, which may be NULL. */
 void kz_subscription_store_close(struct kz_subscription_store *store);
 
-/* Adds a subscription for APPLICATION in memory, with a new number and all other members zero. The
+/* Adds a subscription for APPLICATION in memory, with a new ID and all other fields zero. The
  * returned pointer is valid until the subscription is erased. Call kz_subscription_store_put() to
  * write it to the file. */
 struct kz_subscription *kz_subscription_store_add(struct kz_subscription_store *store,
@@ -78,8 +78,8 @@ struct kz_subscription *kz_subscription_store_next(const struct kz_subscription_
 
 /* Compacts the file by rewriting it, if it contains an erased subscription, lacks a record because
  * a write failed, or consists mostly of superseded records.
- * Errors: KZ_IO, KZ_NO_SPACE. The old file stays in use unless it was already replaced. In that
- * case, and after a failed sync, the next write rewrites the file first. */
+ * Errors: KZ_IO, KZ_NO_SPACE. After an error, the store keeps appending to the old file if that
+ * file is still usable. Otherwise the next write first tries the rewrite again. */
 enum kz_status kz_subscription_store_compact(struct kz_subscription_store *store,
                                              struct kz_error *error);
 

@@ -15,8 +15,10 @@ struct kz_notification_text {
     char summary[256]; /* A single sentence, used as the e-mail subject and as the push text. */
     /* The path of the page that the message links to, for example /kk/n/97188. */
     char link[128];
-    char short_text[KZ_NOTIFICATION_TEXT_SIZE]; /* The notice followed by a URL, for an SMS. */
-    /* The body of an e-mail, with lines that end in \n. The details of the event come last. */
+    /* The text of an SMS, which is `summary` followed by a URL. */
+    char short_text[KZ_NOTIFICATION_TEXT_SIZE];
+    /* The body of an e-mail, with lines that end in a line feed. The details of the event come
+     * last. */
     char long_text[KZ_NOTIFICATION_TEXT_SIZE];
 };
 

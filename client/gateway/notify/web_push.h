@@ -15,7 +15,8 @@ struct kz_push_options {
     const char *services; /* The comma-separated host names of the allowed push services. */
     /* A test service on this machine and its certificate, as HOST:PORT,FILE, or NULL for none. */
     const char *test;
-    /* The path of the PEM file with the server's key. It is created if missing. */
+    /* The path of the PEM file with the private key that signs push requests (VAPID). The file is
+     * created if it is missing. */
     const char *key;
     /* The portal's URL, which is sent to the operators of push services as a contact. */
     const char *portal;

@@ -9,8 +9,8 @@
  * An attacker who controls a gateway has the ledger, and could identify the child of every
  * application by trying all identity numbers. A birth year has about 7 million possible numbers.
  * The server therefore allows a burst of KZ_PSEUDONYM_SERVER_BURST pseudonyms, which is enough to
- * import a territory's register, and then RATE per second. At 2 per second, trying one birth year
- * takes 40 days.
+ * import a territory's existing queue, and then RATE per second. At 2 per second, trying one birth
+ * year takes 40 days.
  */
 #ifndef KZ_PSEUDONYMS_SERVER_H
 #define KZ_PSEUDONYMS_SERVER_H

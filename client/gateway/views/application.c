@@ -13,7 +13,8 @@
 /* The maximum number of siblings linked to one child. At most three are placed together. */
 #define TWINS_MAX 2
 
-/* Returns the number of waiting applications in SET whose position is lower than POSITION. */
+/* Returns how many waiting applications of the group SET (such as a category) are ahead of POSITION
+ * in the queue. */
 static uint32_t count_before(const struct kz_calling *calling, unsigned set, uint32_t position)
 {
     uint32_t low = 0;
@@ -30,7 +31,8 @@ static uint32_t count_before(const struct kz_calling *calling, unsigned set, uin
     return low;
 }
 
-/* Returns the number of families in QUEUE that will be called on the next morning. */
+/* Returns how many families in QUEUE will be offered a place on the next morning, which is one
+ * family for each newly published place. */
 static uint32_t calls_tomorrow(const struct kz_machine *machine, struct kz_queue_id queue)
 {
     struct kz_bulletin_view bulletin;
@@ -51,11 +53,13 @@ static const char *next_message_key(const struct kz_machine *machine,
 {
     if (view->state != KZ_WAITING) return kz_enum_name(&kz_application_state_names, view->state);
     if (view->owed) return "owed";
-    if (by_wishes) return "waiting"; /* The order depends on other families' wishes. */
+    /* If places are assigned by families' preferences, the position alone does not determine who
+     * gets a place tomorrow. */
+    if (by_wishes) return "waiting";
     return view->position <= calls_tomorrow(machine, view->queue) ? "first_tomorrow" : "waiting";
 }
 
-/* ---- JSON output. Each put function appends one member and returns the new end ---- */
+/* ---- JSON output. Each put function appends one JSON field and returns the new end ---- */
 
 static char *put_number(char *out, const char *name, uint64_t number)
 {
@@ -93,8 +97,9 @@ static char *put_instant(char *out, const char *name, const struct kz_local *loc
     return put_string(out, name, kz_instant_write(time, local->territory.utc_offset_minutes, text));
 }
 
-/* Begins a nested object called NAME. Every member is written with a leading comma. OUT_BRACE
- * receives the address of the first comma, which end_object() replaces with the opening brace. */
+/* Begins a nested JSON object called NAME. Every field is written with a leading comma, including
+ * the first. OUT_BRACE receives the address of that first comma, which end_object() replaces with
+ * the opening brace. */
 static char *begin_object(char *out, const char *name, char **out_brace)
 {
     return *out_brace = kz_put_key(out, name);
@@ -175,8 +180,9 @@ static bool is_same_queue(const struct kz_queue_id *a, const struct kz_queue_id 
     return a->territory == b->territory && a->birth_year == b->birth_year && a->kind == b->kind;
 }
 
-/* Writes the siblings that are placed together with APPLICATION (R35). They are the application
- * that it names as its twin, and the one that this twin names. */
+/* Writes the application IDs of the siblings that should get the same kindergarten as APPLICATION
+ * (rule R35). Each application links to at most one sibling in its `twin` field, so this follows up
+ * to two links. */
 static char *put_twins(char *out, const struct kz_machine *machine,
                        const struct kz_application_view *application)
 {

@@ -61,7 +61,8 @@ static void write_last_day(FILE *out, int32_t date, const char *text)
     write_alarm(out, "PT0S", text);
 }
 
-/* Writes an event that repeats every morning, because a family can be called on any morning. */
+/* Writes a calendar event that repeats every morning, because a family's turn to choose a
+ * kindergarten can come on any morning. */
 static void write_daily_reminder(FILE *out, int32_t today, const char *text)
 {
     write_time(out, "DTSTART", today + 1, "0800");

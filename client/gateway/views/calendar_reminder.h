@@ -8,10 +8,11 @@
 
 /* Returns an allocated calendar file for APPLICATION, or NULL if the application does not exist.
  *
- * A called application gets an event on the last day to choose a place. If WITH_FAMILY is true, a
- * referred application gets one on the last day to bring its documents. These events have alarms on
- * the day before and on that morning. Any other application gets a daily reminder to check the free
- * places, because it can be called on any morning.
+ * If it is the family's turn to choose a kindergarten, the file has an event on the last day to do
+ * so. If the family already has a place and WITH_FAMILY is true, the event is on the last day to
+ * bring the documents. These events have alarms on the day before and on that morning. In any other
+ * case the file has a daily reminder to check the free places, because the family's turn can come
+ * on any morning.
  */
 char *kz_view_reminder(const struct kz_view *view, uint64_t application, bool with_family,
                        const struct kz_catalogue *catalogue, size_t *out_size);

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Estimates a range of waiting times from the slowest and the fastest three consecutive months of
- * the last year. */
+/* Estimates a range of waiting times. The bounds come from the three-month periods of the last year
+ * in which the queue moved slowest and fastest. */
 #include "client/gateway/views/forecast.h"
 
 #include "statemachine/record/date.h"
 
 #include <stdio.h>
 
-#define MONTHS     12 /* The number of past months that are examined. */
-#define SPAN       3  /* A rate is measured over this many consecutive months. */
-#define PLACES_MIN 10 /* A forecast needs at least this many places in the history. */
+#define MONTHS 12 /* The number of past months that are examined. */
+/* The speed of the queue is measured over this many consecutive months. */
+#define SPAN 3
+/* No forecast is made if fewer kindergarten places than this were given in the past months. */
+#define PLACES_MIN 10
 #define SCHOOL_AGE 6
 
 /* Returns the month that contains TIME, counted from January of the year 0. */
@@ -24,18 +26,19 @@ static int month_at(int64_t time, int32_t utc_offset_minutes)
     return year * 12 + month - 1;
 }
 
-/* The number of places that a category received through the queue in each month. The last element
- * of `places` is the previous month. */
+/* The number of kindergarten places that children of one category received in each recent month.
+ * The last element of `places` is the previous month. */
 struct history {
     uint32_t places[MONTHS];
-    /* The first month that counts. It is the queue's second month, or 12 months ago if that is
-     * later. */
+    /* The first month of the history. It is at most 12 months ago. The month in which the queue was
+     * created is excluded, because it is incomplete. */
     int first;
     int now;
 };
 
-/* Counts the places that CATEGORY received through the queue. A place counts if a called family got
- * a referral, or if a grant referred a family directly according to its wishes. */
+/* Counts, for each month, the kindergarten places that children of CATEGORY received because their
+ * turn had come. Places that were open to everybody and went to the fastest family are not counted,
+ * because they say nothing about the waiting time. */
 static struct history read_history(const struct kz_local *local, int64_t now, uint8_t category,
                                    const struct kz_step *steps, size_t count)
 {
@@ -76,8 +79,9 @@ static uint32_t find_rates(const struct history *history, uint32_t *out_slow, ui
     return total;
 }
 
-/* Returns APPLICATION's rank, from 1, among the waiting applications of its own category. An
- * application that is owed a place is ranked among the owed ones. */
+/* Returns APPLICATION's rank, from 1, among the waiting applications of its own category.
+ * Applications with the flag `owed` go before all categories, and are ranked only among
+ * themselves. */
 static uint32_t count_ahead(const struct kz_machine *machine,
                             const struct kz_application_view *application)
 {

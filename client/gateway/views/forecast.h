@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A forecast of an application's remaining waiting time. It is based on the number of places that
- * the application's category received in the last 12 months. */
+/* A forecast of an application's remaining waiting time. It is based on the number of kindergarten
+ * places that children of the same category and queue received in the last 12 months. */
 #ifndef KZ_VIEWS_FORECAST_H
 #define KZ_VIEWS_FORECAST_H
 

@@ -7,7 +7,9 @@
 
 #include <stdlib.h>
 
-/* The states of free places, in the order in which their lists are shown. */
+/* The stages of a free kindergarten place, in the order in which their lists are shown. A place is
+ * first reported, then published, then reserved for the families whose turn it is (priority), and
+ * finally open to everybody. */
 enum place_state { PLACE_OPEN, PLACE_PRIORITY, PLACE_PUBLISHED, PLACE_REPORTED };
 
 static const char *const state_names[] = {"open", "priority", "published", "reported"};
@@ -15,7 +17,7 @@ static const char *const state_names[] = {"open", "priority", "published", "repo
 struct place {
     struct kz_places_view view;
     enum place_state state;
-    /* The bulletin of these places. Its index is 0 if there is none. */
+    /* The bulletin (published list) that contains these places. Its index is 0 if there is none. */
     struct kz_bulletin_view bulletin;
 };
 
@@ -31,9 +33,8 @@ static bool is_of_bulletin(const struct kz_places_view *place,
            place->kind == bulletin->queue.kind;
 }
 
-/* Finds the bulletin of PLACE, and sets PLACE's state from it. The search is linear, because places
- * are also ordered by kindergarten and bulletins are not. A territory has only a few hundred of
- * them. */
+/* Finds the bulletin (published list) that contains PLACE, and sets PLACE's state from it. A linear
+ * search is fast enough, because a territory has at most a few hundred bulletins. */
 static void find_bulletin(struct place *place, const struct kz_bulletin_view *bulletins,
                           uint32_t count)
 {
@@ -58,9 +59,9 @@ static int compare(const void *a, const void *b)
     return one->view.kindergarten < other->view.kindergarten ? -1 : 1;
 }
 
-/* Counts TERRITORY's groups of free places. The number cannot be derived from the number of
- * kindergartens, because each may have reported places, open places, and places in every
- * bulletin. */
+/* Counts TERRITORY's records of free places, in order to size an array. The number of kindergartens
+ * gives no bound, because each kindergarten can have a separate record for every stage and every
+ * published list. */
 static size_t count_places(const struct kz_machine *machine, uint32_t territory)
 {
     struct kz_places_view view;
@@ -104,9 +105,10 @@ static bool is_same_list(const struct place *one, const struct place *other)
            one->state == other->state && one->view.bulletin == other->view.bulletin;
 }
 
-/* Returns the JSON members that describe the list that PLACE belongs to. The state machine keeps
- * only a bulletin's index and not its time. A bulletin is published at or shortly after the evening
- * hour, so a published list is taken to open on the next morning. */
+/* Returns a JSON object that describes the list of free places that PLACE belongs to, without the
+ * list's items. The state machine does not store when a list was published. Lists are published in
+ * the evening, so the object says that families can choose from a newly published list on the next
+ * morning. */
 static json_t *list_head(const struct kz_local *local, const struct place *place)
 {
     const struct kz_bulletin_view *bulletin = &place->bulletin;
@@ -190,8 +192,9 @@ static json_t *own_places(const struct places *places, uint32_t kindergarten)
     return list;
 }
 
-/* Returns the applications that are referred to KINDERGARTEN. It scans all applications, which
- * takes a few milliseconds for a city. That is acceptable, because only staff can request it. */
+/* Returns the applications that have a place at KINDERGARTEN but are not enrolled yet. It scans all
+ * applications, which takes a few milliseconds for a city. That is acceptable, because only staff
+ * can request it. */
 static json_t *referred(const struct kz_machine *machine, uint32_t kindergarten)
 {
     struct kz_application_view application;

@@ -59,7 +59,8 @@ static const char *rule_of(enum kz_cause cause)
     return rules[cause];
 }
 
-/* Adds the values for the placeholders in the cause's localized message, other than the count. */
+/* Adds to OBJECT the values that the portal inserts into its localized explanation of MOVE, such as
+ * the old and the new ratio between categories. */
 static void add_values(const struct kz_move *move, json_t *object)
 {
     char old[24];

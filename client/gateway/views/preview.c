@@ -4,13 +4,15 @@
 #include "client/gateway/views/view.h"
 #include "statemachine/record/date.h"
 
-/* A location in a queue: a set of waiting applications, and a zero-based rank within that set. */
+/* A location in a queue: a group of waiting applications (usually a category), and a zero-based
+ * rank within that group. */
 struct spot {
     unsigned set;
     uint32_t rank;
 };
 
-/* Returns the number of applications in SET that precede one with TIME and NUMBER (R5). */
+/* Returns how many applications in the group SET precede an application with the date TIME and the
+ * ID NUMBER. Applications are ordered by date, and then by ID (rule R5). */
 static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id queue,
                               const struct kz_calling *calling, unsigned set, int64_t time,
                               uint64_t number)
@@ -34,8 +36,8 @@ static uint32_t count_earlier(const struct kz_view *view, struct kz_queue_id que
     return low;
 }
 
-/* Returns the position of the application that has the rank OTHER in SET, where ranks do not count
- * the application at SPOT. */
+/* Returns the queue position of one of the other applications, which are all except the previewed
+ * one at SPOT. OTHER is its zero-based rank among those in the group SET. */
 static uint32_t position_beside(const struct kz_calling *calling, const struct spot *spot,
                                 unsigned set, uint32_t other)
 {
@@ -43,8 +45,9 @@ static uint32_t position_beside(const struct kz_calling *calling, const struct s
     return kz_calling_position(calling, set, is_after ? other + 1 : other);
 }
 
-/* Counts the other applications that move back (OUT_BACK) and forward (OUT_FORWARD). If the
- * application was not waiting in this queue before, the set of FROM is KZ_WAITING_SETS. */
+/* Counts the other applications that move back (OUT_BACK) and forward (OUT_FORWARD) when the
+ * previewed application moves from FROM to TO. If it was not waiting in this queue before, FROM has
+ * the out-of-range set KZ_WAITING_SETS. */
 static void count_moved(const struct kz_calling *before, const struct spot *from,
                         const struct kz_calling *after, const struct spot *to, uint32_t *out_back,
                         uint32_t *out_forward)
@@ -78,7 +81,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
     if (kz_machine_calling(view->machine, queue, &before)) {
         struct kz_calling after = before;
-        /* A new application gets a higher number than all existing ones. */
+        /* A new application gets a higher ID than all existing ones, so it loses ties on the
+         * date. */
         uint64_t number = moving->number != 0 ? moving->number : UINT64_MAX;
         to.rank = count_earlier(view, queue, &before, to.set, joining->time, number);
         if (is_same_queue && moving->state == KZ_WAITING) {
@@ -86,7 +90,8 @@ json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joi
             from.rank =
                 count_earlier(view, queue, &before, from.set, moving->applied_at, moving->number);
             after.waiting[from.set]--;
-            /* Exclude its own old rank. */
+            /* If the application moves back within its group, `to.rank` has counted the application
+             * itself at its old rank, so subtract it. */
             if (to.set == from.set && to.rank > from.rank) to.rank--;
         }
         after.waiting[to.set]++;

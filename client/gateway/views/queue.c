@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the JSON and CSV listings of queues, with the waiting applications in calling order. */
+/* Builds the JSON and CSV listings of queues, with the waiting applications ordered by position. */
 #include "client/gateway/views/view.h"
 #include "client/replay/report/csv.h"
 #include "statemachine/record/date.h"
@@ -60,7 +60,9 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
     char ratio[24];
 
     if (!kz_local_read(view, queue.territory, &local)) return NULL;
-    (void)kz_machine_calling(view->machine, queue, &calling); /* This fails for an unused queue. */
+    /* If nobody has ever joined the queue, this fails and leaves all counts in `calling` at
+     * zero. */
+    (void)kz_machine_calling(view->machine, queue, &calling);
     uint32_t total = count_waiting(&calling);
     uint32_t count =
         total == 0 ? 0
@@ -87,8 +89,8 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
         has_more ? json_integer((json_int_t)first + count) : json_null(), "rows", rows);
 }
 
-/* A CSV export of a whole queue that is being written. It is localized for people if it has a CSV
- * writer, and is formatted for programs if that member is NULL. */
+/* A CSV export of a whole queue that is being written. If `csv` is set, the export is localized for
+ * people. If `csv` is NULL, it is formatted for programs. */
 struct file {
     FILE *out;
     struct kz_csv *csv;

@@ -14,8 +14,8 @@ json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const 
     return json_is_object(text) ? json_object_get(text, view->language) : text;
 }
 
-/* Returns the object for NUMBER in GROUP of the operator's contacts file, or NULL if there is
- * none. */
+/* Returns the contact details of the territory or kindergarten with the ID NUMBER, or NULL if there
+ * are none. GROUP names the section of the operator's contacts file to search. */
 static const json_t *find_contact(const struct kz_view *view, const char *group, uint32_t number)
 {
     char key[16];
@@ -23,7 +23,8 @@ static const json_t *find_contact(const struct kz_view *view, const char *group,
     return json_object_get(json_object_get(view->contacts, group), key);
 }
 
-/* Copies the members NAMES from the contact details of NUMBER in GROUP to OBJECT. */
+/* Copies the fields NAMES to OBJECT, from the contact details of the territory or kindergarten with
+ * the ID NUMBER. GROUP names the section of the contacts file. */
 static void add_contacts(const struct kz_view *view, const char *group, uint32_t number,
                          const char *const *names, json_t *object)
 {
@@ -55,7 +56,8 @@ static json_t *settings(const struct kz_policy_fields *policy)
 json_t *kz_view_territory(const struct kz_view *view, uint32_t territory)
 {
     static const char *const names[] = {"department", "phone", "address", "hours", "url", NULL};
-    static const char *const spelling[] = {"name", NULL}; /* The name may be translated. */
+    /* The contacts file may override the territory's name with a translation. */
+    static const char *const spelling[] = {"name", NULL};
     struct kz_local local;
 
     if (!kz_local_read(view, territory, &local)) return NULL;

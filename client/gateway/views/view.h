@@ -48,7 +48,7 @@ int64_t kz_local_time(const struct kz_local *local, int32_t date, int32_t minute
 json_t *kz_json_instant(const struct kz_local *local, int64_t time);
 json_t *kz_json_date(int32_t date); /* Returns DATE as a JSON string, or JSON null if DATE is 0. */
 
-/* Returns the member NAME of an OBJECT from the contacts file. If the member has one text per
+/* Returns the field NAME of an OBJECT from the contacts file. If the field has one text per
  * language, returns the text in VIEW's language. Returns NULL if there is none. The result is a
  * borrowed reference. */
 json_t *kz_contact_text(const struct kz_view *view, const json_t *object, const char *name);
@@ -70,14 +70,14 @@ json_t *kz_view_order(const struct kz_view *view, struct kz_queue_id queue, uint
 struct kz_joining {
     struct kz_queue_id queue;
     uint8_t category;
-    /* The time of application, in milliseconds since 1970 UTC. */
+    /* The application date to assume, in milliseconds since 1970 UTC. */
     int64_t time;
-    /* The current state of the application that moves. Its number is 0 for a new application. */
+    /* The current state of the application that moves. Its `number` is 0 for a new application. */
     struct kz_application_view moving;
 };
 
-/* Returns the position that the application would get, and the numbers of other applications that
- * would move back and forward. The cost is linear in the length of the queue. */
+/* Returns the position that the application would get, and how many other applications would move
+ * back and forward. The cost is linear in the length of the queue. */
 json_t *kz_view_joining(const struct kz_view *view, const struct kz_joining *joining);
 
 /* Returns the whole of QUEUE as allocated CSV text of OUT_SIZE bytes, or NULL for an unknown
@@ -99,21 +99,21 @@ struct kz_past_position {
 /* The facts about an application that the state machine does not keep. */
 struct kz_view_history {
     struct kz_past_position past;
-    /* The index of the last entry that a checkpoint covers, or 0 if no checkpoint covers the
-     * application yet. */
+    /* The index of the last ledger entry that a signed checkpoint covers, or 0 if no checkpoint
+     * covers the application yet. */
     uint64_t proven;
     int64_t proven_time;
 };
 
-/* Returns true if the cluster accepts wishes (R31), which requires version 4 of the rules or
- * later. */
+/* Returns true if families can store a list of preferred kindergartens (rule R31). This requires
+ * version 4 of the queue rules or later. */
 bool kz_view_has_wishes(const struct kz_view *view);
 
 /* The buffer size for an application's JSON text, including the NUL. */
 #define KZ_APPLICATION_TEXT_SIZE 2048
 
-/* The reader of an application. Each audience sees everything that the previous one sees, and
- * more. */
+/* The kind of client that reads an application's details. Each kind sees everything that the
+ * previous one sees, and more. */
 enum kz_audience { KZ_ANYBODY, KZ_ITS_STAFF, KZ_ITS_FAMILY };
 
 /* Writes the details of APPLICATION that AUDIENCE may see to OUT as NUL-terminated JSON, and

@@ -10,17 +10,19 @@ struct kz_timeline_event {
     uint32_t application;
     uint32_t index; /* The index of the entry that caused the change. */
     int64_t time;
-    uint32_t kindergarten; /* The kindergarten, if the new state is KZ_REFERRED. */
-    uint8_t type;          /* The type of the entry that caused the change. */
-    uint8_t state;         /* The application's state after the change. */
-    bool is_reused;        /* True once the simulation has reused this event. */
+    /* The kindergarten at which the child got a place, if the new state is KZ_REFERRED. */
+    uint32_t kindergarten;
+    uint8_t type;  /* The type of the entry that caused the change. */
+    uint8_t state; /* The application's state after the change. */
+    /* True once the simulation has used this event as the model for a family's response. */
+    bool is_reused;
 };
 
 /* The events of all applications of one territory. To initialize it, zero it and set
  * `territory`. */
 struct kz_timelines {
     uint32_t territory;
-    int64_t end; /* The time of the last entry. */
+    int64_t end; /* The time of the last ledger entry in the simulated period. */
     uint32_t count;
     uint32_t capacity;
     /* The events. kz_timelines_sort() orders them by application and then by entry index. */

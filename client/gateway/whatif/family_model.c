@@ -56,9 +56,9 @@ const struct kz_family_action *kz_family_model_next(const struct kz_family_model
 
 /* ---- Planning actions from the real timelines ---- */
 
-/* Returns true if an entry of TYPE ends a call or a referral by the family's own decision, as
- * opposed to a timeout in a `morning` entry, for example. In that case ACT is set to repeat the
- * decision. */
+/* Returns true if an entry of TYPE is a family's own response to an offered place (claiming,
+ * enrolling or declining), as opposed to an expired deadline, for example. In that case ACT is set
+ * to repeat the response. */
 static bool repeat_response(struct kz_family_action *act, uint8_t type)
 {
     switch (type) {
@@ -87,7 +87,8 @@ static struct kz_timeline_event *reuse_event(const struct kz_timelines *timeline
     return found;
 }
 
-/* Plans the response of APPLICATION, which has just reached STATE (KZ_CALLED or KZ_REFERRED). */
+/* Plans the response of the family of APPLICATION, which has just been offered a choice of places
+ * (STATE is KZ_CALLED) or been given a place (KZ_REFERRED). */
 static void plan(struct kz_family_model *families, uint64_t application, uint8_t state, int64_t now)
 {
     struct kz_timeline_event **example = state == KZ_CALLED ? &families->call : &families->referral;
@@ -174,14 +175,16 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
         kz_family_model_join(families, event->application, kz_machine_time(machine));
         if ((view.state == KZ_CALLED || view.state == KZ_REFERRED) &&
             repeat_response(&act, event->type))
-            /* Repeat the response to a call or a referral from before the simulated period. */
+            /* The family was offered a place before the simulated period, so repeat its real
+             * response. */
             push(families, act);
     }
 }
 
 /* ---- Performing actions ---- */
 
-/* Writes a claim for KINDERGARTEN to OUT_ENTRY. Returns true if the rules would accept it. */
+/* Writes an entry that claims a place at KINDERGARTEN to OUT_ENTRY. Returns true if the queue rules
+ * would accept it. */
 static bool can_claim(const struct kz_machine *machine, uint64_t application, uint32_t kindergarten,
                       struct kz_entry *out_entry)
 {
@@ -208,8 +211,9 @@ static bool take_turn(const struct kz_machine *machine, const struct kz_applicat
     return false;
 }
 
-/* Writes a wish for KINDERGARTEN to OUT_ENTRY. Returns false if the application is not waiting or
- * already has wishes, which are never overwritten. */
+/* Writes an entry to OUT_ENTRY that makes KINDERGARTEN the family's preferred kindergarten. Returns
+ * false if the application is not waiting or already has preferences, which are never
+ * overwritten. */
 static bool make_wish(const struct kz_application_view *view, uint32_t kindergarten,
                       struct kz_entry *out_entry)
 {
@@ -218,9 +222,9 @@ static bool make_wish(const struct kz_application_view *view, uint32_t kindergar
     return view->state == KZ_WAITING && view->wishes[0] == 0;
 }
 
-/* Claims the place that the family really got, if it is open. Otherwise plans another attempt for
- * the next day, and makes a resting application ready. Returns true if OUT_ENTRY is to be
- * appended. */
+/* Tries to claim the kindergarten place that the family got in the real ledger. If it is not
+ * available, plans another attempt for the next day. If the application is suspended (KZ_RESTING),
+ * the family also asks to wait in the queue again. Returns true if OUT_ENTRY is to be appended. */
 static bool look_for_place(struct kz_family_model *families, const struct kz_machine *machine,
                            const struct kz_application_view *view, struct kz_family_action act,
                            struct kz_entry *out_entry)

@@ -2,11 +2,12 @@
 /* A model of how families behave under different settings. Their real behaviour cannot be known, so
  * the model makes these assumptions:
  *
- * 1. A family that is called responds as it did in the real ledger: it claims a place after the
- *    same delay, or lets its turn pass. It claims the kindergarten that it really got, or else one
- *    of its wishes, or else any that has a free place.
+ * 1. A family that is called to choose a kindergarten responds as it did in the real ledger: it
+ *    claims a place after the same delay, or lets its turn pass. It claims the kindergarten that it
+ *    really got, or else one of its wishes (preferred kindergartens), or else any that has a free
+ *    place.
  * 2. A family that gets a place does what it really did, after the same delay: it enrols, declines
- *    the place, or lets the referral lapse.
+ *    the place, or lets the deadline pass.
  * 3. A family that got a place in the real ledger looks for that place from the same moment on, and
  *    claims it when it is open to all.
  * 4. A family that was never called in the real ledger responds like the family before it.
@@ -34,7 +35,7 @@ struct kz_family_action {
     int64_t time;
     /* The index of the real entry that this action repeats. It orders actions with equal times. */
     uint32_t index;
-    uint32_t application;  /* The application's number in the real ledger. */
+    uint32_t application;  /* The application's ID in the real ledger. */
     uint32_t kindergarten; /* The preferred kindergarten, or 0 for any. */
     enum kz_family_action_kind kind;
 };
@@ -42,14 +43,17 @@ struct kz_family_action {
 struct kz_family_model {
     const struct kz_timelines *timelines;
     const struct kz_renumbering *numbers;
-    bool adds_wishes; /* True if assumption 5 applies. */
+    /* True if the model must invent families' preferred kindergartens, because the simulated
+     * settings assign places by preference and the real ones did not. */
+    bool adds_wishes;
     /* The actor that writes the families' entries, or 0 if the ledger has no actors. */
     uint32_t actor;
     struct kz_family_action *acts; /* The planned actions, as a heap with the earliest first. */
     uint32_t count;
     uint32_t capacity;
-    /* The most recent call whose real response is known, or NULL if there is none yet. It is the
-     * example for assumption 4, and the next member is the same for referrals. */
+    /* The latest real events in which a family was called to choose a kindergarten (`call`) or got
+     * a place (`referral`) and then responded. A family with no such event of its own imitates that
+     * response. Each is NULL until the first such event. */
     struct kz_timeline_event *call;
     struct kz_timeline_event *referral;
 };
@@ -60,11 +64,11 @@ void kz_family_model_begin(struct kz_family_model *families, const struct kz_tim
                            const struct kz_renumbering *numbers, const struct kz_machine *machine,
                            bool by_wishes);
 
-/* Adds an application to the model. APPLICATION is its number in the real ledger. */
+/* Adds an application to the model. APPLICATION is its ID in the real ledger. */
 void kz_family_model_join(struct kz_family_model *families, uint64_t application, int64_t now);
 
-/* Plans the responses of the families that were called or got a place in the last entry that
- * MACHINE applied. */
+/* Plans the responses of the families that were offered or given a kindergarten place by the last
+ * entry that MACHINE applied. */
 void kz_family_model_observe(struct kz_family_model *families, const struct kz_machine *machine);
 
 /* Returns the earliest planned action, or NULL if there is none. */

@@ -93,7 +93,8 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 
 static int start(struct kz_whatif_launcher *launcher)
 {
-    /* This path starts the running version, even if the package has been upgraded since. */
+    /* /proc/self/exe is the binary of this process, even if an upgrade has since replaced the
+     * installed file. The child therefore runs the same version. */
     char program[] = "/proc/self/exe";
     char name[] = "kezek-gateway";
     char command[] = "trial";

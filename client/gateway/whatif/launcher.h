@@ -19,9 +19,9 @@ typedef void (*kz_whatif_callback)(void *data, int code, char *text, size_t size
  * the launcher. */
 struct kz_whatif_launcher *kz_whatif_launcher_create(uv_loop_t *loop, const char *data);
 
-/* Starts a simulation of the policy in the SIZE bytes at LINE. CALLBACK is called with
- * CALLBACK_DATA, always after this function has returned. Returns false if another simulation is
- * running or LINE is too long. */
+/* Starts a simulation. LINE has SIZE bytes of JSON with the settings to simulate. CALLBACK is
+ * called with CALLBACK_DATA, always after this function has returned. Returns false if another
+ * simulation is running or LINE is too long. */
 bool kz_whatif_launcher_begin(struct kz_whatif_launcher *launcher, const char *line, size_t size,
                               kz_whatif_callback callback, void *callback_data);
 

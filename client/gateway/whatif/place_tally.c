@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Statistics on a territory's places. Each free place is tracked from its report to its
- * referral. */
+/* Statistics on a territory's kindergarten places. Each free place is tracked from the day on which
+ * it is reported until it is given to a child. */
 #include "client/gateway/whatif/place_tally.h"
 
 #include "client/replay/report/actions.h"
@@ -46,8 +46,8 @@ static bool is_equivalent(const struct kz_free_place *a, const struct kz_free_pl
            a->kind == b->kind;
 }
 
-/* Removes a place that was given to a child, and counts the days that it stayed empty. Of several
- * equivalent places, the one that has been free for the longest is taken. */
+/* Removes a kindergarten place that was given to a child, and records how many days it was vacant.
+ * Of several equivalent places, the one that has been vacant for the longest is taken. */
 static void give_place(struct kz_tally *tally, struct kz_free_place taken)
 {
     uint32_t place = 0;
@@ -100,8 +100,9 @@ static void begin_referral(struct kz_tally *tally, const struct kz_machine *mach
                                              today(tally, machine)});
 }
 
-/* Ends a referral. Its place becomes free again (R24), unless the child was enrolled, the place did
- * not exist (R37), or the kindergarten is closed. */
+/* Handles the end of a referral, which is a child's reservation of a kindergarten place. The place
+ * becomes free again (rule R24), unless the child was enrolled, the place turned out not to exist
+ * (rule R37), or the kindergarten is closed. */
 static void end_referral(struct kz_tally *tally, const struct kz_machine *machine,
                          const struct kz_entry *entry, const struct kz_machine_change *change)
 {

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Statistics on the places of a territory: how many were given in queue order, how many went to the
- * fastest claimant, and for how many days each stayed empty. */
+/* Statistics on the kindergarten places of a territory: how many were given in queue order, how
+ * many went to the fastest family, and for how many days each stayed vacant. */
 #ifndef KZ_WHATIF_PLACE_TALLY_H
 #define KZ_WHATIF_PLACE_TALLY_H
 
 #include "client/replay/report/count_map.h"
 #include "statemachine/rules/machine.h"
 
-/* A place that stayed empty for more days is counted with this number. */
+/* The last bucket of the histogram of vacant days. Longer vacancies are counted in it too. */
 #define KZ_TALLY_DAYS 400
 
 struct kz_free_place {
@@ -19,16 +19,20 @@ struct kz_free_place {
 
 struct kz_tally {
     uint32_t territory;
-    uint64_t by_turn;  /* The number of places given in queue order, by a call or by wishes. */
-    uint64_t by_speed; /* The number of places that were claimed while they were open to all. */
-    /* The number of given places that came back because the referral ended without an enrolment. */
+    /* The number of kindergarten places that were given to families in queue order. */
+    uint64_t by_turn;
+    /* The number of places that were open to all families and went to the fastest one. */
+    uint64_t by_speed;
+    /* The number of places that were given to a child who then did not enrol. */
     uint64_t returned;
-    /* A histogram of the given places, by the number of days that they stayed empty. */
+    /* A histogram of the places that were given to children, by the number of days that each had
+     * been vacant. */
     uint64_t empty[KZ_TALLY_DAYS + 1];
     struct kz_free_place *free; /* The places that are free now, the oldest first. */
     uint32_t count;
     uint32_t capacity;
-    struct kz_count_map referrals; /* Maps each referred application to its kindergarten. */
+    /* Maps each application that has a place, but is not enrolled yet, to its kindergarten. */
+    struct kz_count_map referrals;
 };
 
 /* Initializes TALLY with the free places and referrals that TERRITORY has in MACHINE. Takes
@@ -39,9 +43,9 @@ void kz_tally_begin(struct kz_tally *tally, const struct kz_machine *machine, ui
 void kz_tally_take(struct kz_tally *tally, const struct kz_machine *machine,
                    const struct kz_entry *entry);
 
-/* Returns a quantile of the time that places stayed empty: the number of days that TENTHS tenths of
- * the places did not exceed. Places that are still free count with their days so far. Returns -1 if
- * there were no places. */
+/* Returns a quantile of the number of days that kindergarten places stayed vacant. TENTHS selects
+ * the quantile: 5 is the median, and 9 is the 90th percentile. Places that are still vacant count
+ * with their days so far. Returns -1 if there were no places. */
 int32_t kz_tally_days(const struct kz_tally *tally, const struct kz_machine *machine,
                       uint64_t tenths);
 

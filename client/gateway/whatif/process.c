@@ -70,7 +70,8 @@ int kz_whatif_process_run(const char *data)
     if (ferror(stdin) != 0) status = kz_error_set(&error, KZ_IO, "cannot read standard input");
     if (status == KZ_OK && line.entry.type != KZ_POLICY) status = KZ_MALFORMED;
     if (status == KZ_OK) status = kz_log_open(data, KZ_LOG_READ_ONLY, 0, &log, &error);
-    /* Do not report a missing ledger as a history that is too short. */
+    /* Below, KZ_NOT_FOUND means that the territory's history is too short. Report a missing ledger
+     * as an I/O error instead. */
     if (status == KZ_NOT_FOUND) status = KZ_IO;
     if (status == KZ_OK) {
         status = kz_whatif_run(data, log, &line.entry.policy, &whatif, &error);

@@ -3,8 +3,9 @@
  * gateway's mirror and exits. It has limits on CPU time and memory, and runs at the lowest
  * priority.
  *
- *   input:  a `policy` command as one line of JSON (client/common/json)
- *   output: {from, to, was, with}, where the last two are as in struct kz_whatif_results
+ * Its standard input is a `policy` command with the settings to simulate, as one line of JSON
+ * (client/common/json). Its standard output is a JSON object with the period (`from`, `to`), the
+ * real results (`was`) and the simulated results (`with`). See struct kz_whatif_results.
  *
  * The exit code is 0 on success, or one of the two below. Any other code means that the simulation
  * failed.
@@ -12,8 +13,9 @@
 #ifndef KZ_WHATIF_PROCESS_H
 #define KZ_WHATIF_PROCESS_H
 
-#define KZ_WHATIF_SHORT   3 /* The territory's history is too short. */
-#define KZ_WHATIF_REFUSED 4 /* The rules refuse the settings. */
+#define KZ_WHATIF_SHORT 3 /* The territory's history is too short. */
+/* The queue rules do not allow the settings that were to be simulated. */
+#define KZ_WHATIF_REFUSED 4
 
 /* Runs the simulation on the mirror in the directory DATA. Returns the exit code of the process. */
 int kz_whatif_process_run(const char *data);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A mapping between the application numbers in the real ledger and those in the simulation. An
- * application's number is the index of its entry, and the indexes shift when the simulated settings
- * produce more or fewer clock entries. */
+/* A mapping between the application numbers (IDs) in the real ledger and those in the simulation.
+ * An application's number is the index of the ledger entry that created it. These indexes shift,
+ * because different settings produce more or fewer entries in between. */
 #ifndef KZ_WHATIF_RENUMBERING_H
 #define KZ_WHATIF_RENUMBERING_H
 

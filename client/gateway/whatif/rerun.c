@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The rerun of a territory's history. It merges real entries, generated clock entries and the
- * families' modelled actions in order of time. */
+/* The rerun of a territory's history. It merges three sources in order of time: entries of the real
+ * ledger, the scheduled entries that a leader would append, and the modelled actions of
+ * families. */
 #include "client/gateway/whatif/rerun.h"
 
 #include "statemachine/base/assert.h"
@@ -24,8 +25,8 @@ static enum kz_result append(struct kz_rerun *rerun, const struct kz_entry *entr
     return KZ_RESULT_OK;
 }
 
-/* Appends the clock entries that are due at TIME, as a leader would: publications, mornings and
- * grants. */
+/* Appends the scheduled entries that are due at TIME, as a leader would. They publish free places
+ * in the evening, open them in the morning, and offer them to families. */
 static void append_due_entries(struct kz_rerun *rerun, int64_t time)
 {
     struct kz_entry due[DUE_MAX];
@@ -43,8 +44,8 @@ static void append_and_call(struct kz_rerun *rerun, const struct kz_entry *entry
     if (kz_machine_is_calling(rerun->machine)) append_due_entries(rerun, entry->time);
 }
 
-/* Appends all clock entries and family actions that precede the real entry INDEX, whose time is
- * TIME. */
+/* Appends all scheduled entries and modelled family actions that precede the real ledger's entry
+ * INDEX, whose time is TIME. */
 static void advance_to(struct kz_rerun *rerun, int64_t time, uint64_t index)
 {
     struct kz_entry entry;
@@ -64,9 +65,10 @@ static void advance_to(struct kz_rerun *rerun, int64_t time, uint64_t index)
 
 /* ---- Entries of the real ledger ---- */
 
-/* Returns true if the real ENTRY must be skipped: it is a clock entry or a family's response, which
- * the rerun generates itself, or a policy of the simulated territory, or a cluster entry other than
- * `version`. */
+/* Returns true if the rerun must skip the real ledger's ENTRY. It skips:
+ * - scheduled entries and families' responses to offered places, which it generates itself;
+ * - changes to the simulated territory's settings, which would replace the simulated ones;
+ * - the cluster's internal entries, except those that raise the version of the rules. */
 static bool is_skipped(const struct kz_rerun *rerun, uint64_t index, const struct kz_entry *entry)
 {
     if (kz_type_is_clock(entry->type)) return true;
@@ -96,8 +98,9 @@ void kz_rerun_take(struct kz_rerun *rerun, uint64_t index, const struct kz_entry
 {
     struct kz_entry entry = *real;
 
-    /* A gap of more than a day means that the cluster had no leader. The real ledger has no
-     * mornings for that time, so the rerun skips them too. */
+    /* A running cluster appends scheduled entries every day, so a gap of more than a day means that
+     * it had no leader. The real ledger has no scheduled entries for that time, so the rerun
+     * generates none either. */
     if (real->time - rerun->last > DAY_MS)
         rerun->next_due = kz_machine_next_due(rerun->machine, real->time);
     rerun->last = real->time;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A rerun of a territory's history with different settings. The state machine receives the real
- * entries of staff and families, with two exceptions: clock entries are generated from the new
- * settings, and families' responses to calls and referrals come from family_model.h. */
+/* A rerun of a territory's history with different settings. The state machine receives the entries
+ * of the real ledger, with two exceptions. The scheduled entries that the leader appends are
+ * generated from the new settings. Families' responses to offered places come from the model in
+ * family_model.h. */
 #ifndef KZ_WHATIF_RERUN_H
 #define KZ_WHATIF_RERUN_H
 
@@ -14,14 +15,15 @@ struct kz_rerun {
     struct kz_renumbering numbers;
     struct kz_family_model families;
     struct kz_tally tally;
-    int64_t next_due; /* The time at which the next clock entry is due. */
-    int64_t last;     /* The time of the last entry from the real ledger. */
+    /* The time at which the next scheduled entry, such as the evening's publication, is due. */
+    int64_t next_due;
+    int64_t last; /* The time of the last entry from the real ledger. */
 };
 
-/* Starts a rerun from MACHINE, which has the state at the start of TIMELINES, and applies POLICY,
- * in which every setting must be specified. The arguments must outlive RERUN. Returns the result
- * that the rules give the policy. Unless it is KZ_RESULT_OK, the rerun has not started and needs no
- * cleanup. */
+/* Starts a rerun from MACHINE, which has the state at the start of TIMELINES, and applies the
+ * settings in POLICY, which must specify all of them. The arguments must outlive RERUN. Returns
+ * KZ_RESULT_OK, or the reason why the queue rules refuse the settings. After a refusal, RERUN needs
+ * no cleanup. */
 enum kz_result kz_rerun_begin(struct kz_rerun *rerun, struct kz_machine *machine,
                               struct kz_timelines *timelines,
                               const struct kz_policy_fields *policy);

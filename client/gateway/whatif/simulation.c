@@ -49,8 +49,8 @@ static enum kz_status read_entries(struct kz_log *log, uint64_t first, uint64_t 
 
 /* ---- First pass: the real history ---- */
 
-/* The state of the first pass. The simulated period starts with the territory's first `morning`
- * entry in the replayed range. */
+/* The state of the first pass, which replays the real history. The simulated period starts with the
+ * territory's first `morning` entry (the daily opening of places) in the replayed range. */
 struct baseline {
     struct kz_machine *machine;
     struct kz_timelines timelines;
@@ -92,8 +92,8 @@ static struct kz_whatif_results read_results(const struct kz_tally *tally,
                                       .left = tally->count};
 }
 
-/* Finds the index of the entry after which the first pass starts, given the limits on days and on
- * entries. */
+/* Finds the index of the ledger entry after which the replay of the real history starts. The replay
+ * covers at most the last KZ_WHATIF_DAYS days and the last KZ_WHATIF_ENTRIES entries. */
 static enum kz_status find_start(struct kz_log *log, uint64_t last, uint64_t *out_index,
                                  struct kz_error *error)
 {

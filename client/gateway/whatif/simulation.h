@@ -15,17 +15,17 @@
 #define KZ_WHATIF_ENTRIES 3000000
 
 struct kz_whatif_results {
-    /* The number of places given in queue order, by a call or by wishes. The next member counts
-     * those that were claimed while they were open to all. */
+    /* `by_turn` counts the kindergarten places that were given to families in queue order.
+     * `by_speed` counts those that were open to all families and went to the fastest one. */
     uint64_t by_turn;
     uint64_t by_speed;
-    /* The number of given places that came back because the referral ended without an enrolment. */
+    /* The number of places that were given to a child who then did not enrol. */
     uint64_t returned;
-    /* The median number of days that a place stayed empty, or -1 if there were no places. */
+    /* The median number of days that a kindergarten place was vacant, or -1 if there were none. */
     int32_t half_days;
-    /* The 90th percentile of the days that a place stayed empty, or -1 if there were no places. */
+    /* The 90th percentile of the days that a place was vacant, or -1 if there were no places. */
     int32_t most_days;
-    uint32_t left; /* The number of places that are free at the end. */
+    uint32_t left; /* The number of kindergarten places that are vacant at the end of the period. */
 };
 
 struct kz_whatif {

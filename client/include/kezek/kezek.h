@@ -86,11 +86,12 @@ KEZEK_API const char *kezek_version(void);
 /* The result of a command, a query or another call. The numeric values never change. */
 enum kezek_code {
     KEZEK_OK = 0, /* Success. For a command, the entry is in the ledger and its result is "ok". */
-    /* The rules refused the request, or the client is not authorized. See `result` and `text`. */
+    /* The queue rules refused the request, or the client is not authorized. The members `result`
+     * and `text` of the outcome give the reason. */
     KEZEK_REFUSED = 1,
     KEZEK_NOT_FOUND = 2, /* The object that the request refers to does not exist. */
     KEZEK_USAGE = 3,     /* The caller passed an invalid argument. Nothing was appended. */
-    /* A limit of the node was exceeded. Nothing was appended, so try again later. */
+    /* The node is overloaded or has reached a limit. Nothing was appended, so try again later. */
     KEZEK_BUSY = 4,
     KEZEK_UNAVAILABLE = 5, /* No leader was available before the timeout. Nothing was appended. */
     /* The command was sent, but no response arrived before the timeout, so it may or may not have
@@ -120,13 +121,16 @@ struct kezek_error {
 
 /* The state of a connection, as passed to the `on_state` callback. */
 struct kezek_state {
-    bool ready;          /* True if the client is connected to a node that accepts its requests. */
-    uint64_t node;       /* The id of the connected node, or 0 if there is none. */
-    uint64_t leader;     /* The id of the leader according to that node, or 0 if unknown. */
-    uint32_t actor;      /* The actor that has the client's key, or 0 if there is none. */
+    bool ready;      /* True if the client is connected to a node that accepts its requests. */
+    uint64_t node;   /* The id of the connected node, or 0 if there is none. */
+    uint64_t leader; /* The id of the leader according to that node, or 0 if unknown. */
+    /* The ID of the actor (a registered identity) that has the client's key, or 0 if there is
+     * none. */
+    uint32_t actor;
     const char *role;    /* The role of that actor, or NULL if there is no actor. */
     const char *address; /* The address of the node that was contacted most recently. */
-    const char *text;    /* A one-line description of the change, suitable for a log. */
+    /* A one-line description of what happened to the connection, suitable for a log. */
+    const char *text;
 };
 
 /* The options of a connection, which specify the cluster and the client's identity.
@@ -150,10 +154,11 @@ struct kezek_options {
      * it is "", the connection uses a temporary key, and the directory `known` is not used. */
     const char *key_file;
     uint8_t cluster[16]; /* The required cluster id, or all zeros to accept any cluster. */
-    /* The timeout of each request, including retries. The default (0) is 10,000. */
+    /* The timeout of each request in milliseconds, including retries. 0 selects the default of 10
+     * seconds. */
     uint32_t timeout_ms;
     /* If true, the client stays with the nearest node even if that node is not the leader. Use this
-     * for watches and for queries with KEZEK_LOCAL. */
+     * to watch the ledger, and for queries with KEZEK_LOCAL. */
     bool any_node;
     uint8_t never_read[3];
     /* An optional callback, which is called with `data` when the client connects to a node or loses
@@ -195,13 +200,15 @@ KEZEK_API void kezek_disconnect(struct kezek_connection *connection);
 struct kezek_command {
     size_t size;
     const char *type; /* The entry type, for example "application" or "claim". */
-    /* The actor that submits the command (R30), or 0 for the first actor with the client's key. */
+    /* The ID of the actor (a registered identity with a role, R30) that submits the command. If it
+     * is 0, the library uses the first actor that has the client's key. */
     uint32_t actor;
     uint32_t timeout_ms; /* The timeout, or 0 for the connection's timeout. */
-    /* If true, the command need not be ordered after earlier commands, and no entry is appended if
-     * the rules refuse it. This suits a family's first attempt to claim a place, for example. Such
-     * a refusal has `as_of` instead of `index` in its outcome. The cluster does not remember the
-     * refusal, so the same command may succeed later. */
+    /* If true, the command need not be ordered after the client's earlier commands. The leader can
+     * then refuse it without recording the refusal in the ledger. This suits commands that often
+     * fail, such as a family's attempt to claim a kindergarten place. The outcome of such a refusal
+     * has `as_of` instead of `index`. The cluster does not remember the refusal, so the same
+     * command may succeed later. */
     bool independent;
     /* True if an earlier submission may have appended this command. A timeout is then reported as
      * KEZEK_UNKNOWN, and never as KEZEK_UNAVAILABLE. The library sets this member, and
@@ -209,24 +216,26 @@ struct kezek_command {
     bool submitted;
     uint8_t never_read[2];
     uint32_t given; /* A bit mask of the fields that kezek_command_set() has set. */
-    /* The request id (R29). If it is all zeros, the library generates one on submission. */
+    /* The request id, with which the cluster detects a retry of this command (R29). If it is all
+     * zeros, the library generates one on submission. */
     uint8_t request[16];
-    /* The family code (40 digits), or NULL. It is read when the command is submitted. For the types
-     * "application" and "secret", its hash becomes `secret_hash`. An actor with the role "portal"
-     * needs the code to act on an application, and so must give it for the types "withdraw",
-     * "claim", "decline", "ready", "rest" and "wish". */
+    /* The family's secret code (40 digits), or NULL. It is read when the command is submitted. For
+     * the types "application" and "secret", its hash becomes `secret_hash`. An actor with the role
+     * "portal" needs the code to act on an application, and so must give it for the types
+     * "withdraw", "claim", "decline", "ready", "rest" and "wish". */
     const char *code;
 
     uint64_t application, bulletin;
     uint32_t territory, kindergarten;
-    uint32_t number; /* The number of the actor that an "actor" entry defines. */
+    uint32_t number; /* The ID of the actor that an "actor" entry creates or changes. */
     uint16_t birth_year;
     uint8_t never_read_2[2];
-    const char *kind;        /* "ordinary" or "correctional". */
-    const char *category;    /* "out_of_turn", "first_priority" or "general". */
-    const char *role;        /* The role that an "actor" entry assigns, such as "clerk". */
-    const char *access_unit; /* "working" or "calendar". */
-    char name[124];          /* The NUL-terminated UTF-8 name of a territory or kindergarten. */
+    const char *kind;     /* "ordinary" or "correctional". */
+    const char *category; /* "out_of_turn", "first_priority" or "general". */
+    const char *role;     /* The role that an "actor" entry assigns, such as "clerk". */
+    /* How a policy counts `access_days`: in "working" or in "calendar" days. */
+    const char *access_unit;
+    char name[124]; /* The NUL-terminated UTF-8 name of a territory or kindergarten. */
     /* `child` is the child's pseudonym. All programs must use the same pseudonym for a child,
      * because the child could otherwise enter the queue twice. Get it from the HTTP API with
      * POST /api/v1/pseudonyms. */
@@ -239,12 +248,16 @@ struct kezek_command {
     bool open, working, register_closed;
     uint8_t never_read_4;
 
-    /* The following members were added in version 1.1. */
-    uint64_t twin; /* The twin's application number (R35). */
+    /* The following struct members were added in version 1.1 of the library. */
+    /* The application number of a sibling who should get the same kindergarten (R35). */
+    uint64_t twin;
     /* The kindergartens that the family wants, in order of preference (R31). 0 means no wish. */
     uint32_t first, second, third, fourth, fifth;
-    int32_t last_day;       /* The new last day of a referral, for "extend" (R36). */
-    bool by_wishes, halted; /* Policy settings, which keep their values if omitted. */
+    /* For the type "extend", the new deadline for enrolling, in days since 1970-01-01 (R36). */
+    int32_t last_day;
+    /* Two settings of a policy, which keep their values if omitted. `by_wishes` assigns places by
+     * families' preferences, and `halted` suspends the publication of free places (R11). */
+    bool by_wishes, halted;
     uint8_t reserved[6];
 };
 
@@ -258,14 +271,16 @@ KEZEK_API enum kezek_code kezek_command_set(struct kezek_command *command, const
 /* The outcome of a command. */
 struct kezek_outcome {
     enum kezek_code code;
-    uint32_t retry_ms;  /* The suggested delay before a retry, or 0 if a retry cannot help. */
-    const char *result; /* The result of the rules, such as "ok" or "no_place", or NULL. */
+    uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
+    /* The result of applying the queue rules, such as "ok" or "no_place", or NULL if there is
+     * none. */
+    const char *result;
     /* True if an earlier entry has the same request id. `index` and `result` then describe that
      * entry. */
     bool repeated;
     uint64_t index; /* The index of the entry, or 0 if there is no entry. */
-    /* If the command was refused without an entry, the index of the last entry that was applied
-     * when the rules evaluated it. Otherwise 0. */
+    /* If the command was refused without being appended to the ledger, the index of the last entry
+     * that had been applied when the command was checked. Otherwise 0. */
     uint64_t as_of;
     int64_t time;        /* The entry's time in milliseconds since 1970 UTC, or 0 if unknown. */
     uint8_t request[16]; /* The command's request id. */
@@ -293,9 +308,10 @@ KEZEK_API enum kezek_code kezek_draw_request(uint8_t out_request[16], struct kez
 
 #define KEZEK_CODE_SIZE 41 /* The buffer size for a family code: 40 digits and a NUL. */
 
-/* Generates a family code, which consists of 128 random bits and a check digit that detects typing
- * errors. Give the code to the family, because the ledger stores only its hash. Returns the same
- * codes as kezek_draw_request(). */
+/* Generates a family code, which is the secret with which a family proves that an application is
+ * its own. It consists of 128 random bits and a check digit that detects typing errors. Give the
+ * code to the family, because the ledger stores only its hash. Returns KEZEK_OK, or
+ * KEZEK_UNAVAILABLE if the system cannot provide random numbers. */
 KEZEK_API enum kezek_code kezek_draw_code(char out_digits[KEZEK_CODE_SIZE],
                                           struct kezek_error *error);
 
@@ -314,26 +330,29 @@ enum kezek_freshness {
     KEZEK_LOCAL = 1,
 };
 
-/* The kinds of query. In each comment, the members of struct kezek_question that the query needs
- * are before the arrow, and the member of struct kezek_answer that holds the result is after it. */
+/* The kinds of query. Each comment names the members of struct kezek_question that the query takes,
+ * and the member of struct kezek_answer that it sets. */
 enum kezek_question_what {
-    KEZEK_ASK_STATUS = 1,      /* No parameters → `status`. */
-    KEZEK_ASK_APPLICATION = 2, /* `number` → `application`. */
-    /* `numbers`, `count` (at most 4,096) → `positions`, with one item for each number. */
+    KEZEK_ASK_STATUS = 1,      /* Takes no parameters, and sets `status` in the answer. */
+    KEZEK_ASK_APPLICATION = 2, /* Takes `number`, and sets `application` in the answer. */
+    /* Takes `numbers` and `count` (at most 4,096), and sets `positions` in the answer, with one
+     * item for each application number. */
     KEZEK_ASK_POSITIONS = 3,
-    /* `territory`, `birth_year`, `kind`, `first`, `count` (at most 4,096) → `queue`. */
+    /* Takes `territory`, `birth_year`, `kind`, `first` and `count` (at most 4,096), and sets
+     * `queue` in the answer. */
     KEZEK_ASK_QUEUE = 4,
-    KEZEK_ASK_BULLETINS = 5, /* `territory` → `bulletins`. */
-    KEZEK_ASK_REQUEST = 6,   /* `request` → `outcome`. */
-    KEZEK_ASK_TERRITORY = 7, /* `territory` → `territory`. */
-    KEZEK_ASK_PLACES = 8,    /* `territory` → `places`. */
-    KEZEK_ASK_MEMBERS = 9,   /* No parameters → `members`. */
+    KEZEK_ASK_BULLETINS = 5, /* Takes `territory`, and sets `bulletins` in the answer. */
+    KEZEK_ASK_REQUEST = 6,   /* Takes the request id `request`, and sets `outcome` in the answer. */
+    KEZEK_ASK_TERRITORY = 7, /* Takes the ID `territory`, and sets `territory` in the answer. */
+    KEZEK_ASK_PLACES = 8,    /* Takes `territory`, and sets `places` in the answer. */
+    KEZEK_ASK_MEMBERS = 9,   /* Takes no parameters, and sets `members` in the answer. */
     /* The following queries return one page of a list, in the order in which the items entered the
      * ledger. `count` may be at most 1,024. To get the next page, repeat the query with the
      * answer's `next` as `first`, until `next` is 0. A page may be empty before the list ends. */
-    KEZEK_ASK_TERRITORIES = 10,   /* `first`, `count` → `territories`. */
-    KEZEK_ASK_KINDERGARTENS = 11, /* `territory`, `first`, `count` → `kindergartens`. */
-    KEZEK_ASK_ACTORS = 12,        /* `first`, `count` → `actors`. */
+    KEZEK_ASK_TERRITORIES = 10, /* Takes `first` and `count`, and sets `territories`. */
+    /* Takes `territory`, `first` and `count`, and sets `kindergartens` in the answer. */
+    KEZEK_ASK_KINDERGARTENS = 11,
+    KEZEK_ASK_ACTORS = 12, /* Takes `first` and `count`, and sets `actors` in the answer. */
 };
 
 /* A query. Set `what`, and the parameters that enum kezek_question_what lists for it. */
@@ -345,20 +364,21 @@ struct kezek_question {
     uint8_t never_read[4];
     uint64_t number;         /* An application number. */
     const uint64_t *numbers; /* An array of `count` application numbers. */
-    uint32_t count;          /* The number of positions or list slots to query. */
+    /* The length of `numbers`, or the size of the requested page of a queue or list. */
+    uint32_t count;
     uint32_t territory;
     uint16_t birth_year;
     uint8_t never_read_2[6];
     const char *kind;    /* "ordinary" or "correctional". */
-    uint32_t first;      /* The first position of a queue or slot of a list to return, from 1. */
+    uint32_t first;      /* The start of the requested page of a queue or list, counted from 1. */
     uint8_t request[16]; /* The request id of a command. */
     uint8_t never_read_3[4];
 };
 
-/* The following structs hold the results of queries. Later versions may add members at the
- * end of a struct that is returned alone. A list item grows only into its `reserved` member, and a
- * list item without that member never changes. A member that an older node does not send is
- * zero. */
+/* The following structs hold the results of queries. Later versions of the library may add members
+ * at the end of a struct that is returned alone. A struct that is returned in an array keeps its
+ * size, so new members can only replace its `reserved` member. A member that an older node does not
+ * send is zero. */
 
 /* The status of the responding node. */
 struct kezek_status {
@@ -367,7 +387,7 @@ struct kezek_status {
      * applications. */
     uint64_t node, leader, term, last_index, commit_index, applied_index, used_bytes, waiting;
     const char *role;    /* "follower", "candidate", "leader", "starting" or "halted". */
-    uint8_t digest[16];  /* A hash of the state as of `applied_index`. */
+    uint8_t digest[16];  /* A hash of the node's state machine after the entry `applied_index`. */
     uint8_t cluster[16]; /* The cluster id. */
     bool ready;          /* True if the node is up to date and the cluster accepts writes. */
     /* A description of the node's health, with the reason if it is not ready. It is NULL if the
@@ -382,22 +402,30 @@ struct kezek_application {
     uint16_t birth_year;
     const char *kind, *category, *state;
     uint32_t position; /* The position in the queue, from 1, or 0 if it is not waiting. */
-    /* `owed` is true if the application is owed a call (R6). `by_grant` is true if its referral was
-     * obtained by a grant (R17). */
+    /* `owed` is true if the application goes before all categories, for example because a place
+     * that it was offered was taken back (R6). `by_grant` is true if the family got its place when
+     * its turn came, and not from the places that were open to all (R17). */
     bool owed, by_grant;
-    uint8_t unused;     /* The number of unused grants, up to 255 (R27). */
+    /* The number of turns that the family did not use, up to 255. A turn is unused if the family
+     * takes no place, declines its place or misses the deadline for enrolling (R27). */
+    uint8_t unused;
     int64_t applied_at; /* The application date, in milliseconds since 1970 UTC. */
-    /* The bulletin of a called application, and the referral number of a referred one, or 0. */
+    /* `bulletin` identifies the list of free places that a "called" application may choose from.
+     * `referral` identifies the reservation of a "referred" application's place. Each is 0 in other
+     * states. */
     uint64_t bulletin, referral;
-    uint32_t kindergarten; /* The kindergarten of the referral, or 0. */
-    /* The last day of the grant, referral or pause, in days since 1970-01-01, or 0. */
+    uint32_t kindergarten; /* The kindergarten at which the child got a place, or 0. */
+    /* The last day of the state "called", "referred" or "paused", in days since 1970-01-01, or
+     * 0. */
     int32_t last_day;
     uint8_t child[16]; /* The child's pseudonym. */
 
-    /* The following members were added in version 1.1. */
-    uint64_t twin;      /* The application that is named as its twin (R35), or 0. */
-    uint32_t wishes[5]; /* The wanted kindergartens, best first. Unused wishes are 0. */
-    bool extended;      /* True if the referral's last day was extended (R36). */
+    /* The following struct members were added in version 1.1 of the library. */
+    /* The application of a sibling who should get the same kindergarten (R35), or 0. */
+    uint64_t twin;
+    /* The IDs of the family's preferred kindergartens, best first. Unused elements are 0. */
+    uint32_t wishes[5];
+    bool extended; /* True if the deadline for enrolling was extended (R36). */
     uint8_t reserved[3];
 };
 
@@ -409,22 +437,28 @@ struct kezek_position {
 
 /* The totals of a queue, and a range of its waiting applications. */
 struct kezek_queue {
-    /* The first four members count the waiting applications: those that are owed a call, and the
-     * others by category. `cycle` is the position in the ratio cycle (R7). `calls_due` and
-     * `open_places` are totals for the queue. */
+    /* The first four members count the waiting applications: `owed` those that go before all
+     * categories (R6), and the others by category. `cycle` is the current step of the alternation
+     * between the categories "first_priority" and "general" (R7). `calls_due` is the number of
+     * families that are still to be offered a place. `open_places` is the number of places that any
+     * family may claim. */
     uint32_t owed, out_of_turn, first_priority, general, cycle, calls_due, open_places;
     uint32_t count;
-    /* `count` application numbers in calling order, starting at the requested position. */
+    /* The IDs of `count` waiting applications in queue order, from the requested position on. */
     const uint64_t *numbers;
 };
 
-/* A bulletin, which holds the free places of one queue that were published on one evening. */
+/* A bulletin, which lists the free kindergarten places of one queue that were published on one
+ * evening. */
 struct kezek_bulletin {
-    uint64_t index; /* The index of its "publish" entry. */
+    uint64_t index; /* The index of the "publish" entry that created the bulletin. */
     uint16_t birth_year;
     const char *kind;
-    bool in_priority; /* True if it is in priority (R23), and false if it is only published. */
-    int32_t last_day; /* Its last day in priority, in days since 1970-01-01, or 0. */
+    /* True if its places are reserved for the families whose turn it is (R23). False if they are
+     * published but cannot be claimed until the morning. */
+    bool in_priority;
+    /* The last day on which its places are reserved, in days since 1970-01-01, or 0. */
+    int32_t last_day;
     uint32_t free_places, calls_due, grants;
     uint64_t reserved[4];
 };
@@ -434,13 +468,15 @@ struct kezek_places {
     uint32_t kindergarten;
     uint16_t birth_year;
     const char *kind;
-    const char *state; /* The stage of these places: "reported", "bulletin" or "open". */
+    /* The stage of these places: "reported" (not published yet), "bulletin" (published in a
+     * bulletin) or "open" (available to any family). */
+    const char *state;
     uint64_t bulletin; /* The bulletin's index if `state` is "bulletin", or else 0. */
     uint32_t free_places;
     uint64_t reserved[4];
 };
 
-/* A territory and its policy. R11 describes the settings. */
+/* A territory and its settings. Rule R11 in docs/reference/rules.md describes them. */
 struct kezek_territory {
     uint32_t territory;
     char name[124];
@@ -450,7 +486,7 @@ struct kezek_territory {
     const char *access_unit;
     int32_t referral_days, stop_list_days, unused_limit;
     bool register_closed;
-    bool by_wishes, halted; /* These two members were added in version 1.1. */
+    bool by_wishes, halted; /* These two settings were added in version 1.1 of the library. */
     uint64_t reserved[4];
 };
 
@@ -477,12 +513,13 @@ struct kezek_member {
     uint64_t id;
     const char *role;              /* The member's role, such as "voter" or "standby". */
     char peer[KEZEK_ADDRESS_SIZE]; /* The address for other nodes. */
-    /* The address for clients that the member last reported, or else the one it was added with. */
+    /* The address for clients that this node last reported, or else the one it was added with. */
     char client[KEZEK_ADDRESS_SIZE];
     uint8_t key[32]; /* The member's Ed25519 public key, or all zeros if unknown. */
     /* True if the member and the responding node are connected in both directions. */
     bool connected;
-    /* The highest index that the member is known to have. It is 0 unless the leader responds. */
+    /* The highest ledger index that this node is known to have stored. Only the leader tracks it,
+     * so it is 0 if another node answered the query. */
     uint64_t match;
     /* The time on the member's clock in milliseconds since 1970 UTC, or 0 if unknown. */
     int64_t clock_ms;
@@ -507,7 +544,7 @@ struct kezek_members {
 struct kezek_answer {
     enum kezek_code code;
     uint32_t retry_ms; /* The suggested delay before a retry, or 0 if a retry cannot help. */
-    uint64_t applied;  /* The index of the last entry that the answer reflects. */
+    uint64_t applied;  /* The index of the last ledger entry that the answer reflects. */
     int64_t time;      /* The time of that entry, in milliseconds since 1970 UTC. */
     char text[512];    /* An error message, if `code` is not KEZEK_OK. */
     const struct kezek_status *status;
@@ -541,10 +578,11 @@ enum kezek_change_what {
     /* Removes the node. If it is the leader, it transfers its leadership first. */
     KEZEK_MEMBER_REMOVE = 3,
     KEZEK_LEADER_MOVE = 4, /* Makes the node the leader. */
-    /* Accepts the time on the nodes' clocks, although it is long after the last entry. */
+    /* Confirms that the nodes' clocks are right, although they are more than a day ahead of the
+     * last entry. Unless the clocks are synchronized, the leader refuses writes until then. */
     KEZEK_CLOCK_ACCEPT = 5,
-    /* An older leader does not support the following changes, and the code is then
-     * KEZEK_PROTOCOL. */
+    /* A leader with an older software version does not support the following two changes, and the
+     * request then fails with KEZEK_PROTOCOL. */
     KEZEK_MEMBER_UPDATE = 6, /* Changes the addresses of a member. */
     /* Checks that a node responds at the peer address, so that it can be added. */
     KEZEK_MEMBER_FIND = 7,
@@ -571,9 +609,10 @@ struct kezek_changed {
     enum kezek_code code;
     uint32_t retry_ms;  /* The suggested delay before a retry, or 0 if a retry cannot help. */
     const char *result; /* "not_allowed" if the actor is not authorized, or else NULL. */
-    uint64_t index;     /* The entry that made the change, or 0 if no entry was needed. */
-    uint64_t leader;    /* The id of the current leader, or 0 if unknown. */
-    char text[512];     /* An error message, if `code` is not KEZEK_OK. */
+    /* The index of the ledger entry that made the change, or 0 if no entry was needed. */
+    uint64_t index;
+    uint64_t leader; /* The id of the current leader, or 0 if unknown. */
+    char text[512];  /* An error message, if `code` is not KEZEK_OK. */
 };
 
 /* Requests CHANGE and waits for its outcome. Never returns NULL. */

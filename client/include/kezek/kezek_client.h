@@ -91,15 +91,16 @@ KEZEK_API size_t kezek_client_describe(const struct kezek_client *client, char *
 struct kezek_entry {
     uint64_t index, term;
     int64_t time;          /* The entry's time, in milliseconds since 1970 UTC. */
-    const char *result;    /* The result of the rules, such as "ok". */
+    const char *result;    /* The result of applying the queue rules, such as "ok". */
     const uint8_t *record; /* The encoded entry (docs/reference/ledger-format.md). */
     size_t size;
 };
 
 /* Decodes the type, the actor, the request id and the fields of ENTRY into OUT_COMMAND, whose
- * `size` must be set. Clock entries ("publish", "morning" and "grant") are decoded in the same way
- * as commands. The fields of cluster entries, such as "membership", are not decoded. Returns
- * KEZEK_OK, or KEZEK_PROTOCOL if the entry has a newer format than this library supports. */
+ * `size` must be set. The entries that the leader appends on a schedule ("publish", "morning" and
+ * "grant") are decoded in the same way as commands. The fields of the cluster's internal entries,
+ * such as "membership", are not decoded. Returns KEZEK_OK, or KEZEK_PROTOCOL if the entry has a
+ * newer format than this library supports. */
 KEZEK_API enum kezek_code kezek_entry_read(const struct kezek_entry *entry,
                                            struct kezek_command *out_command,
                                            struct kezek_error *error);
@@ -127,13 +128,14 @@ KEZEK_API enum kezek_code kezek_client_watch_after(struct kezek_client *client,
 
 /* The reason why a watch has ended. */
 struct kezek_watch_end {
-    /* KEZEK_REFUSED if the client's actor may not watch, or KEZEK_OTHER_LEDGER. */
+    /* KEZEK_REFUSED if the client is not authorized to watch, or KEZEK_OTHER_LEDGER if the cluster
+     * no longer has an entry that the program received earlier. */
     enum kezek_code code;
     const char *text;
-    /* After KEZEK_OTHER_LEDGER, the index of the last entry that the program has. */
+    /* After KEZEK_OTHER_LEDGER, the index of the last entry that the program received. */
     uint64_t index;
-    /* The cluster's different entry at that index, or NULL. It is valid only during the
-     * callback. */
+    /* After KEZEK_OTHER_LEDGER, the different entry that the cluster has at `index`, or NULL if its
+     * ledger ends earlier. The pointer is valid only during the callback. */
     const struct kezek_entry *other;
     uint64_t ledger_end; /* If `other` is NULL, the last index of the cluster's ledger. */
 };

@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LEAD_MS 10000 /* The clock jumps to this long before the next event. */
+/* The demo clock jumps to this many milliseconds before the next evening or morning hour. */
+#define LEAD_MS 10000
 
 /* ---- Devices ---- */
 
@@ -45,8 +46,8 @@ static const char *read_device(const json_t *body, struct kezek_command *command
     return NULL;
 }
 
-/* Returns an unused actor number. It also skips numbers given to requests that are still in
- * flight. */
+/* Returns an unused actor ID. The static variable ensures that concurrent requests get different
+ * IDs, even before their entries are in the ledger. */
 static uint32_t next_number(const struct kz_gateway *gateway)
 {
     static uint32_t last;
@@ -134,8 +135,9 @@ void kz_post_demo_clock(struct kz_call *call)
         kz_reply_error(call, "unknown_territory", "territory: must be a territory number");
         return;
     }
-    /* The clock must not skip an evening, because that day's places would never be published
-     * (R22). */
+    /* If the evening comes before the requested morning, jump only to the evening. Free places are
+     * published at the evening hour, and a skipped publication is not made up that day (rule
+     * R22). */
     bool is_evening = strcmp(to, "evening") == 0 || local.next_evening < local.next_morning;
     int64_t wanted = (is_evening ? local.next_evening : local.next_morning) - LEAD_MS;
     if (wanted < view.now) wanted = view.now;

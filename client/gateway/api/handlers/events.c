@@ -13,21 +13,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TICK_MS  100  /* The interval for sending entries. */
-#define STATE_MS 1000 /* The interval for sending state events. */
+#define TICK_MS 100 /* The interval for sending entries. */
+/* The interval for sending changed lists of free places and changed application states. */
+#define STATE_MS 1000
 
-#define BUSY_STATE_MS 5000  /* The interval for state events under heavy load. */
-#define BUSY_MS       300   /* More CPU time per second than this means heavy load. */
+/* The interval that replaces STATE_MS under heavy load. */
+#define BUSY_STATE_MS 5000
+/* The gateway is under heavy load if it uses more than this CPU time per second. */
+#define BUSY_MS       300
 #define KEEP_ALIVE_MS 15000 /* The idle time before a keep-alive event. */
-#define BATCH_MAX     128   /* The most entries per listener and tick. */
+/* The maximum number of ledger entries that one client is sent in one timer tick. */
+#define BATCH_MAX 128
 
 static const char alive[] = "event: alive\ndata:\n\n";
 
 struct listener {
     struct kz_events *events;
     struct kz_exchange *exchange;
-    /* The index of the next entry to send, or 0 if the listener wants only state events, as the
-     * portal's pages do. */
+    /* The index of the next ledger entry to send, or 0 if this client wants no entries. The
+     * portal's pages, for example, want only free places and queue positions. */
     uint64_t next_index;
     /* The territory to watch. If it is 0, the listener gets the entries of all territories, and no
      * lists of free places. */
@@ -44,13 +48,15 @@ struct listener {
 struct kz_events {
     struct kz_gateway *gateway;
     struct kz_recent *recent;
-    uv_timer_t timer; /* A timer that runs while there are listeners. */
+    uv_timer_t timer; /* A timer that runs while any event stream is open. */
     struct listener *listeners;
     uint32_t count;
     /* Whether the mirror had diverged from the cluster's ledger at the last tick. */
     bool has_diverged;
-    uint64_t states_ms; /* The time at which state events were last sent. */
-    /* The territory of the cached `list`, which is the last list built in this tick. */
+    /* The time of the last check for changes in free places and application states. */
+    uint64_t states_ms;
+    /* The territory that `list` describes. `list` caches the JSON list of free places that was
+     * built last, so that clients who watch the same territory can share it. */
     uint32_t list_territory;
     uint64_t list_hash;
     char *list;
@@ -150,7 +156,7 @@ static bool send_entries(struct listener *listener)
     return kz_exchange_send(listener->exchange, text, size);
 }
 
-/* ---- State events ---- */
+/* ---- Events about free places and queue positions ---- */
 
 static struct kz_view view_for(const struct listener *listener)
 {
@@ -214,9 +220,9 @@ static bool send_position(struct listener *listener)
 
 /* ---- The timer ---- */
 
-/* Sends the event `again`, which makes pages reload their data, when the mirror diverges from the
- * cluster's ledger and when it agrees again. In both cases, anything that a page shows may be
- * wrong. */
+/* Sends the event `again`, which makes pages reload their data. It is sent when the mirror is found
+ * to differ from the cluster's ledger, and when the two agree again, because in both cases anything
+ * that a page shows may be wrong. */
 static void report_divergence(struct kz_events *events)
 {
     bool has_diverged = kz_mirror_cluster_mismatch(events->gateway->mirror, NULL) != KZ_OK;

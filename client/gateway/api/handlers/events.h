@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Live updates as server-sent events. A stream can carry every entry, without gaps. It can also
- * carry the current state of a territory's free places and of one application, at most once per
- * second. */
+/* Live updates as server-sent events. A stream can carry every ledger entry, without gaps. It can
+ * also carry a territory's list of free kindergarten places and the state of one application, each
+ * at most once per second. */
 #ifndef KZ_HANDLERS_EVENTS_H
 #define KZ_HANDLERS_EVENTS_H
 
@@ -12,7 +12,8 @@ struct kz_events;
 
 struct kz_events *kz_events_create(struct kz_gateway *gateway);
 
-/* Records an entry that was just applied, so that the next tick sends it to the listeners. */
+/* Records a ledger entry that was just applied, so that the timer sends it to the open event
+ * streams. */
 void kz_events_add(struct kz_events *events, const struct kz_mirror_entry *entry);
 
 void kz_events_close(struct kz_events *events);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handlers for the commands that create or change an application. A family sends them with its
- * code, and staff send them as signed records. Claims are handled in place_claims.c. */
+/* Handlers for the commands that create or change an application. A family authenticates them with
+ * its secret code, and staff send them as signed records. Claims of kindergarten places are handled
+ * in place_claims.c. */
 #include "client/gateway/api/application_details.h"
 #include "client/gateway/api/code_index.h"
 #include "client/gateway/api/handlers/handlers.h"
@@ -16,8 +17,9 @@
 
 /* ---- Creating an application ---- */
 
-/* A clerk searches for a child before entering it, and that search counts as a miss for the rate
- * limit. Refunds the miss once the application is created. */
+/* Refunds one failed search to the clerk's rate limit. A clerk searches for a child before creating
+ * its application, and that search finds nothing, so ordinary work would otherwise use up the limit
+ * on failed searches. */
 static void refund_search(const struct kz_write *write)
 {
     const struct kz_call *call = write->call;
@@ -95,8 +97,8 @@ static bool refuse_if_limited(struct kz_write *write, enum kz_limit limit, const
     return true;
 }
 
-/* Applies the rate limit of the request's sender: the partner if there is one, and otherwise the
- * client address, which many families may share behind a mobile operator. Returns true if it has
+/* Applies the rate limit of the request's sender. The sender is the partner (a company's program)
+ * if one signed the request, and otherwise the client's IP address. Returns true if it has
  * responded with `too_many`. */
 static bool refuse_if_sender_limited(struct kz_write *write)
 {

@@ -27,7 +27,7 @@ void kz_get_reminder(struct kz_call *call);
 void kz_get_request(struct kz_call *call);
 void kz_get_cluster(struct kz_call *call);
 
-/* Pseudonyms for register imports and partners (pseudonyms.c). */
+/* Children's pseudonyms, for importing an existing queue and for partners (pseudonyms.c). */
 void kz_post_pseudonyms(struct kz_call *call);
 void kz_post_known(struct kz_call *call);
 
@@ -46,8 +46,8 @@ void kz_get_proof(struct kz_call *call);
 void kz_post_demo_staff(struct kz_call *call);
 void kz_post_demo_clock(struct kz_call *call);
 
-/* Commands that create or change an application (family_commands.c). For claims, see
- * place_claims.h. */
+/* Commands that create or change an application (family_commands.c). The handler for claiming a
+ * kindergarten place is in place_claims.h. */
 void kz_post_application(struct kz_call *call);
 void kz_post_find(struct kz_call *call);
 void kz_post_decline(struct kz_call *call);

@@ -141,8 +141,9 @@ static void write_department(const struct kz_view *view, uint32_t territory,
     json_decref(details);
 }
 
-/* Responds with any page other than the position page. The first number in the path, if there is
- * one, selects the territory whose department is shown. */
+/* Responds with any page other than the one that shows an application's position. The page names a
+ * territory's education department as a contact. The first number in the URL path, if there is one,
+ * selects that territory. */
 static void serve_page(struct kz_call *call, const struct kz_file *file, unsigned status)
 {
     char department[DEPARTMENT_SIZE];
@@ -187,8 +188,9 @@ static char *write_data(json_t *data)
     return block;
 }
 
-/* Writes the HTML element for POSITION, with the same style as the page's script gives it. A number
- * is shown large, and the name of a state smaller. */
+/* Writes the HTML element that displays POSITION, with the CSS classes that the page's script would
+ * use. POSITION is either a queue position, which is shown large, or the name of a state, which is
+ * shown smaller. */
 static void write_large(const char *position, char out[static 128])
 {
     bool is_number = position[0] >= '1' && position[0] <= '9';

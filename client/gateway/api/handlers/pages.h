@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The handler for the portal's pages. It fills an application's data into the position page, so
- * that the page needs neither a script nor a second request. */
+/* The handler for the portal's pages. It inserts an application's data into the page that shows its
+ * queue position, so that the page needs neither a script nor a second request. */
 #ifndef KZ_HANDLERS_PAGES_H
 #define KZ_HANDLERS_PAGES_H
 

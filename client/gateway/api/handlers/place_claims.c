@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handles POST /api/v1/applications/N/claim. A claim that arrives at the morning hour first waits
- * until the leader has called that morning's families. */
+/* Handles POST /api/v1/applications/N/claim, with which a family takes a free kindergarten place. A
+ * request that arrives right at the morning opening hour is delayed until the leader has appended
+ * the entries that give families access to that day's places. */
 #include "client/gateway/api/handlers/place_claims.h"
 
 #include "client/gateway/api/opening_times.h"
@@ -14,31 +15,34 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POLL_MS  10 /* How often waiting claims check whether they can start. */
+/* How often delayed claims check whether the morning's places have opened. */
+#define POLL_MS  10
 #define EARLY_MS 1000
-#define WAIT_MS  5000 /* The longest wait. The claim is then submitted anyway. */
+/* The longest time that a claim waits for the places to open. It is then submitted anyway. */
+#define WAIT_MS 5000
 
 struct claim {
     struct kz_write *write;
     uint64_t application;
     unsigned count;
-    unsigned at; /* The index in `wishes` of the wish that is being tried. */
+    unsigned at; /* The index in `wishes` of the kindergarten that is being tried. */
     uint32_t wishes[KZ_WISHES_MAX];
-    /* The error code of the most promising refusal so far, or NULL if there was none. */
+    /* The error code to report if no kindergarten has a place, or NULL if none has refused yet. Of
+     * several refusals, it is the one that leaves the family the best chance of a place later. */
     const char *refusal;
     uint32_t refused_by; /* The kindergarten to which `refusal` applies. */
     uint64_t since_ms;
     uint8_t requests[KZ_WISHES_MAX][KZ_ID_SIZE];
     struct kezek_command command;
-    bool is_waiting; /* True while the claim waits for the morning's entries. */
+    bool is_waiting; /* True while the request is delayed until the morning's places have opened. */
     struct claim *next;
     struct claim *previous;
 };
 
-/* The claims in flight, in order of arrival. */
+/* The requests for a kindergarten place that are in progress, in order of arrival. */
 struct kz_claims {
     struct kz_gateway *gateway;
-    uv_timer_t timer; /* A timer that runs while any claim is waiting. */
+    uv_timer_t timer; /* A timer that runs while any request is delayed until the places open. */
     struct claim *first;
     struct claim *last;
     unsigned waiting;
@@ -48,7 +52,8 @@ static void try_wish(struct claim *claim);
 
 /* ---- Finishing a claim ---- */
 
-/* Removes CLAIM from the list and frees it. Returns its write, to which the caller must respond. */
+/* Removes CLAIM from the list and frees it. Returns its struct kz_write, with which the caller must
+ * send the HTTP response. */
 static struct kz_write *finish(struct claim *claim)
 {
     struct kz_claims *claims = claim->write->call->gateway->claims;
@@ -68,7 +73,8 @@ static struct kz_write *finish(struct claim *claim)
     return write;
 }
 
-/* Sends the response for a claim whose wish at offset AT succeeded with entry INDEX. */
+/* Sends the response for a claim that got a place at the kindergarten `wishes[AT]`. INDEX is the
+ * index of the resulting ledger entry. */
 static void succeed(struct claim *claim, unsigned at, uint64_t index)
 {
     const struct kz_machine *machine = kz_mirror_machine(claim->write->call->gateway->mirror);
@@ -119,9 +125,10 @@ static void fail(struct claim *claim, const char *code)
     kz_write_reply_problem(finish(claim), &problem);
 }
 
-/* ---- Wishes ---- */
+/* ---- Trying the kindergartens in order of preference ---- */
 
-/* Returns true if the next wish may still succeed after a refusal with CODE. */
+/* Returns true if the refusal CODE concerns only one kindergarten, so that the family's next choice
+ * may still succeed. */
 static bool can_try_next(const char *code)
 {
     static const char *const codes[] = {
@@ -173,9 +180,9 @@ static void on_claim_applied(void *data, bool is_applied)
     }
 }
 
-/* Runs when the mirror has reached the state in which the leader refused a wish with `wrong_state`.
- * An earlier attempt of the same claim may have succeeded in the meantime, and that success is then
- * the response. */
+/* Handles the refusal `wrong_state`, once the mirror has caught up with the leader. The cause may
+ * be that an earlier attempt of the same HTTP request already got a place. In that case the
+ * response reports that success, and not the refusal. */
 static void on_refusal_applied(void *data, bool is_applied)
 {
     struct claim *claim = data;
@@ -233,8 +240,9 @@ static void try_wish(struct claim *claim)
 
 /* ---- Waiting for the morning ---- */
 
-/* Returns true if the morning's entries are due now or within EARLY_MS. Clocks differ slightly, and
- * a family that claims exactly on the hour must not be refused for being early. */
+/* Returns true if the leader's entries that open the morning's places are due now or within
+ * EARLY_MS. The margin is needed because clocks differ slightly, and a family that claims exactly
+ * on the hour must not be refused for being early. */
 static bool is_morning_due(const struct claim *claim)
 {
     struct kz_view view = kz_call_view(claim->write->call);
@@ -243,8 +251,8 @@ static bool is_morning_due(const struct claim *claim)
     return kz_opening_is_due(&view);
 }
 
-/* Starts the waiting claims, in order of arrival, once the morning's entries are in the ledger or a
- * claim has waited for WAIT_MS. */
+/* Submits the delayed claims, in order of arrival, once the morning's places have opened. A claim
+ * that has waited for WAIT_MS is submitted in any case. */
 static void on_timer(uv_timer_t *timer)
 {
     struct kz_claims *claims = timer->data;

@@ -27,9 +27,9 @@ static bool read_number(const struct kz_call *call, const char *name, int64_t *o
     return end != text && *end == '\0';
 }
 
-/* Reads the time of application from the parameter `applied_ms`, or else uses the start of the day
- * in `date`. If both are absent, an existing application keeps its own time. Returns false if no
- * valid time results. */
+/* Reads the application date to preview. It comes from the query parameter `applied_ms`, or else
+ * from the parameter `date`, which means the start of that day. If both are absent, an existing
+ * application keeps its own date. Returns false if the date is invalid or missing. */
 static bool read_time(const struct kz_call *call, const struct kz_view *view,
                       struct kz_joining *joining)
 {

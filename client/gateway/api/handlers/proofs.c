@@ -12,7 +12,8 @@
 
 #define READ_SIZE 4096
 
-/* A tile never changes, because its width is part of its name. */
+/* A tile of the Merkle tree can be cached forever. Its URL includes the number of hashes in it, so
+ * a tile that grows gets a new URL. */
 #define CACHE_FOREVER "Cache-Control: max-age=31536000, immutable\r\n"
 
 /* ---- Checkpoints ---- */
@@ -128,8 +129,9 @@ void kz_get_tile(struct kz_call *call)
 /* ---- Proofs ---- */
 
 /* Parses two numbers from the proof TEXT (see client/replay/proof/proof_text.h). OUT_POSITION
- * receives the position, which is 0 in the proof of an entry. OUT_AT receives the index of the
- * checkpoint's last entry, which is on the line after the cluster id. */
+ * receives the proved queue position, or 0 if TEXT proves a ledger entry instead. OUT_AT receives
+ * the index of the last entry that the checkpoint covers, which is on the line after the cluster
+ * id. */
 static bool read_proof(const char *text, uint64_t *out_position, uint64_t *out_at)
 {
     const char *line = strchr(text, '\n');
@@ -150,8 +152,9 @@ static void find_call(void *context, const struct kz_step *step, const struct kz
     if (move->cause == KZ_CAUSE_OWN_CALLED) *index = step->index;
 }
 
-/* Writes the proof of a waiting application's position. An application that has been called no
- * longer has a position, so the entry that called it is proved instead. */
+/* Writes the proof of a waiting application's queue position. An application whose family has been
+ * called to choose a place no longer has a position. For it, the function proves the ledger entry
+ * that records the call. */
 static enum kz_status prove(struct kz_mirror *mirror, const struct kz_application_view *view,
                             char out_text[static KZ_PROOF_TEXT_SIZE])
 {
@@ -174,9 +177,9 @@ static json_t *instant_of(const struct kz_call *call, uint64_t index, uint32_t t
     return kz_json_instant(&local, time);
 }
 
-/* Sends the error response when there is no proof. An application that began waiting or was called
- * after the last checkpoint must wait for the next one, so its response includes the time of the
- * last checkpoint. */
+/* Sends the error response when there is no proof. If the application reached its current state
+ * after the last signed checkpoint, a proof becomes available with the next one. The response then
+ * includes the time of the last checkpoint. */
 static void refuse_proof(struct kz_call *call, const struct kz_application_view *view)
 {
     struct kz_gateway *gateway = call->gateway;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Handlers for register imports and partners. One converts identity numbers to pseudonyms, and the
- * other finds the existing applications of a list of pseudonyms. */
+/* Two handlers, which partners and the import of an existing queue use. One converts children's
+ * identity numbers to pseudonyms, and the other finds the existing applications for a list of
+ * pseudonyms. */
 #include "client/gateway/api/authentication.h"
 #include "client/gateway/api/handlers/handlers.h"
 #include "client/gateway/api/rate_limit.h"
@@ -52,7 +53,8 @@ static void reply(struct batch *batch)
     free(batch);
 }
 
-/* Stores one result. If the number yielded no pseudonym, it is refunded to the rate limit. */
+/* Stores the pseudonym server's response for one identity number. A number that yielded no
+ * pseudonym does not count against the rate limit. */
 static void on_pseudonym(void *data, enum kz_pseudonym_result answer,
                          const uint8_t child[static KZ_PSEUDONYM_SIZE])
 {
@@ -77,7 +79,8 @@ static void request_pseudonyms(struct kz_call *call, const json_t *numbers, cons
     batch->call = call;
     batch->subject = subject;
     batch->count = batch->waiting = count;
-    for (size_t i = 0; i < count; i++) { /* The last result frees the batch. */
+    /* The callback for the last identity number frees the batch. */
+    for (size_t i = 0; i < count; i++) {
         batch->items[i].batch = batch;
         kz_pseudonyms_request(call->gateway->pseudonyms,
                               json_string_value(json_array_get(numbers, i)), on_pseudonym,

@@ -73,8 +73,9 @@ void kz_get_sentences(struct kz_call *call)
     kz_reply_public(call, response);
 }
 
-/* Finds the entry that was written with the idempotency key KEY. A claim can have one entry for
- * each wish, and the last of them holds the claim's outcome. */
+/* Finds the ledger entry that was written with the idempotency key KEY. A request for a
+ * kindergarten place can produce one entry for each kindergarten that was tried, each with a
+ * request id derived from KEY. The last of these entries holds the outcome. */
 static bool find_request(const struct kz_view *view, const uint8_t key[static KZ_ID_SIZE],
                          uint64_t *out_index, enum kz_result *out_result)
 {

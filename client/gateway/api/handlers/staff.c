@@ -51,8 +51,8 @@ void kz_get_staff(struct kz_call *call)
                        (json_int_t)now.tv_sec * 1000 + now.tv_nsec / 1000000, "actors", actors));
 }
 
-/* Returns the territory that the principal administers, 0 if it administers all territories, or
- * UINT32_MAX if it is not an administrator. */
+/* Returns the ID of the territory that the authenticated client administers, 0 if it administers
+ * all territories, or UINT32_MAX if it is not an administrator. */
 static uint32_t territory_of_administrator(const struct kz_call *call)
 {
     const struct kz_machine *machine = kz_mirror_machine(call->gateway->mirror);
@@ -94,7 +94,8 @@ static void reply_actors(struct kz_call *call)
         int64_t since = 0;
         int64_t last = 0;
         kz_device_activity_get(call->gateway->devices, (uint32_t)number, &since, &last);
-        if (since == 0) since = view.now; /* The actor's entry is not on disk yet. */
+        /* If the entry that authorized the actor is not on disk yet, it was written just now. */
+        if (since == 0) since = view.now;
         (void)json_object_set_new(actor, "since", day_of(&view, actor, since));
         (void)json_object_set_new(actor, "last_entry", day_of(&view, actor, last));
     }
@@ -192,9 +193,9 @@ void kz_post_retraction(struct kz_call *call)
 
 /* ---- Identity numbers ---- */
 
-/* Returns true if SUBJECT may try another identity number. Otherwise sends an error response.
- * Without this rate limit, a client could try all numbers and learn which child each application
- * belongs to. */
+/* Returns true if the rate limit lets SUBJECT (a staff key or an application) look up another
+ * identity number. Otherwise sends an error response. Without this limit, a client could try all
+ * identity numbers and learn which child each application belongs to. */
 static bool may_guess(struct kz_call *call, const void *subject, size_t size)
 {
     struct kz_gateway *gateway = call->gateway;
@@ -279,7 +280,7 @@ static void on_searched(void *data, enum kz_pseudonym_result answer,
                        "applications", list));
 }
 
-/* Returns true if the principal is a clerk or an administrator, in any territory. */
+/* Returns true if the authenticated client is a clerk or an administrator, in any territory. */
 static bool is_clerk(const struct kz_call *call)
 {
     return kz_auth_key_has_role(call, call->principal.key_hash, KZ_CLERK) ||
@@ -343,8 +344,9 @@ static void on_enrol_compared(void *data, enum kz_pseudonym_result answer,
     kz_reply_error(call, "other_child", NULL);
 }
 
-/* The signature is verified before the identity number is compared. Otherwise the response would
- * reveal to anyone whether a number belongs to this application. */
+/* Enrols a child, after checking that the identity number in the request is that child's. The staff
+ * signature is verified first, because the response would otherwise reveal to anyone whether an
+ * identity number belongs to this application. */
 void kz_post_enrol(struct kz_call *call)
 {
     struct kz_signed_command command;

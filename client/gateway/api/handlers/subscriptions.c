@@ -23,7 +23,8 @@ static void on_response(void *data, const char *line)
     }
 }
 
-/* Forwards CALL's body to the notifier, with ACTION as the member `do`, and relays the response. */
+/* Forwards the request body to the notifier process, adding ACTION as the JSON field `do`, and
+ * relays the notifier's response to the client. */
 static void forward(struct kz_call *call, const char *action)
 {
     struct kz_ipc_client *notifier = call->gateway->notifier;
@@ -69,8 +70,8 @@ void kz_post_address_erase(struct kz_call *call)
     forward_for_family(call, "erase");
 }
 
-/* No family code is needed here, because the link that was sent to the address is sufficient
- * proof. */
+/* Confirms a notification address. No family code is needed, because the request contains the
+ * secret token from the link that was sent to that address. */
 void kz_post_address_confirm(struct kz_call *call)
 {
     forward(call, "confirm");

@@ -27,8 +27,9 @@ static void on_simulated(void *data, int code, char *text, size_t size)
     }
 }
 
-/* Returns an allocated JSON line for a `policy` command with the settings in CALL's body. If the
- * settings are invalid, sends an error response and returns NULL. */
+/* Returns an allocated line of JSON for a `policy` command, which changes a territory's settings to
+ * those in the request body. If the settings are invalid, sends an error response and returns
+ * NULL. */
 static char *make_line(struct kz_call *call)
 {
     static struct kz_line line;
