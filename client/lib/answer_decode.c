@@ -42,7 +42,8 @@ void kz_copy_public_field(const struct kz_field *field, const void *from, void *
     }
 }
 
-/* Copies all fields of ITEM from VIEW, the node's struct, to OUT, the public struct. */
+/* Copies all fields of one query result, of the type ITEM, from VIEW to OUT. VIEW is the internal
+ * struct that was decoded from the message, and OUT is the matching struct of the public API. */
 static void convert_item(enum kz_item item, const void *view, void *out)
 {
     const struct kz_item_table *table = &kz_items[item];
@@ -64,8 +65,8 @@ enum amount {
     PAGE,   /* The answer contains the count and the start of the next page. */
 };
 
-/* The type of item that answers a query, and the member of struct kezek_answer that points to
- * it. */
+/* Describes the answer to one kind of query: the type of its items, and the offset of the field in
+ * struct kezek_answer that points to them. */
 struct content {
     enum kz_item item;
     uint16_t item_size; /* The size of the public struct. */
@@ -97,7 +98,7 @@ static const struct content table[] = {
 /* The state of decoding one answer. */
 struct decoder {
     struct kz_reader *reader;
-    uint32_t version; /* The message version of the connection. */
+    uint32_t version; /* The protocol version that is used on the connection. */
     uint32_t asked;   /* The number of items that the query requested. */
     struct kz_answer_storage *contents;
 };

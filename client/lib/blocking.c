@@ -18,21 +18,24 @@
 #define AWAY_MS   50
 
 #define NO_CONNECTION "the connection is NULL"
-#define WAITING       KEZEK_CLOSED /* Marks a call as pending. No blocking call returns it. */
+/* The placeholder result code of a request that has not completed yet. KEZEK_CLOSED is free for
+ * this purpose, because no blocking function ever returns it. */
+#define WAITING KEZEK_CLOSED
 
 struct kezek_connection {
     struct kezek_client *client;
     int socket;            /* The connected socket, or -1 if there is none. */
     bool is_full;          /* True while waiting for the socket to become writable. */
     struct kz_dials dials; /* The connection attempts in progress. */
-    /* The results of the most recent command, query and change are stored in `outcome`, `answer`
-     * and `changed`. */
+    /* The results of the most recent command, query and cluster change are stored in `outcome`,
+     * `answer` and `changed`, respectively. */
     struct kezek_outcome outcome;
     uint8_t record[KZ_RECORD_SIZE_MAX]; /* The record that `outcome` points to. */
     struct kezek_answer answer;
     struct kezek_changed changed;
-    kz_local_query_handler
-        local_handler; /* The local query handler, or NULL if queries go to the nodes. */
+    /* The function that answers queries in this process, or NULL if queries are sent to the
+     * nodes. */
+    kz_local_query_handler local_handler;
     void *local_handler_data;
     uint8_t input[READ_SIZE];
 };
@@ -156,7 +159,8 @@ static void perform_actions(struct kezek_connection *connection)
     }
 }
 
-/* Makes epoll wait until the socket is readable or, if IS_FULL is true, writable. */
+/* Makes epoll report when the socket is readable. If IS_FULL is true, because the socket's send
+ * buffer is full, epoll also reports when the socket becomes writable. */
 static void set_events(struct kezek_connection *connection, bool is_full)
 {
     struct epoll_event event = {.events = EPOLLIN | (is_full ? EPOLLOUT : 0)};
@@ -165,8 +169,8 @@ static void set_events(struct kezek_connection *connection, bool is_full)
     (void)epoll_ctl(connection->dials.events, EPOLL_CTL_MOD, connection->socket, &event);
 }
 
-/* Handles finished connection attempts. The first one that succeeds is kept, because it leads to
- * the nearest node. */
+/* Handles finished connection attempts. The first one that succeeds is kept, because the node that
+ * responds fastest is probably the nearest. */
 static void on_dialed(struct kezek_connection *connection)
 {
     struct kz_dial dialed;
@@ -248,10 +252,11 @@ uint32_t kezek_connection_run(struct kezek_connection *connection, uint32_t wait
     return kezek_client_waiting(client);
 }
 
-/* ---- Blocking calls ---- */
+/* ---- Blocking functions ---- */
 
-/* Performs I/O until a callback sets CODE, which happens at the latest when the request times out.
- * If ERROR shows that the request was not started, copies it to CODE, RETRY_MS and TEXT instead. */
+/* Performs I/O until the request's callback sets *CODE, which happens at the latest when the
+ * request times out. If ERROR shows that the request could not even be started, this copies that
+ * error to CODE, RETRY_MS and TEXT and returns at once. */
 static void wait_for_result(struct kezek_connection *connection, const struct kezek_error *error,
                             enum kezek_code *code, uint32_t *retry_ms, char *text)
 {

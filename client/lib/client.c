@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The event interface of the non-blocking client in <kezek/kezek_client.h>. The adapter passes in
- * received bytes, connection events and the time, and takes out the bytes to send. This file splits
- * the input into frames, dispatches them, and reports changes of the connection state. */
+/* The event interface of the non-blocking client in <kezek/kezek_client.h>. The adapter, which is
+ * the code that performs the network I/O, passes in received bytes, connection events and the time,
+ * and takes out the bytes to send. This file splits the input into frames, dispatches them, and
+ * reports changes of the connection state. */
 #include "client/lib/client.h"
 
 #include <inttypes.h>
@@ -9,8 +10,9 @@
 
 /* ---- Reporting the connection state ---- */
 
-/* Returns true if STATE should be reported. While no node is reachable, the failure of each
- * endpoint is reported once, as is the first node that rejects the client or is not trusted. */
+/* Returns true if STATE should be reported to the `on_state` callback. While no node is reachable,
+ * only the first failure of each endpoint is reported, so that retries do not repeat the same
+ * message. The first node that rejects the client or is not trusted is also reported. */
 static bool should_report(const struct kezek_client *client, const struct kezek_state *state)
 {
     const struct reported_state *reported = &client->reported;
@@ -58,7 +60,7 @@ static void report_state(struct kezek_client *client)
         format_connected(client, &state, text, sizeof text);
     } else if ((client->phase != PHASE_IDLE && client->phase != PHASE_CONNECTING) ||
                client->is_searching) {
-        return; /* The client is between two states that are reported. */
+        return; /* Intermediate states, such as the handshake, are not reported. */
     } else if (client->redirect[0] != '\0') {
         state.text = text;
         (void)snprintf(text, sizeof text, "%s: the node is not the leader; trying %s",
@@ -70,7 +72,7 @@ static void report_state(struct kezek_client *client)
     client->options.on_state(client->options.data, &state);
 }
 
-/* ---- Events from the adapter ---- */
+/* ---- Events from the code that performs the I/O ---- */
 
 void kezek_client_on_connected(struct kezek_client *client, uint64_t now_ms)
 {

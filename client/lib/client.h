@@ -7,12 +7,13 @@
  *    request. The callback of a cancelled request is never called.
  * 2. A command is always resent with the same record, and therefore with the same request id. Only
  *    its signature is new.
- * 3. A request's `sent` flag is set before any of its bytes can have left. When the connection
- *    closes, `sent` turns into `uncertain`. Only a command with neither flag may fail with
- *    KEZEK_UNAVAILABLE, which promises that nothing was appended.
+ * 3. A request's `sent` flag is set before any of its bytes can reach the network. If the
+ *    connection closes before the response arrives, `sent` is cleared and `uncertain` is set. Only
+ *    a command with neither flag may fail with KEZEK_UNAVAILABLE, because that code promises that
+ *    nothing was appended to the ledger.
  * 4. The list of pending requests is in the order of submission. While no node accepts a command,
  *    the commands after it also wait.
- * 5. All requests before `unsent` have been sent.
+ * 5. All requests that precede `unsent` in the list have been sent.
  * 6. The timeouts of the requests from `unbegun` onwards start when the client next receives the
  *    current time. No request times out before `earliest_ms`.
  */
@@ -36,27 +37,30 @@ enum phase {
     PHASE_CONNECTING, /* The adapter has been asked to connect. */
     PHASE_HANDSHAKE,  /* The TLS handshake is in progress, or HELLO has been sent. */
     PHASE_READY,      /* WELCOME has been received. */
-    PHASE_CLOSING,    /* The adapter has yet to be asked to close the connection. */
+    PHASE_CLOSING,    /* The connection must be closed, but the adapter has not been asked yet. */
     PHASE_CLOSED,     /* The adapter has been asked to close the connection. */
 };
 
-/* A command, query or cluster change that is waiting for its response. This struct is the first
- * member of the struct for each kind of request. */
+/* A command, query or cluster change that is waiting for its response. Each kind of request has its
+ * own struct, which embeds this one as its first field. */
 struct pending_request {
     struct pending_request *next;
-    uint8_t message;          /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
-    bool sent;                /* True if it was sent on the current connection and is unanswered. */
-    bool uncertain;           /* True if an earlier attempt may have been executed. */
-    bool busy;                /* True if the node was busy. Later requests may then overtake it. */
+    uint8_t message; /* The message type: KZ_MESSAGE_SUBMIT, _QUERY or _CHANGE. */
+    bool sent;       /* True if it was sent on the current connection and is unanswered. */
+    bool uncertain;  /* True if an earlier attempt may have been executed. */
+    /* True if the node responded that it is busy. Later requests may then be sent before this one
+     * is retried. */
+    bool busy;
     bool cancelled;           /* True if the callback must not be called. */
-    bool is_unsupported;      /* True if the node's message version is older than `version`. */
-    uint32_t version;         /* The minimum message version for this request, or 0 for any. */
+    bool is_unsupported;      /* True if the node's protocol version is older than `version`. */
+    uint32_t version;         /* The minimum protocol version for this request, or 0 for any. */
     const char *failure_text; /* The reason why the last attempt failed, or NULL if unknown. */
-    uint64_t tag;             /* The tag of the frame that carries the request. */
+    /* The id of the frame that carries the request. The node repeats it in its response. */
+    uint64_t tag;
     uint32_t timeout_ms;
     uint64_t deadline_ms;
     uint64_t not_before_ms; /* The earliest time at which the request may be sent. */
-    const uint8_t *bytes;   /* The encoded frame or, for a command, the record. */
+    const uint8_t *bytes;   /* The encoded frame or, for a command, the encoded ledger entry. */
     size_t size;
     void *data; /* The argument for the callback. */
     /* Completes the request with the error CODE and the message TEXT, and frees it. */
@@ -76,10 +80,10 @@ struct reported_state {
 struct watch {
     bool on;
     bool sent;
-    uint64_t tag;   /* The tag of the last WATCH message. */
-    uint64_t asked; /* The first index that the last WATCH message requested. */
+    uint64_t tag;   /* The frame id of the last WATCH message. */
+    uint64_t asked; /* The first ledger index that the last WATCH message requested. */
     uint64_t next_index;
-    bool has_last; /* True if `last` holds the leaf hash of the entry before `next_index`. */
+    bool has_last; /* True if `last` holds the Merkle leaf hash of the entry before `next_index`. */
     uint8_t last[KZ_HASH_SIZE];
     kezek_entries_callback callback;
     void *data;
@@ -104,7 +108,8 @@ struct kezek_client {
     uint32_t failed_endpoints;
     /* A bit mask of the endpoints that were given to the adapter in the current attempt. */
     uint32_t tried_endpoints;
-    /* True if all endpoints have failed, so that a lagging node is acceptable. */
+    /* True if the client accepts a node whose ledger is behind the others, because all endpoints
+     * have been tried without success. */
     bool accepts_lagging;
     bool races;       /* True if the adapter connects to all endpoints at once. */
     unsigned dialing; /* The number of addresses that the adapter is connecting to. */
@@ -120,35 +125,42 @@ struct kezek_client {
     /* The deadline of the current phase, for the phases before PHASE_READY. */
     uint64_t until_ms;
     unsigned connect_timeouts; /* The number of consecutive connection attempts that timed out. */
-    uint32_t distance_ms;      /* The time that it took to establish the current connection. */
+    /* The time that it took to establish the current connection. It is a measure of the distance to
+     * the node. */
+    uint32_t distance_ms;
     /* The time that it took to connect to the leader after the last redirect. */
     uint32_t leader_distance_ms;
-    /* The time of the next search for a nearer node, or UINT64_MAX for never. */
+    /* The time at which the client next tries all endpoints again to find a nearer node, or
+     * UINT64_MAX for never. */
     uint64_t search_at_ms;
-    /* The most recent interval between such searches, or 0 if none was scheduled. */
+    /* The most recent interval between two searches for a nearer node, or 0 if none was
+     * scheduled. */
     uint32_t search_interval_ms;
     /* True if the connection was closed to search for a nearer node. */
     bool is_searching;
     uint64_t leaderless_since_ms; /* The time since which the connected node has known no leader. */
     /* The time since which nothing has been received from the node. */
     uint64_t quiet_since_ms;
-    bool is_pinged; /* True if a ping was sent during the current silence. */
+    bool is_pinged; /* True if a ping was sent since anything was last received from the node. */
     /* The number of frames on the current connection that await a response. */
     uint32_t unanswered;
     uint32_t unanswered_submits; /* The number of SUBMIT frames among the unanswered frames. */
-    /* True if the node has accepted a command, so that several SUBMIT frames may be in flight. */
+    /* True if several SUBMIT frames may be in flight at once. This is allowed once the node has
+     * accepted a command. */
     bool may_pipeline;
     uint64_t redirected_ms; /* The time at which the last redirect was followed. */
     unsigned failures;      /* The number of consecutive connections that failed. */
-    /* The number of those failures in which the server used a different protocol. */
+    /* The number of the consecutive failures in which the server did not use Kezek's protocol. */
     unsigned protocol_failures;
-    /* True if one of those failures was a GOODBYE or an untrusted key. */
+    /* True if, in one of the consecutive failures, a node rejected the client with a GOODBYE
+     * message or presented an untrusted key. */
     bool was_refused;
     /* The number of consecutive endpoints that presented an untrusted key. */
     unsigned untrusted_count;
-    /* True if the current connection follows a redirect, instead of going to an endpoint. */
+    /* True if the current connection goes to an address from a redirect, instead of to one of the
+     * configured endpoints. */
     bool was_redirected;
-    /* The tag of the MEMBERS query that updates the cluster file. */
+    /* The frame id of the client's own MEMBERS query, whose answer updates the cluster file. */
     uint64_t members_tag;
     char last_failure[TROUBLE_SIZE]; /* A message that says why the last connection ended. */
     /* The most recent reason that a node gave for not accepting commands. */
@@ -161,12 +173,13 @@ struct kezek_client {
     uint64_t next_tag;
     struct kz_tls *tls;              /* The TLS session of the current connection. */
     struct kz_tls_output ciphertext; /* The encrypted bytes to send. */
-    size_t ciphertext_sent;          /* The number of those encrypted bytes that have been sent. */
-    struct kz_buffer input;          /* The received plaintext, and the plaintext to send. */
+    size_t ciphertext_sent;          /* The number of bytes of `ciphertext` that have been sent. */
+    /* The received plaintext is in `input`, and the plaintext to send is in `output`. */
+    struct kz_buffer input;
     struct kz_buffer output;
 
     struct pending_request *requests;
-    /* The link at the end of the list, where the next request is added. */
+    /* The `next` pointer at the end of the list of requests, where a new request is appended. */
     struct pending_request **end;
     struct pending_request *unsent;
     struct pending_request *unbegun;
@@ -184,9 +197,10 @@ enum kezek_code kz_fail(struct kezek_error *error, enum kezek_code code, const c
 enum kezek_code kz_fail_null(struct kezek_error *error);
 /* Returns the delay in milliseconds before retrying after CODE, or 0 if a retry cannot help. */
 uint32_t kz_retry_ms(enum kezek_code code);
-/* Copies the caller's struct GIVEN, which begins with its size, to OUT, which has SIZE bytes.
- * Members that an older caller's struct lacks are set to zero. Returns KEZEK_OK, or KEZEK_USAGE if
- * the size in GIVEN is invalid or if GIVEN has nonzero bytes beyond SIZE. */
+/* Copies the caller's struct GIVEN, whose first field is its size, to OUT, which has SIZE bytes. If
+ * the caller was compiled with an older, shorter struct, the missing fields are set to zero.
+ * Returns KEZEK_OK, or KEZEK_USAGE if the size in GIVEN is invalid or if GIVEN has nonzero bytes
+ * beyond SIZE. */
 enum kezek_code kz_copy_sized(void *out, size_t size, const void *given, struct kezek_error *error);
 /* Returns the message for a node's reason code, or NULL for KZ_REASON_NONE. */
 const char *kz_reason_text_or_null(uint8_t reason);
@@ -217,7 +231,8 @@ void kz_endpoints_schedule(struct kezek_client *client);
 
 /* ---- node_link.c ---- */
 
-/* Starts the TLS handshake and queues HELLO, after the adapter has connected. */
+/* Starts the TLS handshake and queues the HELLO message, once the adapter has connected the
+ * socket. */
 void kz_link_open(struct kezek_client *client);
 /* Records that a connection failed, and why. */
 void kz_link_record_failure(struct kezek_client *client, const char *reason);
@@ -229,7 +244,8 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
 /* Handles the answer to the client's own MEMBERS query, and updates the cluster file. */
 void kz_link_on_members(struct kezek_client *client, const struct kz_frame *frame);
 void kz_link_on_goodbye(struct kezek_client *client, const struct kz_frame *frame);
-/* Returns true if the connected node reports that it is the leader, or if `any_node` is set. */
+/* Returns true if the client may stay with the connected node: the node reports that it is the
+ * leader, or the option `any_node` is set. */
 bool kz_link_leads(const struct kezek_client *client);
 /* Records that a frame that needs a response was added to the output. */
 void kz_link_sent(struct kezek_client *client);
@@ -244,11 +260,12 @@ uint64_t kz_link_deadline(const struct kezek_client *client);
 enum kezek_code kz_pending_check(const struct kezek_client *client, struct kezek_error *error);
 /* Appends PENDING to the list. If it has no timeout of its own, it gets the client's timeout. */
 void kz_pending_add(struct kezek_client *client, struct pending_request *pending);
-/* Advances the client's clock, and starts the timeouts of the requests added since the last
- * call. */
+/* Advances the client's clock to NOW_MS, and starts the timeouts of the requests that were added
+ * since this function was last called. */
 void kz_pending_advance(struct kezek_client *client, uint64_t now_ms);
-/* Finds the request that was sent in a MESSAGE with TAG, searching from AT. Returns the link that
- * points to it, or NULL if there is none, for example because it has timed out. */
+/* Finds the request that was sent in a frame of the type MESSAGE with the id TAG, searching the
+ * list from AT. Returns the list pointer that points to the request, or NULL if there is none, for
+ * example because it has timed out. */
 struct pending_request **kz_pending_find(struct pending_request **at, enum kz_message_type message,
                                          uint64_t tag);
 /* Removes the request at AT from the list and returns it. */
@@ -270,22 +287,24 @@ void kz_pending_end(struct kezek_client *client, enum kezek_code code, const cha
 
 /* ---- answer_decode.c ---- */
 
-/* Copies FIELD from the struct FROM, which is an entry or a query result, to the member TO of a
- * public struct. The member has SIZE bytes. Enum values become names, settings become booleans, and
- * strings are NUL-terminated. A string that is too long is truncated at a character boundary. */
+/* Copies FIELD from the internal struct FROM, which is a ledger entry or a query result, to TO,
+ * which is a field of SIZE bytes in a public struct. Enum values become their names, on/off
+ * settings become booleans, and strings are NUL-terminated. A string that is too long is truncated
+ * at a character boundary. */
 void kz_copy_public_field(const struct kz_field *field, const void *from, void *to, size_t size);
 
 /* ---- command_convert.c ---- */
 
-/* Converts COMMAND into the entry OUT, whose strings point into COMMAND. The `code` of COMMAND
- * remains set only if it must be sent along with the entry. Returns KEZEK_OK, or KEZEK_USAGE with a
- * message that lists all missing and invalid fields. */
+/* Converts COMMAND into the ledger entry OUT, whose strings point into COMMAND. The family's secret
+ * code (`code` in COMMAND) is cleared unless it must be sent along with the entry. Returns
+ * KEZEK_OK, or KEZEK_USAGE with a message that lists all missing and invalid fields. */
 enum kezek_code kz_command_entry(struct kezek_command *command, struct kz_entry *out,
                                  struct kezek_error *error);
 
 /* ---- family_code.c ---- */
 
-/* Parses the digits of a family code. Returns KEZEK_OK, or KEZEK_USAGE if the code is invalid. */
+/* Parses the 40 digits of a family code, which is the secret on a family's receipt. Returns
+ * KEZEK_OK, or KEZEK_USAGE if the code is invalid. */
 enum kezek_code kz_code_read(const char *text, uint8_t out_bytes[static KZ_CODE_SIZE],
                              struct kezek_error *error);
 
@@ -299,7 +318,8 @@ void kz_commands_on_results(struct kezek_client *client, const struct kz_frame *
 void kz_queries_on_answer(struct kezek_client *client, const struct kz_frame *frame);
 void kz_changes_on_changed(struct kezek_client *client, const struct kz_frame *frame);
 void kz_watch_send(struct kezek_client *client);
-/* Ends the watch with KEZEK_REFUSED, because the node does not authorize this client to watch. */
+/* Ends the watch (the subscription to new entries) with KEZEK_REFUSED, because the node does not
+ * authorize this client to receive them. */
 void kz_watch_refuse(struct kezek_client *client);
 void kz_watch_on_entries(struct kezek_client *client, const struct kz_frame *frame);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts between the public struct kezek_command and ledger entries. Both use the same field
- * names, so the conversion needs only the schema and one table of member offsets. */
+ * names, so the conversion needs only the entries' schema and one table of offsets into the
+ * struct. */
 #include "client/common/json/field_text.h"
 #include "client/lib/client.h"
 #include "statemachine/base/assert.h"
@@ -14,7 +15,7 @@
 #define HINT_SIZE 64
 #define LIST_SIZE 512
 
-/* ---- Members ---- */
+/* ---- The fields of struct kezek_command ---- */
 
 #define MEMBER(name)                                        \
     {                                                       \
@@ -56,14 +57,14 @@ static const struct struct_member *member_of(const struct kz_field *field)
 
 static bool is_zero(const struct kezek_command *command, const struct struct_member *member)
 {
-    static const uint8_t zeros[sizeof command->name]; /* `name` is the largest member. */
+    static const uint8_t zeros[sizeof command->name]; /* `name` is the largest field. */
 
     KZ_ASSERT(member->size <= sizeof zeros);
     return memcmp((const uint8_t *)command + member->offset, zeros, member->size) == 0;
 }
 
-/* Copies FIELD from MEMBER of the command to the entry. Returns false if the entry cannot represent
- * the value. */
+/* Copies FIELD from the command to the entry. MEMBER gives the field's offset and size in struct
+ * kezek_command. Returns false if the entry cannot represent the value. */
 static bool copy_to_entry(const struct kz_field *field, const struct struct_member *member,
                           const struct kezek_command *command, struct kz_entry *entry)
 {
@@ -122,8 +123,8 @@ static void describe_non_ascii(const struct kz_field *field, const char *value,
 
 /* ---- Setting a field from a string ---- */
 
-/* Looks up the number of the command's entry type. Returns KEZEK_OK, or KEZEK_USAGE if the type is
- * unknown or clients cannot submit it. */
+/* Converts the name of the command's entry type to its enum value. Returns KEZEK_OK, or KEZEK_USAGE
+ * if the type is unknown or clients cannot submit it. */
 static enum kezek_code find_type(const struct kezek_command *command, uint8_t *out_type,
                                  struct kezek_error *error)
 {
@@ -191,10 +192,10 @@ static enum kezek_code fill(const struct kezek_command *command, struct kz_entry
 {
     struct field_list missing = {.size = 0};
     struct field_list wrong = {.size = 0}; /* Fields that are out of range. */
-    struct field_list others = {.size =
-                                    0}; /* Members that are set but do not belong to the type. */
+    /* Fields that are set but do not belong to this entry type. */
+    struct field_list others = {.size = 0};
     const struct kz_schema *schema = kz_schema_of(out->type);
-    uint64_t fields = 0; /* Bit N is set if members[N] is a field of the type. */
+    uint64_t fields = 0; /* Bit N is set if members[N] is a field of this entry type. */
 
     for (unsigned i = 0; i < schema->count; i++) {
         const struct kz_field *field = &schema->fields[i];
@@ -238,8 +239,8 @@ static enum kezek_code check_actor(const struct kz_actor_fields *actor, struct k
                    "64-digit hash with `kezek key show`");
 }
 
-/* Checks that the morning is before the evening. The message shows both times, because the user may
- * have changed only one of them. */
+/* Checks that a policy's `morning` hour is earlier in the day than its `evening` hour. The error
+ * message shows both times, because the user may have changed only one of them. */
 static enum kezek_code check_policy(const struct kz_policy_fields *policy,
                                     struct kezek_error *error)
 {
@@ -254,8 +255,9 @@ static enum kezek_code check_policy(const struct kz_policy_fields *policy,
                    evening);
 }
 
-/* Applies the command's family code. Depending on TYPE, the code is either replaced by its hash in
- * `secret_hash`, or validated and kept to be sent along with the record. */
+/* Handles the family's secret code in COMMAND. An entry TYPE that sets a new code gets only the
+ * code's hash, in `secret_hash`. For a type that acts on behalf of the family, the code is
+ * validated and kept, so that it can be sent along with the entry as authorization. */
 static enum kezek_code use_code(struct kezek_command *command, uint8_t type,
                                 struct kezek_error *error)
 {

@@ -91,8 +91,7 @@ static int start_resolver(int handle, const char address[static KEZEK_ADDRESS_SI
     return failure;
 }
 
-/* ---- The steps of an attempt. Each returns NULL, or an error message if the attempt failed
- * ---- */
+/* ---- The steps of an attempt. Each returns NULL or an error message ---- */
 
 static const char *add_to_epoll(const struct kz_dials *dials, struct kz_dial *dial, uint32_t events)
 {

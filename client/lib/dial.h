@@ -17,8 +17,8 @@ struct kz_dials {
     /* The caller's epoll descriptor. It becomes readable when an attempt makes progress. */
     int events;
     unsigned count;
-    /* A counter that selects among a host's IP addresses, such as ::1 and 127.0.0.1 for
-     * localhost. */
+    /* A counter that selects which IP address to try if a host name has several, such as ::1 and
+     * 127.0.0.1 for localhost. It advances after a failed attempt. */
     unsigned turn;
     struct kz_dial dials[ENDPOINTS_MAX];
 };

@@ -5,7 +5,8 @@
 
 #include <string.h>
 
-#define CONNECT_TIMEOUT_MS 2000 /* The initial timeout from connecting until WELCOME. */
+/* The initial timeout from the start of a connection attempt until the node's WELCOME message. */
+#define CONNECT_TIMEOUT_MS 2000
 #define BACKOFF_FIRST_MS   20
 #define BACKOFF_MAX_MS     500
 #define DOUBLINGS_MAX      5
@@ -57,7 +58,8 @@ static void select_first(struct kezek_client *client)
     }
 }
 
-/* Returns the time that an attempt may take from connecting until WELCOME arrives. */
+/* Returns the time that a connection attempt may take, from its start until the node's WELCOME
+ * message arrives. */
 static uint64_t connect_timeout_ms(const struct kezek_client *client)
 {
     uint64_t half = client->options.timeout_ms / 2; /* Leaves time to try a second node. */
@@ -121,7 +123,7 @@ void kz_endpoints_prefer_current(struct kezek_client *client)
 
 static uint64_t backoff_ms(const struct kezek_client *client)
 {
-    /* The first round over all endpoints has no delay, because one of them is probably up. */
+    /* Each endpoint is first tried once without a delay, because one of them is probably up. */
     unsigned rounds = client->failures / client->endpoint_count;
     if (rounds == 0) return 0;
 

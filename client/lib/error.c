@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Error reporting, the library's version, and the copying of structs that begin with their size. */
+/* Error reporting, the library's version, and the copying of public structs whose first field is
+ * their size. */
 #include "client/lib/client.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#define RETRY_MS  1000 /* The retry delay if the node does not suggest one. */
-#define SIZED_MAX 4096 /* A larger `size` member cannot be that of a libkezek struct. */
+#define RETRY_MS 1000 /* The retry delay if the node does not suggest one. */
+/* The upper limit for the `size` field of a caller's struct. No libkezek struct is this large, so a
+ * larger value is an error. */
+#define SIZED_MAX 4096
 
 #define TEXT(number)          #number
 #define EXPANDED_TEXT(number) TEXT(number)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Generates request ids and family codes, and converts family codes to and from digits. Both are 16
- * random bytes. A family code is shown to people as 40 decimal digits:
+/* Generates request ids and family codes, and converts family codes to and from digits. A family
+ * code is the secret that authorizes actions on an application. Ids and codes are both 16 random
+ * bytes. A family code is shown to people as 40 decimal digits:
  *
  *   digits 1 to 39   The bytes as one big-endian number.
  *   digit 40         A Damm check digit, which detects every single wrong digit and every swap
@@ -72,7 +73,8 @@ enum kezek_code kezek_draw_code(char out_digits[KEZEK_CODE_SIZE], struct kezek_e
     uint8_t digits[DIGITS];
 
     if (out_digits == NULL) return kz_fail_null(error);
-    enum kezek_code code = kezek_draw_request(bytes, error); /* A code has the size of an id. */
+    /* A family code is 16 random bytes, like a request id, so the same generator is used. */
+    enum kezek_code code = kezek_draw_request(bytes, error);
     if (code != KEZEK_OK) return code;
     for (unsigned i = DIGITS - 1; i-- > 0;)
         digits[i] = take_digit(bytes);

@@ -6,12 +6,21 @@
 #include <stdio.h>
 #include <string.h>
 
-#define STALL_MS       3000 /* The longest silence allowed while a response is due. */
-#define PING_MS        1500 /* The silence before a ping, while a response is due. */
-#define WATCH_PING_MS  5000 /* The silence before a ping, if only a watch is running. */
-#define LEADERLESS_MS  1000 /* The base time to stay with a node that knows no leader. */
-#define ELECTION_TRIPS 6    /* The round trips to the last leader added for an election. */
-#define ELECTION_MS    4000 /* The limit on the time that is added for an election. */
+/* How long a node may be silent while a response is due. After that, it is abandoned. */
+#define STALL_MS 3000
+/* How long a node may be silent while a response is due, before the client pings it. */
+#define PING_MS 1500
+/* How long a node may be silent before the client pings it, if the client is only watching for new
+ * entries. */
+#define WATCH_PING_MS 5000
+/* How long the client stays with a node that knows no leader. The time for an election is added to
+ * this. */
+#define LEADERLESS_MS 1000
+/* The time that the client allows for an election, as a number of network round trips to the last
+ * leader. */
+#define ELECTION_TRIPS 6
+/* The upper limit on the time that the client allows for an election. */
+#define ELECTION_MS 4000
 
 /* A node counts as near if connecting to it takes at most NEAR_MS. A client that is connected to a
  * more distant node searches again later, because a nearer node may have been down. */
@@ -42,8 +51,9 @@ void kz_link_open(struct kezek_client *client)
     }
 }
 
-/* If another node is up but knows no leader, the message also names that node. That is more
- * informative than this node being down, and that node can report which peers it cannot reach. */
+/* If another node was reachable earlier but knew no leader, the failure message also names that
+ * node. A missing leader explains the outage better than one failed connection, and the reachable
+ * node can tell the user which of its peers are down. */
 void kz_link_record_failure(struct kezek_client *client, const char *reason)
 {
     bool is_leaderless = client->leaderless[0] != '\0';
@@ -53,8 +63,9 @@ void kz_link_record_failure(struct kezek_client *client, const char *reason)
                    client->address, reason,
                    is_leaderless ? "; run `kezek endpoint health` for details" : "");
     client->failures++;
-    if (client->phase == PHASE_READY)
-        client->search_interval_ms = 0; /* The node may return soon. */
+    /* If an established connection was lost, that node may return soon. The search for a nearer
+     * node therefore restarts with its shortest interval. */
+    if (client->phase == PHASE_READY) client->search_interval_ms = 0;
     kz_endpoints_failed(client);
 }
 
@@ -133,11 +144,14 @@ static void redirect_to_leader(struct kezek_client *client, const struct kz_welc
     kz_link_close(client, "the node is not the leader");
 }
 
-/* Queries the members in order to update the cluster file. The query precedes all other requests,
- * so that even a short-lived program learns the members. A long-lived client repeats it when the
- * membership changes, because it would otherwise know no node once all have been replaced. The
- * query is linearizable, because a lagging node would omit a new member, which would then appear to
- * have been removed. */
+/* Queries the list of cluster members in order to update the cluster file.
+ *
+ * The query is sent before all other requests, so that even a short-lived program gets the answer.
+ * A long-lived client repeats it when the membership changes, because it would otherwise be unable
+ * to connect once all the nodes that it knows have been replaced. The query is linearizable,
+ * because a lagging node would omit a new member, and the client would conclude that this member
+ * was removed.
+ */
 static void query_members(struct kezek_client *client)
 {
     if (client->trust_store.path[0] == '\0') return;
@@ -192,7 +206,8 @@ void kz_link_on_welcome(struct kezek_client *client, const struct kz_frame *fram
     }
     client->phase = PHASE_READY;
     client->welcome = welcome;
-    client->welcome.leader_client = (struct kz_text){NULL, 0}; /* It points into the frame. */
+    /* The address points into the received frame, which is about to be discarded. */
+    client->welcome.leader_client = (struct kz_text){NULL, 0};
     if (welcome.leader != 0) client->leaderless[0] = '\0';
     if (kz_link_leads(client)) {
         client->failures = 0;
@@ -232,7 +247,9 @@ void kz_link_on_members(struct kezek_client *client, const struct kz_frame *fram
         memcpy(nodes[i].client, member->client.bytes, member->client.size);
         memcpy(nodes[i].key, member->key, KZ_KEY_SIZE);
     }
-    if (!is_member) return; /* The node was removed, or the ledger has no node keys yet. */
+    /* Ignore the list if it lacks the connected node's key. That node was removed, or the ledger
+     * has no node keys yet. */
+    if (!is_member) return;
     kz_trust_store_refresh(&client->trust_store, nodes, view.count, view.last_index);
     if (client->has_file_endpoints) kz_endpoints_load_trusted(client);
 }
@@ -253,10 +270,13 @@ void kz_link_sent(struct kezek_client *client)
     if (client->unanswered++ == 0) client->quiet_since_ms = client->now_ms;
 }
 
-/* Returns the time at which to abandon a node that knows no leader, or UINT64_MAX to stay. Waiting
- * briefly is useful, because the node reports a new leader immediately. A watching client leaves
- * even if `any_node` is set, because such a node receives no new entries. A client that only reads
- * locally stays if the other nodes are no better. */
+/* Returns the time at which to abandon a node that knows no leader, or UINT64_MAX to stay with it.
+ * Waiting briefly is useful, because the node reports a new leader immediately.
+ *
+ * A client with the option `any_node` does not need a leader, so it stays once all other endpoints
+ * have failed too. The exception is a client that is watching for new entries, because a node
+ * without a leader receives none.
+ */
 static uint64_t leaderless_until(const struct kezek_client *client)
 {
     bool stays = client->options.any_node && !client->watch.on && client->accepts_lagging;

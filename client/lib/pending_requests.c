@@ -78,8 +78,9 @@ struct pending_request *kz_pending_unsent(struct kezek_client *client)
     return client->unsent;
 }
 
-/* Makes the request expire at the next tick. It cannot be completed while the list is being
- * traversed, because its callback may add to the list. */
+/* Makes the request expire at the next call of kezek_client_on_tick(). It cannot be completed now,
+ * because the caller is traversing the list of requests and the request's callback may add to that
+ * list. */
 static void expire_at_next_tick(struct kezek_client *client, struct pending_request *pending)
 {
     pending->deadline_ms = 0;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Pending queries. A query changes nothing, so it can be resent at any time. Its answer is at least
- * as recent as the moment when it was last sent. */
+/* Sends queries and handles their answers. A query changes nothing, so it is safe to resend it at
+ * any time. */
 #include "client/lib/client.h"
 
 #include <stdio.h>
@@ -81,7 +81,8 @@ enum kezek_code kz_client_query_read(const struct kezek_question *given,
         (kind == NULL ||
          !kz_enum_name_find(&kz_kind_names, kind, strlen(kind), &out->query.kind))) {
         struct kezek_command command = {sizeof command, .type = "application"};
-        return kezek_command_set(&command, "kind", kind, error); /* Fills in the error. */
+        /* Setting the invalid kind on a dummy command produces the usual error message. */
+        return kezek_command_set(&command, "kind", kind, error);
     }
     return KEZEK_OK;
 }

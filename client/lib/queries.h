@@ -10,7 +10,7 @@
 #include <kezek/kezek_client.h>
 
 struct kz_client_query {
-    struct kz_query query; /* The query, whose list points into `numbers`. */
+    struct kz_query query; /* The query. Its list of application numbers points into `numbers`. */
     uint8_t numbers[8 * KZ_NUMBERS_MAX];
     uint32_t timeout_ms;
 };
@@ -31,11 +31,11 @@ struct kz_answer_storage {
     } list;
 };
 
-/* Decodes the content of an answer into CONTENTS, and points the matching member of OUT_ANSWER to
- * it. WHAT is the enum kezek_question_what of the query, ASKED is the number of items that it
- * requested, and VERSION is the message version. CONTENTS must be zeroed or hold the previous
- * answer, which is freed. Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if the content is
- * malformed or has the wrong number of items. */
+/* Decodes the content of an answer into CONTENTS, and points the matching field of OUT_ANSWER to
+ * it. WHAT is the kind of query (enum kezek_question_what), ASKED is the number of items that the
+ * query requested, and VERSION is the connection's protocol version. CONTENTS must be zeroed or
+ * hold the previous answer, which is freed. Returns KEZEK_OK, KEZEK_NO_MEMORY, or KEZEK_PROTOCOL if
+ * the content is malformed or has the wrong number of items. */
 enum kezek_code kz_answer_storage_decode(uint8_t what, uint32_t asked, uint32_t version,
                                          struct kz_reader *reader,
                                          struct kz_answer_storage *contents,

@@ -9,16 +9,19 @@
 #include <string.h>
 #include <time.h>
 
-#define OUTPUT_SIZE_MAX (4u * 1024 * 1024) /* No commands are added to a larger output. */
+/* No further commands are added to the output buffer while it is larger than this. */
+#define OUTPUT_SIZE_MAX (4u * 1024 * 1024)
 
 struct pending_command {
     struct pending_request pending;
     kezek_outcome_callback callback;
     bool independent;
-    bool has_code; /* True if `code` holds a family code to send along with the record. */
+    /* True if `code` holds a family's secret code, which is sent along with the record. */
+    bool has_code;
     uint8_t code[KZ_CODE_SIZE];
-    /* True if the command was already rejected once as unsigned. This happens if the ledger got its
-     * first actor before the client learned of it. */
+    /* True if a node has already rejected the command once for lacking a signature. Signatures
+     * become mandatory when the ledger registers its first actor (user), and the client may not
+     * have known of that yet. */
     bool unsigned_once;
     uint16_t frame_index; /* The command's index in its SUBMIT frame, from 0. */
     uint16_t count;       /* The number of commands in that frame. */
@@ -117,7 +120,8 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
     if (command == NULL) return KEZEK_NO_MEMORY;
     command->independent = wanted.independent;
     command->has_code = wanted.code != NULL;
-    if (command->has_code) (void)kz_code_read(wanted.code, command->code, error); /* It is valid. */
+    /* kz_command_entry() has already validated the code, so parsing it cannot fail. */
+    if (command->has_code) (void)kz_code_read(wanted.code, command->code, error);
     command->pending.uncertain = wanted.submitted;
     command->pending.timeout_ms = wanted.timeout_ms;
     kz_pending_add(client, &command->pending);
@@ -128,9 +132,9 @@ enum kezek_code kezek_client_submit(struct kezek_client *client, struct kezek_co
 
 /* ---- Sending ---- */
 
-/* Returns true if the client must sign RECORD. Commands of staff need a signature. An actor with
- * the role `portal` is authenticated by its connection alone, and no signature is needed until the
- * ledger has actors. */
+/* Returns true if the client must sign RECORD. Commands from staff need a signature. An actor
+ * (user) with the role `portal` does not sign, because its connection already authenticates it.
+ * Nobody signs until the ledger has registered its first actor. */
 static bool needs_signature(const struct kezek_client *client, const uint8_t *record, size_t size)
 {
     uint32_t actor = kz_record_actor(record);
@@ -160,14 +164,16 @@ static void sign(const struct kezek_client *client, struct kz_command *sent, uin
     size_t text_size = kz_record_signed_text(
         sent->record, sent->size, client->trust_store.cluster.id, signature.signed_at, text);
     kz_key_spki(kz_key_public(client->key), key);
-    if (!kz_key_sign(client->key, text, text_size, bytes)) return; /* The node will reject it. */
+    /* If signing fails, the command is sent unsigned, and the node rejects it. */
+    if (!kz_key_sign(client->key, text, text_size, bytes)) return;
     memcpy(buffer, sent->record, sent->size);
     sent->record = buffer;
     sent->size = (uint16_t)kz_record_add_signature(buffer, sent->size, &signature);
 }
 
-/* Adds COMMAND to the SUBMIT frame. A command without an actor is permanently assigned the client's
- * actor. Returns false if the frame is full. */
+/* Adds COMMAND to the SUBMIT frame. If the command does not name an actor (its author), it gets the
+ * actor that the client is authenticated as, and keeps it for all retries. Returns false if the
+ * frame is full. */
 static bool add(const struct kezek_client *client, struct kz_message_writer *submit,
                 struct pending_command *command)
 {
@@ -221,9 +227,9 @@ static bool send_frame(struct kezek_client *client)
     return true;
 }
 
-/* Until a node has accepted a command, only one SUBMIT frame is in flight. This applies after
- * connecting and after the node has rejected a command. With several frames, the node could reject
- * the first, become the leader, and accept the second, which would reorder the commands. */
+/* After connecting, and after a response that the node cannot take commands, only one SUBMIT frame
+ * is in flight until the node accepts a command. With several frames, the node could reject the
+ * first, become the leader, and accept the second, which would reorder the commands. */
 void kz_commands_send(struct kezek_client *client)
 {
     while ((client->may_pipeline || client->unanswered_submits == 0) && send_frame(client)) {
@@ -250,8 +256,9 @@ static bool is_final_busy(const struct kezek_client *client, const struct pendin
     return true;
 }
 
-/* Returns true if the command must be resent with a signature. This happens when the ledger got its
- * first actor while the command was in flight. */
+/* Returns true if the command must be resent with a signature. This happens if the ledger
+ * registered its first actor (user) while the command was in flight, because signatures are
+ * mandatory from then on. */
 static bool must_resend_signed(struct kezek_client *client, struct pending_command *command,
                                const struct kz_answer *answer)
 {
@@ -319,7 +326,7 @@ static void handle_answer(struct kezek_client *client, struct pending_request **
     struct kezek_outcome outcome;
 
     client->may_pipeline =
-        answer->reason == KZ_REASON_MEMORY_FULL || /* Affects only applications. */
+        answer->reason == KZ_REASON_MEMORY_FULL || /* The node still takes other commands. */
         (answer->code != KZ_ANSWER_NOT_LEADER && answer->code != KZ_ANSWER_UNAVAILABLE &&
          answer->code != KZ_ANSWER_UNKNOWN);
     pending->sent = false;

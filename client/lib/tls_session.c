@@ -3,8 +3,10 @@
  * the bytes on the wire. HELLO stays in the output buffer until the handshake is complete. */
 #include "client/lib/client.h"
 
-#define RECORD_SIZE      (16 * 1024)  /* The maximum plaintext size of a TLS record. */
-#define ENCRYPT_SIZE_MAX (256 * 1024) /* Limits the work wasted if the connection fails. */
+#define RECORD_SIZE (16 * 1024) /* The maximum plaintext size of a TLS record. */
+/* The most plaintext that is encrypted at a time. This limits the work that is wasted if the
+ * connection fails. */
+#define ENCRYPT_SIZE_MAX (256 * 1024)
 
 enum kz_status kz_session_begin(struct kezek_client *client, struct kz_error *error)
 {

@@ -35,7 +35,7 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 
 static void watch(struct kezek_uv *handle, int descriptor)
 {
-    /* Retry later. */
+    /* If this fails, the next call of on_prepare() tries again. */
     if (uv_poll_init(handle->prepare.loop, &handle->poll, descriptor) != 0) return;
     handle->is_watched = true;
     handle->poll.data = handle;

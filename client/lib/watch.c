@@ -3,7 +3,7 @@
  *
  * The WATCH message includes the hash of the preceding entry, so that entries from two different
  * ledgers are never mixed. If the client does not have that hash yet, or if the node supports only
- * message version 1, the client requests the preceding entry as well. It then stores or compares
+ * protocol version 1, the client requests the preceding entry as well. It then stores or compares
  * the hash of that entry, and does not deliver the entry to the program.
  */
 #include "client/lib/client.h"
@@ -14,8 +14,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BATCH_SIZE_MAX    256
-#define VERSION_WITH_HASH 2 /* The first message version whose WATCH has the hash. */
+#define BATCH_SIZE_MAX 256
+/* The first protocol version in which a WATCH message carries the hash of the preceding entry. */
+#define VERSION_WITH_HASH 2
 
 static enum kezek_code begin(struct kezek_client *client, const struct watch *watch,
                              struct kezek_error *error)
@@ -88,9 +89,10 @@ void kz_watch_refuse(struct kezek_client *client)
     end(client, &(struct kezek_watch_end){.code = KEZEK_REFUSED, .text = text});
 }
 
-/* Ends the watch because the node does not have the client's last entry. Either the node has the
- * entry OTHER at that index, or its ledger ends at LEDGER_END. The connection is also abandoned,
- * because another node may have the entry. */
+/* Ends the watch because the node does not have the last entry that the client received. Either the
+ * node has a different entry, OTHER, at that index, or OTHER is NULL and the node's ledger ends
+ * earlier, at LEDGER_END. The connection is also abandoned, because another node may have the
+ * entry. */
 static void end_diverged(struct kezek_client *client, const struct kezek_entry *other,
                          uint64_t ledger_end)
 {

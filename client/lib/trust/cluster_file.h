@@ -19,7 +19,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define KZ_TRUSTED_NODES_MAX     64 /* The limit includes retired keys. */
+/* The maximum number of keys in a cluster file, including those of removed nodes. */
+#define KZ_TRUSTED_NODES_MAX     64
 #define KZ_CLUSTER_FILE_SIZE_MAX 16384
 #define KZ_TRUSTED_PATH_SIZE     1024
 

@@ -118,9 +118,9 @@ static bool is_equal(const struct kz_trusted_node *a, const struct kz_trusted_no
            memcmp(a->key, b->key, KZ_KEY_SIZE) == 0;
 }
 
-/* Merges NODE into CLUSTER, and returns true if that changed anything. A retired key becomes valid
- * again only for a new node, which has a greater id because ids are never reused. Any other report
- * of a retired key is stale. */
+/* Merges NODE into CLUSTER, and returns true if that changed anything. The key of a removed node
+ * becomes valid again only if a new node uses it. A new node has a greater id, because ids are
+ * never reused, so a report of that key with the same or a lower id is stale and is ignored. */
 static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trusted_node *node)
 {
     if (memcmp(node->key, no_key, KZ_KEY_SIZE) == 0) return false;
@@ -134,9 +134,9 @@ static bool merge_node(struct kz_trusted_cluster *cluster, const struct kz_trust
     return true;
 }
 
-/* Merges the nodes and retirements in the file at PATH into CLUSTER. A missing or malformed file is
- * ignored. Errors: KZ_MISMATCH if the file describes another cluster; KZ_IO if it cannot be
- * read. */
+/* Merges the new nodes and the retired keys from the cluster file at PATH into CLUSTER. A missing
+ * or malformed file is ignored.
+ * Errors: KZ_MISMATCH if the file describes another cluster, and KZ_IO if it cannot be read. */
 static enum kz_status merge_file(struct kz_trusted_cluster *cluster, const char *path,
                                  struct kz_error *error)
 {
@@ -163,7 +163,8 @@ static enum kz_status save(struct kz_trust_store *store, const char *path, struc
     return status == KZ_OK ? kz_cluster_file_write(path, &store->cluster, error) : status;
 }
 
-/* Writes the updates file, which is used when the given cluster file cannot be written. */
+/* Saves the known nodes to a separate updates file. This is the fallback if the cluster file that
+ * the user specified cannot be written. */
 static void save_updates(struct kz_trust_store *store)
 {
     char folder[KZ_TRUSTED_PATH_SIZE];
@@ -176,7 +177,8 @@ static void save_updates(struct kz_trust_store *store)
         (void)save(store, store->updates_path, NULL);
 }
 
-/* Saves the store, if it has a file, and creates the address links for the COUNT NODES. */
+/* Saves the store, if it has a file. For each of the COUNT NODES, it also creates the symbolic link
+ * from the node's address to the cluster file. */
 static void persist(struct kz_trust_store *store, const struct kz_trusted_node *nodes,
                     unsigned count)
 {
@@ -241,12 +243,13 @@ enum kz_status kz_trust_store_init(struct kz_trust_store *store, const char *pat
     bool has_directory = directory != NULL && directory[0] != '\0' &&
                          strlen(directory) + NAME_SIZE < KZ_TRUSTED_PATH_SIZE;
     if (status != KZ_OK || !has_directory) return status;
-    /* This user cannot have saved an updates file in a directory that it cannot access. */
+    /* If this user cannot access the directory, it cannot have saved updates there, so there is
+     * nothing to read. */
     if (access(directory, X_OK) != 0 && (errno == EACCES || errno == ENOTDIR)) return KZ_OK;
     (void)snprintf(store->updates_path, sizeof store->updates_path, "%s/%s.news", directory,
                    kz_hex_write(store->cluster.id, KZ_ID_SIZE, id));
-    /* The updates may retire a key that the given file still lists, so a failed read is an
-     * error. */
+    /* A failed read is an error. The updates may retire a key that the user's cluster file still
+     * lists, and that key would otherwise be trusted again. */
     return merge_file(&store->cluster, store->updates_path, error) == KZ_IO ? KZ_IO : KZ_OK;
 }
 
@@ -360,8 +363,9 @@ enum kz_status kz_trust_store_check(struct kz_trust_store *store,
     if (memcmp(store->cluster.id, node->cluster, KZ_ID_SIZE) != 0)
         return refuse_cluster(store, node, error);
     const struct kz_trusted_node *found = find_key(&store->cluster, node->key);
-    /* A node that has not joined yet is saved only when a member reports it. If it were saved now,
-     * the next member list would make it appear to have been removed. */
+    /* An unknown node may be accepted, but its key is not saved until the cluster lists it as a
+     * member. The node may not have joined yet, and a saved key that is missing from the next
+     * member list would be retired permanently. */
     if (found == NULL && !store->is_given) return check_unknown_node(store, node, error);
     if (found == NULL || found->until > 0) return refuse_key(store, node, error);
     link_address(store, node->address);

@@ -6,12 +6,12 @@
  *
  *   DIRECTORY/<cluster id>.kezek   The cluster file of a cluster that was trusted on first use.
  *   DIRECTORY/<host:port>          A symbolic link to that file, for each known address.
- *   DIRECTORY/<cluster id>.news    The updates to a given cluster file that the client cannot
- *                                  write. For example, the gateway's file belongs to root.
+ *   DIRECTORY/<cluster id>.news    The updates to a user-supplied cluster file that is read-only
+ *                                  for the client. For example, the gateway's belongs to root.
  *
  * Invariants:
  * 1. A key is trusted on first use only if neither the address nor the node is known, and never if
- *    a cluster file was given.
+ *    the user supplied a cluster file.
  * 2. The keys that a trusted node reports for other nodes are also trusted.
  */
 #ifndef KZ_TRUST_TRUST_STORE_H
@@ -25,15 +25,16 @@ struct kz_trust_store {
     /* The path of the cluster file, or an empty string if there is none. */
     char path[KZ_TRUSTED_PATH_SIZE];
     bool is_given; /* True if the user specified the cluster file. */
-    /* The path of the updates to a given cluster file, or an empty string if they cannot be
-     * saved. */
+    /* The file that stores membership updates if the user's cluster file is read-only, or an empty
+     * string if updates cannot be saved. */
     char updates_path[KZ_TRUSTED_PATH_SIZE];
     /* The trusted cluster. Its `count` is 0 until one is known. */
     struct kz_trusted_cluster cluster;
 };
 
-/* The identity of a connected node. The cluster id and the node id are the node's own claims, and
- * the key is the one that it proved to hold in the TLS handshake. */
+/* The identity of a connected node. The cluster id and the node id are as the node reported them,
+ * and are not verified. The key is verified: the node proved in the TLS handshake that it holds
+ * it. */
 struct kz_node_identity {
     const uint8_t *cluster;
     uint64_t id;
@@ -67,10 +68,14 @@ enum kz_status kz_trust_store_check(struct kz_trust_store *store,
 void kz_trust_store_add(struct kz_trust_store *store, const struct kz_trusted_node *node);
 
 /* Updates STORE from the complete list of COUNT NODES that a trusted node has reported. A key of
- * all zeros means that the key is unknown. Stored keys that are not in the list are retired
- * permanently as of the entry LAST_INDEX, so the list must be current and must not come from a
- * lagging node. Changes are written to the cluster file, or else to its updates file. If neither
- * can be written, the next client will try again. */
+ * all zeros means that the key is unknown.
+ *
+ * Stored keys that are not in the list are retired permanently as of the ledger entry LAST_INDEX.
+ * The list must therefore be current, and must not come from a lagging node.
+ *
+ * Changes are written to the cluster file or, if that fails, to `updates_path`. If neither can be
+ * written, the next client that starts will try again.
+ */
 void kz_trust_store_refresh(struct kz_trust_store *store, const struct kz_trusted_node *nodes,
                             unsigned count, uint64_t last_index);
 

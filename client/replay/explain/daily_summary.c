@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Merges the moves of an explanation by day and by cause. */
+/* Merges the position changes of one application by day and by cause. */
 #include "client/replay/explain/daily_summary.h"
 
 #include "statemachine/base/allocator.h"
@@ -8,8 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Returns the index of the line into which MOVE is merged, or the number of lines if it starts a
- * new one. Changes of the ratio and changes to the application itself are never merged. */
+/* Returns the index of the summary line into which the position change MOVE is merged, or the
+ * number of lines if it starts a new one. Only changes that other applications caused are merged. A
+ * change of the queue's calling ratio, or of the application itself, always gets its own line. */
 static size_t find(const struct kz_daily_summary *summary, const struct kz_move *move)
 {
     size_t i = move->cause < KZ_CAUSE_RATIO ? summary->since : summary->count;
@@ -64,7 +65,8 @@ void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_ste
         summary->causes[i].before += by;
         summary->causes[i].after += by;
     }
-    /* Never merge moves across a time in which the application had no position in this queue. */
+    /* The application entered or left a queue here, so later position changes must not be merged
+     * into the earlier lines. */
     if (is_end) summary->since = summary->count;
 }
 

@@ -13,13 +13,18 @@ struct kz_day_cause {
     int64_t time; /* The time of the first entry with this cause. */
     uint32_t first_index;
     uint32_t last_index;
-    struct kz_move move; /* The first move. Its `count` is the total of all merged moves. */
-    /* The positions before and after, as if the day's causes had taken effect one after another. */
+    /* The first position change with this cause. Its `count` is the total over all the changes that
+     * were merged into this line. */
+    struct kz_move move;
+    /* The application's positions before and after this line, calculated as if the day's causes had
+     * taken effect one after another. */
     int32_t before;
     int32_t after;
     /* The change of position (after − before), or 0 if the application entered or left a queue. */
     int32_t by;
-    bool has_between; /* True if kz_move_has_between() is true for any of the merged moves. */
+    /* True if, in any of the merged changes, the position moved by more than the number of
+     * applications that caused it (see kz_move_has_between()). */
+    bool has_between;
 };
 
 /* The lines of the summary, in ledger order. A zeroed struct is an empty summary. */
@@ -27,11 +32,13 @@ struct kz_daily_summary {
     struct kz_day_cause *causes;
     size_t count;
     size_t capacity;
-    size_t since; /* The index of the first line into which the next move can be merged. */
+    /* The index of the first line that can still absorb further position changes. Earlier lines are
+     * final. */
+    size_t since;
 };
 
-/* Adds the application's next MOVE to the summary. STEP is any step of the entry that caused the
- * move. */
+/* Adds MOVE, the next change of the application's position, to the summary. STEP supplies the index
+ * and the time of the entry that caused it, so any step of that entry will do. */
 void kz_daily_summary_take(struct kz_daily_summary *summary, const struct kz_step *step,
                            const struct kz_move *move);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The explainer. It updates the counts of one queue at each step, and turns each change of the
- * application's position into a move with a cause. */
+/* The explainer. It keeps count of the waiting applications of one queue as the queue changes, and
+ * records each change of one application's position together with its cause. */
 #include "client/replay/explain/explainer.h"
 
 #include "statemachine/base/assert.h"
@@ -12,21 +12,26 @@
 struct kz_explainer {
     uint64_t application;
     int64_t applied_at;
-    /* The waiting counts, ratio and cycle of the queue that the application is in or is about to
-     * enter. */
+    /* The values that determine positions in the application's queue: the number of waiting
+     * applications in each group, the ratio between the categories, and the progress through that
+     * ratio's cycle. */
     struct kz_calling calling;
-    /* For each waiting set, the number of applications that precede this one by date. */
+    /* For each group of waiting applications (one per category, plus KZ_OWED), the number that
+     * applied earlier than this one. */
     uint32_t ahead[KZ_WAITING_SETS];
     /* The index of the entry in which the application enters the queue. */
     uint32_t since;
-    uint8_t set; /* The application's waiting set, or KZ_NOT_WAITING. */
-    /* The position just before this application, or another one, left the queue in order to enter
-     * again with a new queue or date. */
+    /* The group in which the application waits: a category, KZ_OWED or KZ_NOT_WAITING. */
+    uint8_t set;
+    /* The saved position of this application. A change of queue or date takes two steps, in which
+     * an application leaves and then enters again. The position is saved at the first step, so that
+     * both are reported as one change. */
     uint32_t position_before;
-    /* The moves of the current entry. */
+    /* The position changes that the current entry has caused so far. */
     struct kz_move moves[KZ_MOVES_MAX];
     uint32_t move_count;
-    /* The cause of the last move, as it is named in the explanations of other applications. */
+    /* The cause of the last position change, in its form for other applications (never
+     * KZ_CAUSE_OWN_…). Consecutive changes with the same cause are merged. */
     enum kz_cause last;
 };
 
@@ -102,8 +107,8 @@ void kz_explainer_destroy(struct kz_explainer *explainer)
     free(explainer);
 }
 
-/* The two names of a step's cause: in the explanations of other applications, and in that of the
- * application that the step changes. */
+/* The cause of a queue change from two points of view: `own` explains it to the application that
+ * changed, and `others` explains it to every other application in the queue. */
 struct causes {
     enum kz_cause others;
     enum kz_cause own;
@@ -121,8 +126,9 @@ static struct causes causes_in_morning(const struct kz_step *step)
     }
 }
 
-/* In a `grant` entry, an application is called or immediately gets a place from its wishes, and its
- * twins move to the front of the queue. */
+/* A `grant` entry can change an application in three ways. The application gets a place at once
+ * from its list of preferred kindergartens, or it moves to the front because its twin was called,
+ * or it is itself called to choose a place. */
 static struct causes causes_in_grant(const struct kz_step *step)
 {
     switch (step->state_after) {
@@ -132,8 +138,8 @@ static struct causes causes_in_grant(const struct kz_step *step)
     }
 }
 
-/* Returns why a new application is ahead of the explained one: because of its date if both are in
- * the same waiting set, and otherwise because of its category. */
+/* Returns why a new application is ahead of the one that is being explained. If both wait in the
+ * same category, the reason is its earlier application date. Otherwise it is its category. */
 static enum kz_cause cause_of_joining(const struct kz_explainer *explainer,
                                       const struct kz_step *step)
 {
@@ -195,9 +201,9 @@ static void count_step(struct kz_explainer *explainer, const struct kz_step *ste
     calling->general = step->general;
 }
 
-/* Adds MOVE, or merges it into the previous move if both have the cause OTHERS. A step of the
- * application itself is therefore merged with adjacent steps of other applications that have the
- * same cause. */
+/* Appends the position change MOVE, or merges it into the previous one if both have the same cause.
+ * Causes are compared in their form for other applications, OTHERS, so a change to the application
+ * itself is merged with adjacent changes of the same kind to other applications. */
 static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_move move)
 {
     if (explainer->move_count > 0 && explainer->last == others) {
@@ -210,8 +216,8 @@ static void add(struct kz_explainer *explainer, enum kz_cause others, struct kz_
     explainer->moves[explainer->move_count++] = move;
 }
 
-/* Adds a second move if STEP ended the application's grant or referral and, as a consequence,
- * paused the application or made it rest. */
+/* Adds a second line to the explanation if STEP ended the application's offer of a place (its grant
+ * or referral) and, as a consequence, put the application into the state `paused` or `resting`. */
 static void add_consequence(struct kz_explainer *explainer, const struct kz_step *step,
                             struct kz_move move)
 {
@@ -247,8 +253,8 @@ static void add_own_step(struct kz_explainer *explainer, const struct kz_step *s
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step)
 {
     bool leaves = step->state_after == KZ_NOT_HERE && step->application != 0;
-    /* Before the entry `since`, the application may already have been in this queue and left it
-     * again. Those steps are counted like the steps of any other application. */
+    /* The application may have been in this queue once before and left it, earlier than the entry
+     * `since`. The steps of that earlier stay are counted like those of any other application. */
     bool is_own = step->application == explainer->application &&
                   (step->index > explainer->since || (step->index == explainer->since && !leaves));
     /* The application is not waiting, so it has no position that the step could change. */

@@ -2,17 +2,19 @@
 /* Explains why the position of one application changed (docs/reference/rules.md, "Explanations of
  * position changes").
  *
- * The explainer follows the steps of the application's queue. It counts the waiting applications,
- * and how many of them have an earlier date than this one. By R8 the position is a function of
- * these counts, so a step costs the same in a queue of any size.
+ * The explainer processes the changes to the application's queue (the steps of queue_steps.h) in
+ * order. For each category, it counts the waiting applications, and how many of them applied
+ * earlier than this one. The position can be computed directly from these counts (rule R8), so a
+ * step costs the same in a queue of any size.
  */
 #ifndef KZ_EXPLAIN_EXPLAINER_H
 #define KZ_EXPLAIN_EXPLAINER_H
 
 #include "client/replay/explain/queue_steps.h"
 
-/* The cause of a move. Changes to other applications come first, then a change of the ratio, and
- * then changes to the application itself. */
+/* The cause of a position change. The values are in three groups, in this order: changes to other
+ * applications, a change of the queue's calling ratio, and changes to the application itself
+ * (KZ_CAUSE_OWN_…). */
 enum kz_cause {
     KZ_CAUSE_CALLED,
     KZ_CAUSE_TOOK_OPEN,
@@ -63,17 +65,19 @@ enum kz_cause {
 /* Returns the name of CAUSE in the message catalogue, for example "called" or "own_joined". */
 const char *kz_cause_name(enum kz_cause cause);
 
-/* A move, which is one line of an explanation: the effect of one cause in one entry. */
+/* A move, which is one line of an explanation: the change of an application's position that one
+ * cause produced in one ledger entry. */
 struct kz_move {
     enum kz_cause cause;
     /* The positions before and after the move. 0 means that the application is not waiting. */
     uint32_t before;
     uint32_t after;
-    /* The number of applications that changed the position, taken one at a time. For
-     * KZ_CAUSE_OWN_RESTING it is the number of unused turns. */
+    /* The number of other applications that each caused a part of this position change. For
+     * KZ_CAUSE_OWN_RESTING it is instead the number of times that the family missed its turn. */
     uint32_t count;
     uint8_t category; /* The new category, for KZ_CAUSE_OWN_RECLASSIFIED. */
-    /* The calling ratio before the move (these two members) and after it (the next two). */
+    /* The ratio in which first_priority and general applications are offered places, before the
+     * move (these two fields) and after it (the next two). */
     uint32_t old_first_priority;
     uint32_t old_general;
     uint32_t first_priority;
@@ -81,12 +85,14 @@ struct kz_move {
 };
 
 /* Returns true if the position changed by more than the number of applications that caused MOVE.
- * This happens when the ratio puts other applications in between, and the explanation then adds a
- * note. */
+ * This is possible because the queue interleaves two categories in a fixed ratio, so a shift within
+ * one category can also change how many of the other category are ahead. The explanation then adds
+ * a note. */
 bool kz_move_has_between(const struct kz_move *move);
 
-/* The maximum number of moves in one entry. It covers the three stages of a `morning` entry and the
- * changes to the application itself. */
+/* The maximum number of moves (position changes with distinct causes) that one entry can produce.
+ * It allows for the three stages of a `morning` entry and for the changes to the application
+ * itself. */
 #define KZ_MOVES_MAX 8
 
 struct kz_explainer;
@@ -96,16 +102,19 @@ struct kz_explainer *kz_explainer_create(uint64_t application);
 /* Frees EXPLAINER, which may be NULL. */
 void kz_explainer_destroy(struct kz_explainer *explainer);
 
-/* Switches to the queue that the application enters in the step COMING. The caller must then pass
- * all steps of that queue to kz_explainer_take(), starting with the queue's first step. */
+/* Resets the explainer for a new queue. COMING is the step (queue change) in which the application
+ * enters that queue. The caller must then pass all steps of that queue to kz_explainer_take(),
+ * starting with the queue's first step. */
 void kz_explainer_enter(struct kz_explainer *explainer, const struct kz_step *coming);
 
-/* Processes the next STEP of the queue. Returns true if the application left the queue because its
- * queue or its date changed. The caller must then call kz_explainer_enter() again. */
+/* Processes STEP, the next change to the queue. Returns true if the application left the queue in
+ * order to enter another queue, or the same one with a new application date. The caller must then
+ * call kz_explainer_enter() again. */
 bool kz_explainer_take(struct kz_explainer *explainer, const struct kz_step *step);
 
-/* Returns the number of moves that the steps since the previous call produced, which is at most
- * KZ_MOVES_MAX. Call it after the steps of each entry. *OUT_MOVES is valid until the next step. */
+/* Points *OUT_MOVES to the position changes that were found since this function was last called,
+ * and returns their number, which is at most KZ_MOVES_MAX. Call it after passing all steps of an
+ * entry to kz_explainer_take(). The array is valid until the next step is passed. */
 uint32_t kz_explainer_moves(struct kz_explainer *explainer, const struct kz_move **out_moves);
 
 #endif

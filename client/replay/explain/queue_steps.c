@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds the steps of an entry from the state machine's list of changed applications. */
+/* Builds the steps (the elementary queue changes) of an entry from the state machine's list of
+ * changed applications. */
 #include "client/replay/explain/queue_steps.h"
 
 #include "statemachine/base/assert.h"
@@ -92,8 +93,8 @@ static bool add_change(struct kz_steps *steps, const struct kz_machine *machine,
     return add_to(steps, machine, after->queue, step);
 }
 
-/* Appends a step for every queue of TERRITORY, because a `policy` entry may have changed their
- * ratio. */
+/* Appends a step for every queue of TERRITORY, because a `policy` entry may have changed the ratio
+ * in which they call their categories. */
 static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, uint32_t territory)
 {
     const struct kz_step step = {.type = KZ_POLICY,
@@ -113,8 +114,8 @@ static bool add_ratio(struct kz_steps *steps, const struct kz_machine *machine, 
     return true;
 }
 
-/* Returns the stage of a `morning` entry that STEP belongs to: 0, 1 or 2 for R23 (a), (b) or
- * (c). */
+/* Returns the stage of a `morning` entry (rule R23) that STEP belongs to: 0 if a referral lapses, 1
+ * if a pause ends, or 2 if a grant ends unused. */
 static int stage_of(const struct kz_step *step)
 {
     switch (step->state_before) {

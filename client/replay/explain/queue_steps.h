@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Converts the effect of an entry on the queues into steps. In each step, one application enters a
- * queue, leaves it or changes within it, or the queue's ratio changes.
+/* Converts the effect of a ledger entry on the queues into steps. A step is one elementary change:
+ * an application enters a queue, leaves it or changes within it, or the ratio in which the queue
+ * calls its categories changes.
  *
  * Invariants:
  * 1. Everything that changes a position is a step, and so is every change of an application's
  *    state. An application that gets a different date or queue leaves in one step and enters in the
  *    next.
- * 2. The steps of a `morning` entry are in the order of R23: referrals that lapse, pauses that end,
- *    and grants that end unused, each sorted by application number. In a `grant` entry, the called
- *    application precedes its twins.
+ * 2. The steps of a `morning` entry are in the order of its stages (rule R23): referrals that
+ *    lapse, pauses that end, and grants that end unused, each sorted by application number.
+ * 3. In a `grant` entry, the step of the called application precedes the steps of its twins.
  */
 #ifndef KZ_EXPLAIN_QUEUE_STEPS_H
 #define KZ_EXPLAIN_QUEUE_STEPS_H
@@ -17,29 +18,31 @@
 
 #include <stdbool.h>
 
-/* The waiting set of an application that is not waiting. */
+/* The value of `set_before` or `set_after` for an application that is not waiting. */
 #define KZ_NOT_WAITING KZ_WAITING_SETS
-/* The state of an application before the step in which it enters a queue, or after the step in
- * which it leaves. */
+/* The pseudo-state of an application that is not in this queue. It is used before the step in which
+ * the application enters the queue, and after the step in which it leaves. */
 #define KZ_NOT_HERE KZ_APPLICATION_STATE_END
 
-/* One step. The struct is kept small, because a ledger has about as many steps as entries. */
+/* One elementary change to a queue. The struct is kept small, because a ledger has about as many
+ * steps as entries. */
 struct kz_step {
     int64_t time; /* The time of the entry. */
     int64_t applied_at;
-    uint32_t index;       /* The index of the entry. */
-    uint32_t application; /* The application, or 0 for a change of the ratio. */
-    uint32_t territory;   /* This member and the next two identify the queue. */
+    uint32_t index; /* The index of the entry. */
+    /* The application's id, or 0 if the step changes the queue's calling ratio. */
+    uint32_t application;
+    uint32_t territory; /* This field and the next two identify the queue. */
     uint16_t birth_year;
     uint8_t kind;
     uint8_t type;         /* The type of the entry. */
     uint8_t state_before; /* The application's state in this queue, before and after the step. */
     uint8_t state_after;
-    /* The application's waiting set before and after the step: a category, KZ_OWED or
-     * KZ_NOT_WAITING. */
+    /* The group in which the application waits, before and after the step. It is the application's
+     * category, KZ_OWED if it must be called ahead of all categories, or KZ_NOT_WAITING. */
     uint8_t set_before;
     uint8_t set_after;
-    /* This member and the following ones have their values from after the step. */
+    /* This field and the following ones hold the values after the step. */
     uint8_t category;
     uint8_t unused;
     uint16_t cycle;

@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reconstructs an application's history by passing the steps of its queues to the explainer. */
+/* Reconstructs an application's history by passing the recorded changes of its queues to the
+ * explainer. */
 #include "client/replay/history/application_history.h"
 
 #include "statemachine/base/assert.h"
 
-#define PREFETCH_ROWS 16 /* The number of rows to prefetch. A queue's rows are scattered. */
+/* The number of index rows to prefetch into the CPU cache. The rows of one queue are scattered over
+ * the file. */
+#define PREFETCH_ROWS 16
 
 struct traversal {
     const struct kz_change_index *changes;
@@ -22,13 +25,16 @@ static void report_moves(const struct traversal *traversal, const struct kz_step
         traversal->visit(traversal->context, step, &moves[i]);
 }
 
-/* Follows the application through the steps of one QUEUE. Returns the step with which it entered
- * its next queue, or NULL if it is still in this queue or the index `to` is reached. */
+/* Passes the recorded changes (steps) of one QUEUE to the explainer. If the application leaves the
+ * queue, returns the step with which it enters its next one. Returns NULL if it is still in this
+ * queue at the end, or at the ledger index `to`. */
 static const struct kz_step *follow(const struct traversal *traversal, struct kz_queue_id queue)
 {
     const struct kz_step *rows = traversal->changes->rows;
     const struct kz_change_row_list *list = kz_change_rows_find(&traversal->changes->lists, queue);
-    const struct kz_step *last = NULL; /* A step of the entry not yet reported. */
+    /* The previous step. The position changes of its entry are reported when the next entry
+     * begins. */
+    const struct kz_step *last = NULL;
     KZ_ASSERT(list != NULL);
     for (uint32_t i = 0; i < list->count; i++) {
         const struct kz_step *step = &rows[list->rows[i]];

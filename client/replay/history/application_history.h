@@ -7,16 +7,16 @@
 #include "client/replay/explain/explainer.h"
 #include "client/replay/history/change_index.h"
 
-/* The callback that receives each MOVE, in order. STEP is one of the steps of the move's entry, and
- * supplies the entry's index, its time and the territory's UTC offset. Both pointers are valid only
- * during the call. */
+/* The callback that receives each position change, MOVE, in order. STEP is a queue change from the
+ * same ledger entry, and supplies the entry's index, its time and the territory's UTC offset. Both
+ * pointers are valid only during the call. */
 typedef void (*kz_application_history_visit)(void *context, const struct kz_step *step,
                                              const struct kz_move *move);
 
-/* Calls VISIT for each move of APPLICATION in the entries up to the index TO. It reads every queue
- * that the application has been in from the beginning, so the cost is O(steps of these queues).
- * Returns false if the application does not exist, if the rules refused it, or if memory runs
- * out. */
+/* Calls VISIT for each position change of APPLICATION in the entries up to the index TO. The cost
+ * is linear in the whole history of the queues that the application has been in, because each is
+ * read from its beginning. Returns false if the application does not exist, if the rules refused
+ * it, or if memory runs out. */
 bool kz_application_history_read(const struct kz_change_index *changes, uint64_t application,
                                  uint64_t to, kz_application_history_visit visit, void *context);
 

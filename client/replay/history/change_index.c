@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queue change index, implemented as a memory-mapped file. Opening it validates the seals and
- * builds the list of each queue's rows in memory. */
+/* The queue change index, implemented as a memory-mapped file. Opening it validates the seals (the
+ * commit records in the file) and builds the list of each queue's rows in memory. */
 #include "client/replay/history/change_index.h"
 
 #include "log/files/directory.h"
@@ -17,13 +17,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The format's name. Change it whenever the layout or the meaning of steps changes, so that
- * existing files are rebuilt. */
+/* The format's name in the file header. Change it whenever the layout or the meaning of the rows
+ * changes, so that existing files are rebuilt. */
 #define NAME     "trail 2"
 #define ROW_SIZE sizeof(struct kz_step)
 #define ROWS_MIN 16384U
 #define ROWS_MAX (UINT32_MAX - 1)
-/* The maximum number of seals to try, newest first, to find one that matches the ledger. */
+/* The maximum number of seals (commit records) to try, newest first, to find one that matches the
+ * ledger. */
 #define SEALS_MAX 64
 
 struct index_header {
@@ -102,8 +103,8 @@ static struct seal read_seal(const struct kz_change_index *changes, uint32_t row
     return seal;
 }
 
-/* Validates the seal at ROW. If it is intact, adds the rows since the previous seal to the lists of
- * their queues and returns true. */
+/* Validates the checksum of the seal (commit record) at ROW. If it is correct, adds the rows since
+ * the previous seal to the lists of their queues and returns true. */
 static bool take_sealed(struct kz_change_index *changes, uint32_t row)
 {
     struct seal seal = read_seal(changes, row);
@@ -121,7 +122,7 @@ static bool take_sealed(struct kz_change_index *changes, uint32_t row)
     return true;
 }
 
-/* Checks that LOG has the entry that SEAL names.
+/* Checks that the ledger LOG has the entry that the commit record SEAL refers to.
  * Errors: KZ_MISMATCH if the entry is different, missing or corrupted (a later replay reports the
  * corruption), and KZ_IO or KZ_NO_MEMORY if it cannot be read. */
 static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
@@ -141,8 +142,8 @@ static enum kz_status check_seal(const struct seal *seal, struct kz_log *log,
     return is_same ? KZ_OK : KZ_MISMATCH;
 }
 
-/* Drops all rows after the newest seal that matches LOG. Newer seals may be ahead of the ledger, or
- * may name entries that were replaced. */
+/* Drops all rows after the newest seal (commit record) that matches the ledger LOG. Newer seals may
+ * refer to entries that the ledger does not have, or that were replaced. */
 static enum kz_status truncate_to_valid_seal(struct kz_change_index *changes, struct kz_log *log,
                                              struct kz_error *error)
 {
@@ -218,7 +219,7 @@ static bool is_unavailable(int code)
 }
 
 /* Copies FILE into the in-memory file MEMORY. The process that owns FILE may truncate it during the
- * copy, which is safe because the seals show how much is complete. */
+ * copy. That is safe, because only rows that are covered by a valid checksum are used. */
 static enum kz_status copy(int file, const char *path, int memory, struct kz_error *error)
 {
     struct stat status;
@@ -287,7 +288,7 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
 
     status = read_rows(&changes, path, &header, log, error);
     if (status == KZ_MISMATCH) status = reset(&changes, path, &header, error);
-    if (status != KZ_OK) { /* kz_change_index_close() would truncate the file. */
+    if (status != KZ_OK) { /* Avoid kz_change_index_close(), which would truncate the file. */
         unmap(&changes);
         (void)close(changes.file);
         return status;
@@ -352,7 +353,9 @@ enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struc
 const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application)
 {
-    uint32_t low = 1; /* Converges on the first row whose index is at least APPLICATION. */
+    /* An application's id is the index of the entry that created it, so search for the first row
+     * whose entry index is at least APPLICATION. */
+    uint32_t low = 1;
     uint32_t high = changes->count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The queue change index. It stores every step of a ledger's queues
- * (client/replay/explain/queue_steps.h) in the file DIR/trail, so that a position change can be
+/* The queue change index. It stores every elementary change to a ledger's queues (a step; see
+ * client/replay/explain/queue_steps.h) in the file DIR/trail, so that a position change can be
  * explained without a replay. The cost of a query depends only on the history of that queue.
  *
- * The file is an append-only sequence of 48-byte rows. A seal commits the steps before it.
+ * The file is an append-only sequence of 48-byte rows. A seal is a commit record for the steps
+ * before it.
  *
  *     header | step | step | … | seal | step | … | seal
  *
@@ -28,8 +29,8 @@
  * Invariants:
  * 1. Steps are stored in the order of their entries. Opening the file drops the rows after the last
  *    valid seal, and the caller adds them again when it replays the ledger.
- * 2. Disk space is allocated before it is written to, so a full disk causes an error status and not
- *    a memory fault.
+ * 2. Disk space is allocated before the memory-mapped file is written, so a full disk causes an
+ *    error status and not a memory fault.
  */
 #ifndef KZ_HISTORY_CHANGE_INDEX_H
 #define KZ_HISTORY_CHANGE_INDEX_H
@@ -45,16 +46,17 @@ struct kz_change_index {
     struct kz_step *rows; /* The memory-mapped rows. The first row is the header. */
     uint32_t count;
     uint32_t capacity;
-    uint32_t sealed;   /* The number of rows up to and including the last seal. */
-    uint64_t checksum; /* The checksum in the last seal. */
-    /* The index of the last entry whose steps are sealed, or 0 if there is none. */
+    uint32_t sealed;   /* The number of rows up to and including the last seal (commit record). */
+    uint64_t checksum; /* The checksum in the last seal. It seeds the checksum of the next one. */
+    /* The index of the last ledger entry whose changes are committed by a seal, or 0 if there is
+     * none. */
     uint64_t end;
     struct kz_change_rows lists;
 };
 
 /* Opens or creates the change index in the directory DATA, whose ledger is LOG. If the file cannot
- * be written, or a running mirror has locked it, this works on a copy in memory. The cost is
- * O(steps), about 0.1 s for two million.
+ * be written, or a running mirror has locked it, this works on a copy in memory. The cost is linear
+ * in the number of rows, about 0.1 s for two million.
  * Errors: KZ_IO, KZ_NO_SPACE, KZ_NO_MEMORY. */
 enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
                                     struct kz_change_index *out_changes, struct kz_error *error);
@@ -62,26 +64,28 @@ enum kz_status kz_change_index_open(const char *data, struct kz_log *log,
 /* Returns true if another process, such as a running mirror, has the change index in DATA open. */
 bool kz_change_index_is_open(const char *data);
 
-/* Closes the index and releases its unused disk space. Rows after the last seal are discarded. */
+/* Closes the index and releases its unused disk space. Rows that kz_change_index_seal() has not
+ * committed are discarded. */
 void kz_change_index_close(struct kz_change_index *changes);
 
-/* Appends the COUNT steps of the next entry.
+/* Appends the COUNT queue changes (STEPS) of the next ledger entry.
  * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. Nothing is added then. */
 enum kz_status kz_change_index_add(struct kz_change_index *changes, const struct kz_step *steps,
                                    uint32_t count, struct kz_error *error);
 
-/* Allocates disk space for COUNT more steps.
+/* Allocates disk space for COUNT more rows.
  * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
 enum kz_status kz_change_index_reserve(struct kz_change_index *changes, uint32_t count,
                                        struct kz_error *error);
 
-/* Appends a seal, which records that the steps of all entries up to the end of BATCH were added.
+/* Appends a seal (commit record), which states that the index has the changes of all entries up to
+ * the end of BATCH.
  * Errors: KZ_NO_SPACE or KZ_IO if the file cannot grow. */
 enum kz_status kz_change_index_seal(struct kz_change_index *changes, const struct kz_batch *batch,
                                     struct kz_error *error);
 
-/* Returns the step with which APPLICATION entered its first queue, or NULL if the application does
- * not exist or was refused. The cost is O(log steps). */
+/* Returns the row that records how APPLICATION entered its first queue, or NULL if the application
+ * does not exist or was refused. The cost is O(log rows). */
 const struct kz_step *kz_change_index_find(const struct kz_change_index *changes,
                                            uint64_t application);
 

@@ -28,8 +28,8 @@ void kz_change_rows_add(struct kz_change_rows *lists, struct kz_queue_id queue, 
 /* Removes ROW and all later rows from every list. The cost is O(queues + rows). */
 void kz_change_rows_cut(struct kz_change_rows *lists, uint32_t row);
 
-/* Returns the list of QUEUE, or NULL if the queue has never had a step. The list is valid until the
- * table is next changed. */
+/* Returns the list of QUEUE, or NULL if no row was ever added for the queue. The list is valid
+ * until the table is next changed. */
 const struct kz_change_row_list *kz_change_rows_find(const struct kz_change_rows *lists,
                                                      struct kz_queue_id queue);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state after an earlier entry, for point-in-time queries. It is rebuilt from the newest state
- * image up to that entry and a short replay. */
+/* The state machine's state as of an earlier ledger entry, for point-in-time queries. It is rebuilt
+ * by loading the newest saved state (state image) at or before that entry and replaying the
+ * remaining entries. */
 #ifndef KZ_HISTORY_STATE_AT_ENTRY_H
 #define KZ_HISTORY_STATE_AT_ENTRY_H
 

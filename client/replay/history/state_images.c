@@ -7,20 +7,21 @@
 
 #include <string.h>
 
-#define TAG_HEADER 0x32434c50U /* "PLC2" */
-#define TAG_TILES  0x31534c54U /* "TLS1" */
+#define TAG_HEADER 0x32434c50U /* The block tag "PLC2" in ASCII. */
+#define TAG_TILES  0x31534c54U /* The block tag "TLS1" in ASCII. */
 
 struct mirror_image_header {
     struct kz_ledger_binding ledger;
     uint64_t index;
     uint64_t term;
     struct kz_hash128 record;
-    uint8_t state[KZ_ID_SIZE]; /* The digest of the state. */
+    uint8_t state[KZ_ID_SIZE]; /* The hash of the state machine's state. */
 };
 
 /* ---- Saving ---- */
 
-/* Writes the root hashes of all full leaf tiles. Each block holds up to KZ_TILE_WIDTH of them. */
+/* Writes the root hash of each complete tile (group of KZ_TILE_WIDTH leaves) of the Merkle tree.
+ * Each block of the image holds up to KZ_TILE_WIDTH of these hashes. */
 static void save_tiles(struct kz_tiles *tiles, struct kz_image_writer *writer)
 {
     uint8_t hashes[KZ_TILE_WIDTH][KZ_LEAF_HASH_SIZE];
@@ -57,7 +58,8 @@ enum kz_status kz_history_image_save(const void *what, void *context,
 
 /* ---- Opening ---- */
 
-/* Returns true if HEADER matches the ledger LOG in the directory DATA, and its entry INDEX. */
+/* Returns true if the image with HEADER was made from the ledger LOG in the directory DATA, and its
+ * last applied entry equals that ledger's entry INDEX. */
 static bool matches_ledger(const struct mirror_image_header *header, const char *data,
                            struct kz_log *log, uint64_t index, struct kz_error *error)
 {
@@ -76,8 +78,8 @@ static bool matches_ledger(const struct mirror_image_header *header, const char 
     return is_same;
 }
 
-/* Restores the Merkle tree of SIZE leaves. The full tiles come from the image, and the remaining
- * leaves from LOG. */
+/* Restores the Merkle tree of SIZE leaves. The hashes of the complete tiles (groups of
+ * KZ_TILE_WIDTH leaves) come from the image, and the remaining leaves come from LOG. */
 static bool open_tiles(struct kz_image_reader *reader, uint64_t size, struct kz_log *log,
                        struct kz_tiles *tiles, struct kz_error *error)
 {

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The state images that a mirror saves next to its ledger at regular intervals
- * (log/files/image_files.h). With them, an earlier state needs only a short replay. A mirror also
- * starts from its newest image. An image has these parts:
+/* The state images (saved copies of the state machine) that a mirror writes next to its ledger at
+ * regular intervals (log/files/image_files.h). With them, an earlier state needs only a short
+ * replay. A mirror also starts from its newest image. An image has these parts:
  *
  *     header | Merkle tree tiles | checkpoint verifier's state | state machine's blocks
  *
  * Invariants:
  * 1. An image is never trusted more than the ledger. It is opened only if it is next to the ledger
  *    file from which it was made (ledger_binding.h), if the ledger has its last entry with the same
- *    term and record, and if the restored state has the recorded digest.
- * 2. A refused image has no effect. An earlier image is used instead, if there is one.
+ *    term and record, and if the hash of the restored state equals the hash in the header.
+ * 2. An image that fails these checks has no effect. An earlier image is used instead, if there is
+ *    one.
  */
 #ifndef KZ_HISTORY_STATE_IMAGES_H
 #define KZ_HISTORY_STATE_IMAGES_H

@@ -8,12 +8,14 @@
 
 struct kz_mirror_directory {
     int lock;
-    struct kz_log *log; /* The ledger. All of its entries have results. */
+    /* The ledger. Each of its entries has been applied and has a stored result. */
+    struct kz_log *log;
     struct kz_change_index changes;
 };
 
-/* Locks the directory DATA and opens its ledger, creating whatever is missing. Entries without a
- * result are dropped, because they may not have been committed.
+/* Locks the directory DATA and opens its ledger, creating whatever is missing. Entries that have no
+ * stored result were never applied. They are dropped, because the cluster may not have committed
+ * them.
  * Errors: KZ_EXISTS if DATA belongs to a node, KZ_LOCKED if another process uses it, and those of
  * kz_log_open() and kz_change_index_open(). */
 enum kz_status kz_mirror_directory_open(const char *data, struct kz_mirror_directory *out_directory,

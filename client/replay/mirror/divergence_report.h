@@ -7,7 +7,7 @@
 
 #include "statemachine/record/record.h"
 
-/* One side's version of an entry. */
+/* An entry as one of the two sides, the node or the mirror, has it. */
 struct kz_divergence_side {
     uint64_t term;
     const uint8_t *record; /* The record, or NULL if this side has none. */

@@ -20,8 +20,8 @@
  * more than this amount of data. */
 #define SYNC_SIZE  ((size_t)4 << 20)
 #define CHILD_FILE 3 /* The file's descriptor in the child. All higher ones are closed. */
-/* The child's nice value. It is not the lowest priority, because modified pages use twice the
- * memory for as long as the child runs. */
+/* The child's nice value. It is not the lowest priority, because the child should finish soon:
+ * while it runs, every page that the parent modifies is copied and takes twice the memory. */
 #define LOW_NICE 10
 
 static struct child_output {
@@ -43,7 +43,8 @@ static int64_t now_ns(void)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-/* Syncs the bytes written since the previous sync, and then sleeps for as long as they took. */
+/* Syncs the bytes written since the previous sync, and then sleeps for as long as writing and
+ * syncing them took, to leave the disk free for others. */
 static enum kz_status sync_and_sleep(void)
 {
     if (fdatasync(CHILD_FILE) != 0) return status_of_errno();

@@ -88,7 +88,9 @@ void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_i
     uint64_t size = kz_machine_bytes(image->machine);
     saver->last = image->index;
     while (!kz_image_files_have_space(saver->data, size, RESERVED_SPACE)) {
-        if (!thin_out(saver)) return; /* The ledger's writes report the full disk. */
+        /* If no more images can be removed, skip this one without an error. A write to the ledger
+         * will report the full disk. */
+        if (!thin_out(saver)) return;
     }
     if (kz_image_files_create(saver->data, &file, &error) != KZ_OK) {
         discard_image(saver, &error);

@@ -7,7 +7,8 @@
  * 1. Only one image is written at a time. It is kept once the child has exited successfully and the
  *    image's last entry is stored in the ledger.
  * 2. At most KZ_SAVED_IMAGES_MAX images are kept. When there are more, every second one is removed
- * and the interval doubles. Every second image is also removed when the disk is short of space.
+ *    and the interval doubles. Every second image is also removed when the disk is short of
+ *    space.
  */
 #ifndef KZ_MIRROR_IMAGE_SAVER_H
 #define KZ_MIRROR_IMAGE_SAVER_H
@@ -27,7 +28,8 @@ struct kz_image_saver {
     uint64_t stored; /* The last stored entry of the ledger, as reported by the caller. */
     pid_t child;     /* The process id of the child, or 0 if none is running. */
     bool is_written;
-    /* Called when the child has exited, because the next image may already be due. */
+    /* Called when the child process has exited, so that the owner can start the next image if it is
+     * already due. */
     void (*on_free)(void *context);
     /* Called when an image could not be saved, or the images could not be listed. */
     void (*on_error)(void *context, const struct kz_error *error);
@@ -36,8 +38,8 @@ struct kz_image_saver {
 
 /* Starts SAVER, whose callbacks must already be set. DATA must outlive it. EVERY is the number of
  * entries between two images, or 0 for the default of 500,000. LAST is the entry index of the image
- * that the mirror started from, or 0 if it used none. Any later images were unusable, and are
- * written again. */
+ * that the mirror started from, or 0 if it used none. If newer image files exist, the mirror could
+ * not use them, so they will be written again. */
 void kz_image_saver_start(struct kz_image_saver *saver, uv_loop_t *loop, const char *data,
                           uint64_t every, uint64_t last);
 
@@ -47,8 +49,9 @@ bool kz_image_saver_is_due(const struct kz_image_saver *saver, uint64_t index);
 /* Starts to save IMAGE. If that fails, the image is skipped until the next one is due. */
 void kz_image_saver_save(struct kz_image_saver *saver, const struct kz_history_image *image);
 
-/* Records that the ledger has stored the entries up to STORED. A written image of one of these
- * entries now gets its final name. */
+/* Records that the ledger has stored the entries up to the index STORED on disk. A finished image
+ * keeps a temporary name until its last entry is stored, so this may rename one to its final
+ * name. */
 void kz_image_saver_note_stored(struct kz_image_saver *saver, uint64_t stored);
 
 /* Kills the child, if one is running, and removes its unfinished image. The caller must close the

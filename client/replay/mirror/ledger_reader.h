@@ -36,8 +36,8 @@ struct kz_mirror_reader {
     void *data;
 };
 
-/* Starts to read the entries FROM to TO of LOG, inclusive. Their results must be stored, and the
- * callbacks of READER must already be set. */
+/* Starts to read the entries FROM to TO of LOG, inclusive. LOG must already hold the result of
+ * applying each of them, and the callbacks of READER must already be set. */
 void kz_mirror_reader_start(struct kz_mirror_reader *reader, uv_loop_t *loop, struct kz_log *log,
                             uint64_t from, uint64_t to);
 

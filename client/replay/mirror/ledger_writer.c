@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The mirror's ledger writer. It collects entries in one group while the thread pool writes the
- * other. */
+/* The mirror's ledger writer. It uses double buffering: new entries are collected in one group
+ * while the thread pool writes the other group to disk. */
 #include "client/replay/mirror/ledger_writer.h"
 
 #include "log/store/free_space.h"
@@ -9,9 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define GATHER_MS       100
-#define GATHER_SIZE     ((size_t)4 << 20) /* This many bytes are written without delay. */
-#define RETRY_MS        5000              /* The retry interval after a full disk. */
+#define GATHER_MS 100
+/* Once this many bytes are waiting, they are written at once instead of after GATHER_MS. */
+#define GATHER_SIZE     ((size_t)4 << 20)
+#define RETRY_MS        5000 /* The retry interval after a full disk. */
 #define READER_CHECK_NS UINT64_C(60000000000)
 
 static void clear(struct kz_mirror_write_group *group)
@@ -28,8 +29,8 @@ static void clear(struct kz_mirror_write_group *group)
 
 /* ---- On the pool thread ---- */
 
-/* Auditors may read the ledger while the mirror runs. This periodic check frees the pages that a
- * killed reader still holds. */
+/* Auditors may read the ledger while the mirror runs. If such a process is killed, its LMDB read
+ * transaction keeps old pages from being reused. This periodic check clears those stale readers. */
 static void check_readers(struct kz_mirror_writer *writer)
 {
     struct kz_readers readers;
@@ -120,7 +121,8 @@ void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, st
 }
 
 /* Grows GROUP to fit one more batch with RESULT_COUNT results. Aborts the process if memory runs
- * out, which is safe because a restart loses nothing. */
+ * out. That loses no data, because the mirror fetches the unstored entries from the nodes again
+ * after a restart. */
 static void reserve(struct kz_mirror_write_group *group, uint32_t result_count)
 {
     if (group->count == group->capacity) {

@@ -37,9 +37,10 @@ struct kz_mirror_writer {
     struct kz_error error; /* The outcome of the last completed write. */
     /* The outcome of the write in progress. The pool thread owns it. */
     struct kz_error written;
-    /* The failures that the ledger survived during the last completed write. */
+    /* The non-fatal I/O errors that occurred during the last completed write. */
     struct kz_log_warnings warnings;
-    /* The time of the last check for other readers of the ledger. The pool thread owns it. */
+    /* The time of the last check for LMDB readers whose process has died. The pool thread owns this
+     * field. */
     uint64_t readers_checked_ns;
     /* Called on the loop after each write, with its outcome. After KZ_NO_SPACE or KZ_NO_MEMORY, the
      * writer retries automatically. */
@@ -52,7 +53,7 @@ void kz_mirror_writer_start(struct kz_mirror_writer *writer, uv_loop_t *loop, st
                             void *data);
 
 /* Queues BATCH, which holds the next entries and may be empty. Takes ownership of BATCH, and copies
- * its RESULTS. */
+ * RESULTS, which holds the outcome of applying each entry. */
 void kz_mirror_writer_put(struct kz_mirror_writer *writer, struct kz_batch *batch,
                           const uint8_t *results);
 

@@ -11,10 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define UNSTORED_MAX   ((size_t)64 << 20) /* Receiving pauses above this many unstored bytes. */
-#define UNSTORED_LOW   ((size_t)8 << 20)  /* Receiving resumes at this many unstored bytes. */
-#define RESERVED_STEPS 65536              /* Steps of free space to keep in the change index. */
-#define RETRY_MS       5000               /* The retry interval after a full disk. */
+#define UNSTORED_MAX ((size_t)64 << 20) /* Receiving pauses above this many unstored bytes. */
+#define UNSTORED_LOW ((size_t)8 << 20)  /* Receiving resumes at this many unstored bytes. */
+/* The number of rows for which the queue change index keeps disk space allocated in advance. */
+#define RESERVED_STEPS 65536
+#define RETRY_MS       5000 /* The retry interval after a full disk. */
 
 #define WARNING_PERIOD_MS 1000 /* The minimum interval between two disk warnings. */
 
@@ -184,8 +185,9 @@ static void pause_receiving(struct kz_mirror *mirror)
     kz_receiver_stop(&mirror->receiver);
 }
 
-/* Saves an image of the state after BATCH, if one is due. The change index is sealed first, because
- * the mirror cannot start from an image that is ahead of it. */
+/* Saves an image of the state after BATCH, if one is due. The queue change index is committed
+ * (sealed) up to the same entry first, because a restart can only use an image whose entries are
+ * all in that index. */
 static void save(struct kz_mirror *mirror, const struct kz_batch *batch)
 {
     struct kz_error error;
@@ -232,9 +234,9 @@ static void on_checkpoint_state(void *context, void *data, struct kz_history_sta
     }
 }
 
-/* Passes the positions of the last checkpoint that includes them to the prover, which verifies
- * them. While the mirror catches up, it does not copy positions, so it may first have to rebuild
- * the state at that checkpoint. */
+/* Passes the queue positions at the last checkpoint that signs positions to the prover, which
+ * verifies them against that checkpoint. While the mirror is catching up, it keeps no copy of the
+ * positions, so it may first have to rebuild the state at that checkpoint. */
 static void prove_positions(struct kz_mirror *mirror)
 {
     struct kz_replica *replica = &mirror->replica;
@@ -273,8 +275,9 @@ static void on_agreed_state(void *context, void *data, struct kz_history_state *
     if (mirror->is_closing) proceed_closing(mirror);
 }
 
-/* Rolls the state back after a divergence, because the diverging entry was already applied. Once
- * all earlier entries are stored, their state is rebuilt and replaces the current one. */
+/* Undoes the entry at which the mirror diverged from the nodes. That entry has already been
+ * applied, so this waits until all earlier entries are stored, and then rebuilds the state from
+ * them. */
 static void roll_back(struct kz_mirror *mirror)
 {
     uint64_t agreed = mirror->writer.stored;
@@ -408,11 +411,11 @@ static void proceed_closing(struct kz_mirror *mirror)
     }
 }
 
-/* Seals the change index, so that the next start can use all its steps if all entries were
- * stored. */
+/* Commits (seals) the queue change index up to the last applied entry, so that the next start does
+ * not have to rebuild its newest rows. */
 static void seal(struct kz_mirror *mirror)
 {
-    struct kz_error error; /* After a failure, the next start rebuilds the steps. */
+    struct kz_error error; /* Ignored, because the next start rebuilds the missing rows. */
     const struct kz_batch *last = mirror->receiver.last;
     if (last != NULL && kz_batch_end(last) - 1 == kz_mirror_applied(mirror))
         (void)kz_change_index_seal(&mirror->directory.changes, last, &error);
@@ -424,7 +427,8 @@ static void on_ended(void *data)
     if (mirror->is_closing) proceed_closing(mirror);
 }
 
-/* Stops the mirror because the positions in a checkpoint that it has already applied are wrong. */
+/* Stops the mirror because a checkpoint that it has already applied signs queue positions that
+ * differ from the mirror's own. */
 static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *error)
 {
     struct kz_entry entry;
@@ -435,7 +439,7 @@ static void refuse_positions(struct kz_mirror *mirror, const struct kz_error *er
     struct kz_divergence_report difference = {
         .index = index, .text = error->text, .node = mirror->receiver.node};
     if (kz_log_read(mirror->directory.log, index, 1, SIZE_MAX, &batch, &failure) != KZ_OK) {
-        stop(mirror, error); /* The checkpoint is not stored yet. */
+        stop(mirror, error); /* The checkpoint entry is not on disk yet, so no report is saved. */
         return;
     }
     difference.sent.term = difference.own.term = kz_batch_term(batch, 0);

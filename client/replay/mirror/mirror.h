@@ -34,7 +34,8 @@ struct kz_mirror;
 struct kz_mirror_entry {
     uint64_t index;
     uint64_t term;
-    const struct kz_entry *entry; /* The decoded entry, with its `record` member set. */
+    /* The decoded entry. Its `record` field points to the encoded form. */
+    const struct kz_entry *entry;
     enum kz_result result;
     const struct kz_step *steps; /* The changes that the entry made to the queues. */
     uint32_t step_count;
@@ -89,8 +90,9 @@ uint64_t kz_mirror_applied(const struct kz_mirror *mirror);
 bool kz_mirror_is_current(const struct kz_mirror *mirror);
 
 /* Counts a failed read, write or sync in the mirror's directory that does not stop the mirror, and
- * logs a warning at most once a second. The mirror calls this for state images, the queue change
- * index and the high-water mark. Callers use it for their own reads of kz_mirror_log(). */
+ * logs a warning at most once a second. The mirror calls this for its auxiliary files: state
+ * images, the queue change index and the ledger's high-water mark. Callers use it when their own
+ * reads of kz_mirror_log() fail. */
 void kz_mirror_note_disk_error(struct kz_mirror *mirror, const struct kz_error *error);
 uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
 
@@ -102,9 +104,10 @@ uint64_t kz_mirror_disk_error_count(const struct kz_mirror *mirror);
  * - KZ_IO if its disk failed. */
 enum kz_status kz_mirror_stopped(const struct kz_mirror *mirror, const char **out_text);
 
-/* Returns KZ_OK unless the nodes lack the mirror's last entry, for example because they were
- * restored from a backup. The mirror's state then differs from the cluster's, and must not be shown
- * to users. OUT_TEXT, which may be NULL, receives recovery instructions. The other results are:
+/* Reports whether the nodes lack the mirror's last entry, for example because they were restored
+ * from a backup. The mirror's state then differs from the cluster's, and must not be shown to
+ * users. OUT_TEXT, which may be NULL, receives recovery instructions. The result is:
+ * - KZ_OK if no mismatch is known.
  * - KZ_NOT_FOUND if the nodes' ledger ends before that entry.
  * - KZ_MISMATCH if the nodes have a different entry at that index. Both versions were saved. */
 enum kz_status kz_mirror_cluster_mismatch(const struct kz_mirror *mirror, const char **out_text);
@@ -117,14 +120,15 @@ void kz_mirror_wait(struct kz_mirror *mirror, uint64_t index, void (*callback)(v
 /* Cancels all waits that were registered with DATA. */
 void kz_mirror_cancel(struct kz_mirror *mirror, const void *data);
 
-/* Calls VISIT for each change to APPLICATION and each move of its position, up to the last applied
- * entry. Returns false if there is no such application. The cost is O(steps of its queue), a few
- * milliseconds for 100,000 steps. */
+/* Calls VISIT for each change to APPLICATION or to its position, up to the last applied entry.
+ * Returns false if there is no such application. The cost is linear in the number of changes that
+ * its queue has ever had, a few milliseconds for 100,000. */
 bool kz_mirror_explain(const struct kz_mirror *mirror, uint64_t application,
                        kz_application_history_visit visit, void *context);
 
-/* Stores all steps of QUEUE, in order, in OUT_STEPS, for charts and forecasts. They are valid until
- * the next call. Returns false if the queue has no steps. The cost is O(steps). */
+/* Points OUT_STEPS to all changes (steps) that QUEUE has ever had, in order, for charts and
+ * forecasts. The array is valid until this function is called again. Returns false if there are
+ * none. The cost is linear in their number. */
 bool kz_mirror_steps(struct kz_mirror *mirror, struct kz_queue_id queue,
                      const struct kz_step **out_steps, uint32_t *out_count);
 
@@ -145,19 +149,20 @@ void kz_mirror_state_at(struct kz_mirror *mirror, uint64_t at, kz_mirror_state_c
  * until control returns to the event loop. */
 const struct kz_verified_checkpoint *kz_mirror_checkpoint(const struct kz_mirror *mirror);
 
-/* Like kz_mirror_checkpoint(), but returns the last verified checkpoint that includes positions. */
+/* Like kz_mirror_checkpoint(), but returns the last verified checkpoint that also signs the
+ * applications' queue positions. */
 const struct kz_verified_checkpoint *kz_mirror_positions_checkpoint(const struct kz_mirror *mirror);
 
 /* Writes a proof that the last verified checkpoint includes the entry INDEX. This takes about 20
- * µs.
+ * microseconds.
  * Errors: KZ_NOT_FOUND if no checkpoint covers the entry yet, and KZ_CORRUPT, KZ_IO or KZ_NO_MEMORY
  * if the ledger cannot be read. */
 enum kz_status kz_mirror_prove_entry(struct kz_mirror *mirror, uint64_t index,
                                      char out_text[static KZ_PROOF_TEXT_SIZE],
                                      struct kz_error *error);
 
-/* Writes a proof of the position of APPLICATION at the last checkpoint that includes positions.
- * Such a checkpoint follows each evening's publication and each morning.
+/* Writes a proof of the queue position that APPLICATION had at the last checkpoint that signs
+ * positions. The nodes write such a checkpoint after each `publish` entry and each `morning` entry.
  * Errors: KZ_NOT_FOUND if the application was not waiting then, or if there is no such checkpoint
  * yet. */
 enum kz_status kz_mirror_prove_position(const struct kz_mirror *mirror, uint64_t application,

@@ -6,7 +6,8 @@
 
 #include <string.h>
 
-/* Computes the positions that the checkpoint should have had. */
+/* After a mismatch, fills `own` with the checkpoint that the mirror's own positions would produce,
+ * for the divergence report. */
 static void compute_expected(struct kz_prover *prover)
 {
     const struct kz_waiting_copy *waiting = &prover->waiting;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the positions that the last checkpoint with positions commits to, so that a proof needs no
- * replay. They are hashed and compared with the checkpoint on libuv's thread pool. */
+/* Keeps the applications' queue positions as of the last checkpoint that signs positions, so that a
+ * proof of a position can be created without replaying the ledger. The positions are hashed and
+ * compared with the checkpoint on libuv's thread pool. */
 #ifndef KZ_MIRROR_POSITION_PROVER_H
 #define KZ_MIRROR_POSITION_PROVER_H
 
@@ -14,9 +15,9 @@ struct kz_prover {
     uv_work_t work;
     /* The verified positions, or NULL if there are none yet. */
     struct kz_proved_positions *positions;
-    uint64_t entry; /* The index of their checkpoint entry. */
+    uint64_t entry; /* The index of the checkpoint entry that signs `positions`. */
     bool is_busy;
-    /* The pool thread owns the following members, up to `error`, while `is_busy` is set. */
+    /* The pool thread owns the following fields, up to `error`, while `is_busy` is set. */
     uint64_t entry_made;
     uint8_t cluster[KZ_ID_SIZE];
     struct kz_checkpoint_fields checkpoint;
@@ -31,8 +32,9 @@ struct kz_prover {
     void *data;
 };
 
-/* Starts to verify WAITING, the waiting applications at the checkpoint VOUCHED, and takes ownership
- * of it. Does nothing while the previous verification is in progress. */
+/* Starts to verify that the checkpoint VOUCHED signs the positions in WAITING, which is the
+ * mirror's copy of the waiting applications at that checkpoint. Takes ownership of WAITING. Does
+ * nothing while the previous verification is in progress. */
 void kz_prover_take(struct kz_prover *prover, const struct kz_verified_checkpoint *vouched,
                     struct kz_waiting_copy *waiting);
 

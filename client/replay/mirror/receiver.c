@@ -9,7 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define RETRY_MS 10000 /* The retry interval. Errors in keys or files take a while to fix. */
+/* The retry interval. It is long, because a person must first fix the key or file that caused the
+ * failure. */
+#define RETRY_MS 10000
 
 static void connect_later(struct kz_receiver *receiver);
 
@@ -101,7 +103,9 @@ static void on_end(struct kz_receiver *receiver, const struct kezek_watch_end *e
 static void on_entries(void *data, const struct kezek_entry *entries, uint32_t count)
 {
     struct kz_receiver *receiver = data;
-    if (receiver->handle == NULL) return; /* The receiver stopped in the middle of a frame. */
+    /* The receiver may have been stopped while libkezek was still delivering the entries of one
+     * message. */
+    if (receiver->handle == NULL) return;
     if (entries == NULL) {
         on_end(receiver, kezek_client_watch_end(kezek_uv_client(receiver->handle)));
     } else if (count == 0) { /* The mirror has caught up with the node. */

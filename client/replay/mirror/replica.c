@@ -9,14 +9,18 @@
 #include <string.h>
 #include <sys/random.h>
 
-#define PREFETCH_COUNT 16    /* The number of entries that are decoded and prefetched together. */
-#define SEAL_EVERY     65536 /* Entries between two seals. A crash loses the unsealed steps. */
+#define PREFETCH_COUNT 16 /* The number of entries that are decoded and prefetched together. */
+/* The number of entries after which the queue change index is committed (sealed). Rows that are not
+ * committed at a crash are rebuilt at the next start. */
+#define SEAL_EVERY 65536
 
 static uint64_t generate_seed(void)
 {
     uint64_t seed = 0;
     ssize_t size = getrandom(&seed, sizeof seed, GRND_NONBLOCK);
-    return size == (ssize_t)sizeof seed ? seed : 1; /* Only hash flooding exploits a fixed seed. */
+    /* A fixed seed is an acceptable fallback. It only weakens the protection against hash
+     * flooding. */
+    return size == (ssize_t)sizeof seed ? seed : 1;
 }
 
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
@@ -131,7 +135,8 @@ static enum kz_status verify(struct kz_replica *replica, const struct kz_mirror_
     return status;
 }
 
-/* Adds the steps of the entry that was just applied to the change index, and calls `on_entry`. */
+/* Adds the queue changes of the entry that was just applied to the change index, and calls
+ * `on_entry`. */
 static enum kz_status record_steps(struct kz_replica *replica,
                                    const struct kz_mirror_entry *applied, struct kz_error *error)
 {

@@ -21,12 +21,14 @@ struct kz_replica {
     struct kz_change_index *changes;
     struct kz_tiles *tiles; /* The Merkle tree over the applied entries. */
     struct kz_checkpoint_verifier *verifier;
-    /* True if `waiting` is maintained. It is false while the mirror catches up, because copying for
-     * every morning of several years would cost more than applying the entries. */
+    /* True if the waiting applications are copied to `waiting` for checkpoints. It is false while
+     * the mirror catches up, because making the daily copies for several years of history would
+     * cost more than applying the entries. */
     bool copies_waiting;
     uint64_t waiting_at; /* The index at which `waiting` was copied, or 0 if there is no copy. */
-    /* A copy of the waiting applications as of the last `barrier` whose checkpoint will include
-     * positions. The prover takes ownership of it. */
+    /* A copy of the waiting applications, from which the next checkpoint's queue positions are
+     * verified. It is made at the `barrier` entry that the checkpoint will refer to. The position
+     * prover takes ownership of it. */
     struct kz_waiting_copy waiting;
     /* Called for each applied entry. May be NULL. */
     void (*on_entry)(void *data, const struct kz_mirror_entry *entry);
@@ -34,17 +36,18 @@ struct kz_replica {
 };
 
 /* Initializes REPLICA from the newest usable state image of LOG in the directory DATA, or with an
- * empty state if there is none. The replica appends the steps of new entries to CHANGES. An image
- * that cannot be read is reported in WARNING. Aborts the process if memory runs out. */
+ * empty state if there is none. The replica appends the queue changes of new entries to the index
+ * CHANGES. An image that cannot be read is reported in WARNING. Aborts the process if memory runs
+ * out. */
 void kz_replica_init(struct kz_replica *replica, const char *data, struct kz_log *log,
                      struct kz_change_index *changes, struct kz_error *warning);
 void kz_replica_finish(struct kz_replica *replica);
 
-/* Applies BATCH, which must hold the next entries, and compares each entry's result with RESULTS.
- * LEAVES holds their Merkle leaf hashes, or is NULL to have them computed. OUT_TAKEN receives the
- * number of entries that passed verification, even after an error.
+/* Applies BATCH, which must hold the next entries, and compares each entry's outcome with the one
+ * in RESULTS. LEAVES holds the entries' Merkle leaf hashes, or is NULL to have them computed.
+ * OUT_TAKEN receives the number of entries that passed verification, even after an error.
  *
- * Errors, which concern the next entry after these:
+ * Errors, which concern the first entry that did not pass:
  * - KZ_MISMATCH if its result differs, if it is a wrong checkpoint, or if it is not a valid next
  *   entry.
  * - KZ_NEWER if this program does not support its format or its rules. It is not applied then.

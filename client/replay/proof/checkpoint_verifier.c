@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The checkpoint verifier. It records the Merkle root and the members at recent barriers, and
- * compares each checkpoint with them. The numbered sections correspond to the three conditions in
- * checkpoint_verifier.h. */
+/* The checkpoint verifier. A checkpoint refers to an earlier `barrier` entry, so the verifier
+ * records the Merkle root and the cluster members at recent barriers, and compares each checkpoint
+ * with them. The numbered sections correspond to the three conditions in checkpoint_verifier.h. */
 #include "client/replay/proof/checkpoint_verifier.h"
 
 #include "log/digest_points.h"
@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The number of recent points that are kept. A checkpoint refers to the newest point, or to an
- * earlier one if the leader changed in between. */
+/* The number of recent `barrier` entries whose values are kept. A checkpoint normally refers to the
+ * newest barrier, but it can refer to an earlier one if the leader changed in between. */
 #define POINTS_KEPT 4
 
 struct signing_member {
@@ -26,7 +26,8 @@ struct members {
     struct signing_member items[KZ_MEMBERS_MAX];
 };
 
-/* The Merkle root and the members as of a `barrier` entry. */
+/* The Merkle root and the cluster members as of a `barrier` entry, which a later checkpoint may
+ * refer to. */
 struct checkpoint_point {
     uint64_t at; /* The barrier's index, or 0 if this slot is unused. */
     uint8_t root[KZ_HASH_SIZE];
@@ -39,15 +40,16 @@ struct kz_checkpoint_verifier {
     struct checkpoint_point points[POINTS_KEPT];
     unsigned next_point;
     uint8_t cluster[KZ_ID_SIZE]; /* The current cluster id. */
-    struct members members;      /* The current members. */
-    struct members learned;      /* The members at the point of the last trusted checkpoint. */
+    struct members members;      /* The current cluster members. */
+    /* The cluster members that the last trusted checkpoint vouches for. */
+    struct members learned;
     /* The values that the last `digest` or `checkpoint` entry should have contained. */
     struct kz_checkpoint_fields expected;
-    /* The last checkpoint that is valid according to the ledger's own keys. */
+    /* The last checkpoint that is correctly signed with the node keys that the ledger lists. */
     struct kz_verified_checkpoint last;
     struct kz_verified_checkpoint trusted; /* The last valid checkpoint that is also trusted. */
-    struct kz_verified_checkpoint
-        with_positions; /* The last trusted checkpoint that includes positions. */
+    /* The last trusted checkpoint that also signs the queue positions. */
+    struct kz_verified_checkpoint with_positions;
 };
 
 struct kz_checkpoint_verifier *
@@ -246,10 +248,10 @@ static enum kz_status check_claim(struct kz_checkpoint_verifier *verifier, uint6
 
 /* ---- Trust, and the processing of entries ---- */
 
-/* Returns true if the voters of NOW differ from those of BEFORE by at most one change: a standby of
- * BEFORE was promoted, or a voter was removed. At most one such change happens between two
- * checkpoints (docs/internals/node.md, "The chain of signers"), so a majority of NOW can sign on
- * behalf of BEFORE. A single remaining voter is not accepted, because it could have removed the
+/* Returns true if the voters of NOW differ from those of BEFORE by at most one change: a non-voting
+ * member of BEFORE was promoted, or a voter was removed. At most one such change happens between
+ * two checkpoints (docs/internals/node.md, "The chain of signers"), so a majority of NOW can sign
+ * on behalf of BEFORE. A single remaining voter is not accepted, because it could have removed the
  * other voter itself. */
 static bool is_successor(const struct members *before, const struct members *now)
 {
@@ -267,9 +269,11 @@ static bool is_successor(const struct members *before, const struct members *now
     return changes <= 1 && voters == voters_now && voters > 1;
 }
 
-/* Returns true if the valid checkpoint CANDIDATE is trusted: it was signed by a majority of the
- * cluster file's nodes, or of the learned voters, or of the voters that succeeded those by one
- * change. */
+/* Returns true if the valid checkpoint CANDIDATE is trusted. It must be signed by a majority of one
+ * of these groups:
+ * - the nodes in the cluster file;
+ * - the voters that the previous trusted checkpoint vouches for;
+ * - the current voters, if they differ from those by at most one membership change. */
 static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
                        struct kz_verified_checkpoint *candidate)
 {
@@ -285,9 +289,10 @@ static bool is_trusted(const struct kz_checkpoint_verifier *verifier,
            is_successor(&verifier->learned, &verifier->members);
 }
 
-/* Records the valid CHECKPOINT of POINT. If it is trusted, the members at its point become the
- * learned members. The members of a later `membership` entry do not, because no checkpoint covers
- * that entry yet. */
+/* Records the valid CHECKPOINT, which refers to the barrier entry POINT. If the checkpoint is
+ * trusted, the cluster members as of that barrier become trusted signers of the next checkpoint.
+ * Members that were added after the barrier do not, because no checkpoint covers their `membership`
+ * entry yet. */
 static void record_valid(struct kz_checkpoint_verifier *verifier, uint64_t index,
                          const struct checkpoint_point *point,
                          const struct kz_checkpoint_fields *checkpoint, struct kz_signers signers)
@@ -325,8 +330,8 @@ static enum kz_status check_checkpoint(struct kz_checkpoint_verifier *verifier, 
     return KZ_OK;
 }
 
-/* Records the members of a `membership` entry. If the entry has no cluster id, the previous id
- * stays in effect. */
+/* Records the cluster members that a `membership` entry lists. If the entry has no cluster id, the
+ * previous id stays in effect. */
 static void record_members(struct kz_checkpoint_verifier *verifier,
                            const struct kz_membership_fields *members)
 {
@@ -388,7 +393,7 @@ enum kz_status kz_checkpoint_verifier_take(struct kz_checkpoint_verifier *verifi
 /* The saved state. It is stored in its in-memory layout, because an image is read only by the
  * version of the program that wrote it. */
 struct saved {
-    uint64_t points[POINTS_KEPT]; /* The `at` of each point. */
+    uint64_t points[POINTS_KEPT]; /* The ledger index of each recorded barrier. */
     uint8_t roots[POINTS_KEPT][KZ_HASH_SIZE];
     uint64_t next_point;
     struct members members;

@@ -14,14 +14,14 @@
  *   kezek position v1
  *   <application> <position>
  *   <number of the queue's leaf, from 0> <the leaf, base64>
- *   <hashes from the application up to the root of the list tree>
+ *   <hashes from the application up to the root of its queue's Merkle tree>
  *   <empty line>
- *   <hashes from the queue's leaf up to the root of the position tree>
+ *   <hashes from the queue's leaf up to the root of the Merkle tree of all queues>
  *   <empty line>
  *   <the signed checkpoint>
  *
- * A signed checkpoint by itself is a proof of the whole ledger up to the entry that it refers
- * to.
+ * A signed checkpoint by itself is a proof of the whole ledger up to the entry that the checkpoint
+ * refers to.
  */
 #ifndef KZ_PROOF_PROOF_TEXT_H
 #define KZ_PROOF_PROOF_TEXT_H

@@ -8,16 +8,17 @@
 #include "log/tlog_tiles.h"
 #include "statemachine/positions/waiting_list.h"
 
-/* Writes a proof of the entry INDEX of LOG to OUT_TEXT, as a zero-terminated text. INDEX must be at
- * most CHECKPOINT->at. TILES must belong to LOG and reach at least as far as the checkpoint. Takes
- * about 20 µs.
+/* Writes a proof that CHECKPOINT includes the entry INDEX of LOG to OUT_TEXT, as a zero-terminated
+ * text. INDEX must be at most CHECKPOINT->at. TILES is the Merkle tree of LOG, and must cover at
+ * least the same entries as the checkpoint. Takes about 20 µs.
  * Errors: KZ_NOT_FOUND (the checkpoint does not cover INDEX), KZ_CORRUPT, KZ_IO, KZ_NO_MEMORY. */
 enum kz_status kz_prove_entry(struct kz_log *log, struct kz_tiles *tiles,
                               const uint8_t cluster[static KZ_ID_SIZE],
                               const struct kz_checkpoint_fields *checkpoint, uint64_t index,
                               char out_text[static KZ_PROOF_TEXT_SIZE], struct kz_error *error);
 
-/* The hashed positions of one checkpoint, from which any number of proofs can be created. */
+/* The queue positions at one checkpoint and their Merkle tree, from which any number of proofs can
+ * be created. */
 struct kz_proved_positions;
 
 /* Hashes the positions in STATE, which lists the waiting applications after the entry

@@ -136,7 +136,8 @@ struct signature_tally {
     unsigned count;
     /* The number of signatures by keys in the cluster file, including retired keys. */
     unsigned known;
-    /* A key that signed after its last index, or NULL if there is none. */
+    /* A node that signed with a key that was already retired at this checkpoint, or NULL if there
+     * is none. */
     const struct kz_trusted_node *retired;
 };
 

@@ -26,7 +26,8 @@ struct kz_note_signature {
 
 struct kz_signed_checkpoint {
     uint8_t cluster[KZ_ID_SIZE];
-    /* The signed fields. Their `count` is 0, because the signatures are in the members below. */
+    /* The signed fields. Their signature `count` is 0, because the signatures are kept in
+     * `signatures` below. */
     struct kz_checkpoint_fields fields;
     unsigned count;
     struct kz_note_signature signatures[KZ_MEMBERS_MAX];
@@ -35,15 +36,15 @@ struct kz_signed_checkpoint {
 /* The number of nodes that signed a checkpoint, and the number that could have signed. */
 struct kz_signers {
     unsigned signers;
-    /* The number of nodes with a current key. A majority is more than half of them. */
+    /* The number of nodes whose key is not retired. A majority is more than half of them. */
     unsigned nodes;
 };
 
 bool kz_signers_are_majority(const struct kz_signers *signers);
 
 /* Counts the nodes in CLUSTER_FILE whose keys appear among the signatures of CHECKPOINT. The
- * signatures must already be verified. A retired key counts for checkpoints up to its last
- * index. */
+ * signatures must already be verified. A retired key counts only for checkpoints up to the ledger
+ * index at which it was retired. */
 struct kz_signers kz_signers_count(const struct kz_checkpoint_fields *checkpoint,
                                    const struct kz_trusted_cluster *cluster_file);
 
@@ -53,14 +54,15 @@ size_t kz_signed_checkpoint_format(const uint8_t cluster[static KZ_ID_SIZE],
                                    const struct kz_checkpoint_fields *checkpoint,
                                    char out[static KZ_SIGNED_CHECKPOINT_SIZE]);
 
-/* Parses a signed checkpoint, which must extend to the end of READER. Otherwise READER fails.
- * Signature lines with other names are ignored. */
+/* Parses a signed checkpoint. READER is marked as failed if the checkpoint is malformed or does not
+ * extend to the end of the input. Signature lines whose signer name is not this cluster's are
+ * ignored. */
 void kz_signed_checkpoint_read(struct kz_proof_reader *reader,
                                struct kz_signed_checkpoint *out_checkpoint);
 
-/* Verifies that a majority of the nodes in CLUSTER_FILE signed CHECKPOINT. A retired key counts for
- * checkpoints up to its last index. OUT_SIGNERS is set on success, and also if there are too few
- * signatures.
+/* Verifies that a majority of the nodes in CLUSTER_FILE signed CHECKPOINT. A retired key counts
+ * only for checkpoints up to the ledger index at which it was retired. OUT_SIGNERS is set on
+ * success, and also if there are too few signatures.
  * Errors: KZ_MISMATCH (the checkpoint belongs to another cluster), KZ_CORRUPT (a signature is
  * invalid, or there are too few; ERROR says why a signature does not count). */
 enum kz_status kz_signed_checkpoint_check(const struct kz_signed_checkpoint *checkpoint,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Describes actions as CSV rows and as lines of text, in the language of a message catalogue. */
+/* Formats actions (summaries of ledger entries) as CSV rows and as lines of text, in the language
+ * of a message catalogue. */
 #include "client/replay/report/action_text.h"
 
 #include "client/replay/report/findings.h"

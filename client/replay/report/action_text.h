@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Describes an action (actions.h) for people, as a CSV row or as a line of text. */
+/* Formats an action, which is the summary of one ledger entry (actions.h), as a CSV row or as a
+ * line of text. */
 #ifndef KZ_REPORT_ACTION_TEXT_H
 #define KZ_REPORT_ACTION_TEXT_H
 
 #include "client/replay/report/actions.h"
 #include "client/replay/report/csv.h"
 
-/* These two functions write the header row and the row for ACTION. KINDS has one bit for each kind
- * of finding that applies to the action (findings.h). MACHINE has just applied the action's
- * entry. */
+/* These two functions write the header row and the row for ACTION. KINDS is a bit mask of the
+ * reasons why an auditor should review the action (enum kz_finding_kind). MACHINE has just applied
+ * the action's entry. */
 void kz_describe_columns(struct kz_csv *csv);
 void kz_describe_row(struct kz_csv *csv, const struct kz_machine *machine,
                      const struct kz_action *action, uint32_t kinds);
 
-/* Writes a cell that says whether a document was shown. The cell is empty if none is required. */
+/* Writes a CSV cell that says whether the clerk saw a supporting document for ACTION. The cell is
+ * empty if none is required. */
 void kz_describe_evidence(struct kz_csv *csv, const struct kz_action *action);
 
 /* Writes the author of ACTION to OUT, for example "clerk 12". */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Builds an action from an entry's fields, and completes it from the state machine. */
+/* Builds an action (the summary of a ledger entry) from the entry's fields, and looks up the
+ * remaining details in the state machine. */
 #include "client/replay/report/actions.h"
 
 #include <string.h>
@@ -31,7 +32,8 @@ static uint8_t evidence_status(const uint8_t evidence[static KZ_ID_SIZE])
     return memcmp(evidence, none, KZ_ID_SIZE) == 0 ? KZ_EVIDENCE_MISSING : KZ_EVIDENCE_SHOWN;
 }
 
-/* Records the requested CATEGORY. For a privilege, also records whether a document was shown. */
+/* Records the requested CATEGORY. Every category except general is a privilege, for which this also
+ * records whether the clerk saw a supporting document. */
 static void read_category(struct kz_action *action, uint8_t category,
                           const uint8_t evidence[static KZ_ID_SIZE])
 {

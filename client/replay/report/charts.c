@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* The value of a width of 100 %. Widths are in hundredths of a percent. */
+/* The full width of a chart. Widths are in hundredths of a percent. */
 #define FULL_WIDTH 10000
 /* The minimum width of a labelled segment. It fits "12%" on a phone. */
 #define LABELLED_MIN 1200

@@ -21,17 +21,17 @@ struct kz_chart_segment {
 void kz_chart_bar(const struct kz_html *html, const struct kz_chart_segment *parts, size_t count,
                   int height, bool is_labelled);
 
-/* Draws the small square that represents TONE in a legend. */
+/* Draws the small square that represents the fill colour TONE in a legend. */
 void kz_chart_tone(const struct kz_html *html, int tone);
 
-/* Writes a legend item: the square for TONE, followed by the message NAME from the catalogue's
- * GROUP. */
+/* Writes a legend item: a square in the fill colour TONE, followed by the message NAME from the
+ * catalogue's GROUP. */
 void kz_chart_key(const struct kz_html *html, int tone, const char *group, const char *name);
 
 struct kz_column {
     char label[KZ_PHRASE_SIZE];
-    uint64_t lower; /* The value of the lower segment, which has tone 1. */
-    uint64_t upper; /* The value of the upper segment, which has tone 5. */
+    uint64_t lower; /* The value of the lower segment, which is drawn in the darkest colour. */
+    uint64_t upper; /* The value of the upper segment, which is drawn in the warning colour. */
 };
 
 /* Draws up to KZ_COLUMNS_MAX stacked columns, each with its total above it. */

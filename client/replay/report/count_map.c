@@ -19,8 +19,8 @@ static struct kz_count *find(const struct kz_count_map *map, uint32_t key)
     return &map->cells[slot];
 }
 
-/* Rebuilds the table without the values that are 0, with enough capacity for as many new values as
- * remain. */
+/* Rebuilds the table and drops the keys whose value is 0. The new table is at most a quarter full.
+ * Returns false if memory runs out. */
 static bool grow(struct kz_count_map *map)
 {
     uint32_t kept = 0;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A writer of CSV files that a spreadsheet opens without an import dialog. The file starts with a
- * UTF-8 byte order mark and uses the separator that is customary in its language. A text that would
- * start a formula is prefixed with an apostrophe, so that a name cannot inject a formula. */
+ * UTF-8 byte order mark and uses the separator that is customary in its language. A text cell that
+ * a spreadsheet would treat as a formula is prefixed with an apostrophe, to prevent formula
+ * injection. */
 #ifndef KZ_REPORT_CSV_H
 #define KZ_REPORT_CSV_H
 

@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Detects findings in entries, and groups them by kind, entry type, result and author. */
+/* Detects the entries that an auditor should review (findings), and groups them by kind, entry
+ * type, result and author. */
 #include "client/replay/report/findings.h"
 
 #include "statemachine/record/date.h"
 
 #include <stdlib.h>
 
-#define DAY_S        86400
-#define OPENS        (8 * 60) /* Working hours, in minutes since midnight. */
+#define DAY_S 86400
+/* The start and the end of working hours, in minutes since midnight. */
+#define OPENS        (8 * 60)
 #define CLOSES       (20 * 60)
 #define FRIDAY       4
 #define DECLINES_MIN 3
 /* Added to a UTC offset in minutes to make it positive, because 0 in a count map means "absent". */
 #define OFFSET_SHIFT 1000
-/* The number of possible queues per kindergarten: two kinds for each birth year from 2000 to
- * 2199. */
+/* The number of possible queues per kindergarten: an ordinary and a special-needs queue for each
+ * birth year from 2000 to 2199. */
 #define QUEUES_PER_KINDERGARTEN 400
 
 enum { FREE_DAY = 1, WORKING_DAY = 2 };
@@ -42,7 +44,7 @@ const char *kz_finding_name(enum kz_finding_kind kind)
 
 /* ---- Detecting findings ---- */
 
-/* The context for checking one action. A failed allocation is recorded in `failed` and reported at
+/* The context for checking one entry. A failed allocation is recorded in `failed` and reported at
  * the end. */
 struct finding_check {
     struct kz_findings *findings;
@@ -86,7 +88,8 @@ static bool is_working_time(struct finding_check *check)
     return day == WORKING_DAY && minutes >= OPENS && minutes < CLOSES;
 }
 
-/* Checks the category in an `application` or `reclassify` entry, which may grant a privilege. */
+/* Checks an `application` or `reclassify` entry that assigns a privileged category. It is flagged
+ * if it has no supporting document, or if it was written outside working hours. */
 static void check_category(struct finding_check *check)
 {
     const struct kz_action *action = check->action;
@@ -131,8 +134,9 @@ static void check_places(struct finding_check *check)
     }
 }
 
-/* Checks a `territory` entry for a change of the UTC offset during the day. The time of day is
- * computed with the old offset, because that offset determined when the day's places opened. */
+/* Checks whether a `territory` entry changes the UTC offset in the daytime, between the policy's
+ * `morning` and `evening` hours. The local time is computed with the old offset, because that
+ * offset determined when the day's places became available. */
 static void check_utc_offset(struct finding_check *check)
 {
     int32_t minutes = 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The report's section on findings. It lists entries and their authors, and identifies no child. */
+/* The report's section on findings, which are the entries that an auditor should review. It lists
+ * the entries and their authors, and does not identify any child. */
 #include "client/replay/report/action_text.h"
 #include "client/replay/report/findings.h"
 #include "client/replay/report/sections.h"
@@ -15,7 +16,7 @@ static void write_message(const struct kz_html *html, const char *tag, const cha
     kz_html_put(html, tag, text);
 }
 
-/* Writes the indexes of the entries that were kept for FINDING. */
+/* Writes the ledger indexes of the first KZ_FINDING_ACTIONS_MAX entries of FINDING. */
 static void write_entries(const struct kz_html *html, const struct kz_finding *finding)
 {
     char list[KZ_FINDING_ACTIONS_MAX * 24];

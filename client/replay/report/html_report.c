@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The frame of the HTML report: its head, the verdict at the top, the order of the sections and the
- * footer. */
+/* The outline of the HTML report: its head, the overall result of the audit at the top, the order
+ * of the sections and the footer. */
 #include "client/replay/report/html_report.h"
 
 #include "client/replay/report/sections.h"
@@ -25,7 +25,7 @@ static void write_head(const struct kz_html *html, const char *language)
     (void)fputs("</style>\n", html->out);
 }
 
-/* ---- The verdict ---- */
+/* ---- The overall result ---- */
 
 /* Writes the message NAME with TIME, in the time zone of the first territory. */
 static void write_time(const struct kz_html *html, const struct kz_report_data *data,
@@ -69,8 +69,8 @@ static void write_names(const struct kz_html *html, const struct kz_report_data 
     (void)fputs("</p>\n", html->out);
 }
 
-/* Returns true if the nodes signed all entries. The report shows nothing in green otherwise,
- * because a rewritten ledger would also be consistent. */
+/* Returns true if the nodes' signatures cover all entries. Only then does the report show any check
+ * in green, because a forged ledger could pass all the other checks. */
 static bool is_proven(const struct kz_report_data *data)
 {
     return data->signed_up_to >= data->statistics->last_index;

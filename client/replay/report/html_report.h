@@ -11,7 +11,7 @@
 struct kz_report_data {
     const struct kz_statistics *statistics;
     const struct kz_machine *machine; /* The state after the last entry. */
-    /* The number of `digest` and `checkpoint` entries that were verified. */
+    /* The number of `digest` and `checkpoint` entries whose hashes matched the local replay. */
     uint64_t agreed;
     /* The last entry that the nodes in the cluster file signed, or 0 if there is none. */
     uint64_t signed_up_to;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Counts the flow of places from the entries that report, give, return and retract them. */
+/* Counts kindergarten places from the entries that report, assign, return and withdraw them. */
 #include "client/replay/report/place_flow.h"
 
 #include "statemachine/base/assert.h"
@@ -60,7 +60,8 @@ static bool count_kindergarten(struct kz_place_flow *places,
 
 /* ---- Places ---- */
 
-/* Counts a `vacancy` or `retract` entry. */
+/* Counts a `vacancy` entry, which reports free places, or a `retract` entry, which withdraws
+ * them. */
 static bool count_report(struct kz_place_flow *places, const struct kz_places_fields *fields,
                          bool is_retract)
 {
@@ -83,8 +84,9 @@ static bool count_report(struct kz_place_flow *places, const struct kz_places_fi
     return true;
 }
 
-/* Counts the referral of APPLICATION, if it has just got one. A referral results from a claim, or
- * from the call of an application that has wishes. */
+/* Counts a place as reserved if APPLICATION has just received a referral (the right to enrol). This
+ * happens when the family claims a place, or when a `grant` entry assigns a place from the family's
+ * list of preferred kindergartens. */
 static bool refer(struct kz_place_flow *places, const struct kz_machine *machine,
                   uint64_t application)
 {
@@ -106,8 +108,9 @@ static bool refer(struct kz_place_flow *places, const struct kz_machine *machine
     return true;
 }
 
-/* Counts the end of a referral. Either the child is enrolled or the place becomes free again (R24),
- * unless the place did not exist (R37) or its kindergarten is closed. */
+/* Counts the end of a referral, which had reserved a place for a child. The child is either
+ * enrolled, or the place becomes free again (rule R24). The place disappears instead if a clerk
+ * revoked it as nonexistent (rule R37), or if its kindergarten is closed. */
 static bool end_referral(struct kz_place_flow *places, uint64_t application, bool is_enrolled,
                          bool is_revoked)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The flow of places. Every place that a kindergarten reported is free, held by a referral, used by
- * an enrolled child, or retracted. The counts are derived from the entries, independently of the
- * state machine's own count of free places, so that the two can be compared. */
+/* Accounts for what happens to kindergarten places. Every place that a kindergarten reported is
+ * free, reserved for a child by a referral, used by an enrolled child, or withdrawn. The counts are
+ * derived from the entries, independently of the state machine's own count of free places, so that
+ * the two can be compared. */
 #ifndef KZ_REPORT_PLACE_FLOW_H
 #define KZ_REPORT_PLACE_FLOW_H
 
@@ -11,16 +12,18 @@
 #include <stdbool.h>
 
 struct kz_flow {
-    uint64_t before; /* The places that were free or referred when the period began. */
+    /* The number of places that were free or reserved when the reporting period began. */
+    uint64_t before;
     uint64_t reported;
     uint64_t enrolled;
-    /* The places that were retracted, revoked, or lost because their kindergarten closed. */
+    /* The number of places that no longer exist: the kindergarten withdrew them, a clerk revoked
+     * them, or the kindergarten closed. */
     uint64_t returned;
-    uint64_t referred; /* The places that referrals hold now. */
-    uint64_t free;     /* The places that are free now. */
+    uint64_t referred; /* The number of places now reserved for a child who has not enrolled yet. */
+    uint64_t free;     /* The number of places that are free now. */
 };
 
-/* The flow of places in one territory. */
+/* The counts of kindergarten places in one territory, by what happened to them. */
 struct kz_territory_flow {
     uint32_t number;
     struct kz_flow flow;
@@ -33,18 +36,18 @@ struct kz_place_flow_kindergarten {
     uint64_t free;
 };
 
-/* The flow of places in all territories. A zeroed struct is the initial state. */
+/* The counts of kindergarten places in all territories. A zeroed struct is the initial state. */
 struct kz_place_flow {
     struct kz_territory_flow *territories; /* The territories, in order of creation. */
     uint32_t territory_count;
     struct kz_place_flow_kindergarten *kindergartens; /* The kindergartens, in order of creation. */
     uint32_t kindergarten_count;
-    struct kz_count_map
-        territory_of; /* Maps a territory's number to its index in `territories`, plus 1. */
-    /* Maps a kindergarten's number to its index in `kindergartens`, plus 1. */
+    /* Maps a territory's id to its index in `territories`, plus 1. */
+    struct kz_count_map territory_of;
+    /* Maps a kindergarten's id to its index in `kindergartens`, plus 1. */
     struct kz_count_map kindergarten_of;
-    /* Maps an application to its kindergarten's index in `kindergartens`, plus 1, or to 0 if the
-     * application has no referral. */
+    /* Maps an application to the kindergarten that has reserved a place for it, as the index in
+     * `kindergartens` plus 1. The value is 0 if no place is reserved. */
     struct kz_count_map referral;
 };
 
@@ -53,11 +56,12 @@ struct kz_place_flow {
 bool kz_place_flow_take(struct kz_place_flow *places, const struct kz_machine *machine,
                         const struct kz_entry *entry);
 
-/* Returns the territory with this NUMBER, which must exist in the ledger, after adding it to the
- * list if necessary. Returns NULL if memory runs out. */
+/* Returns the counts of the territory with the id NUMBER, which must exist in the ledger, after
+ * adding it to the list if necessary. Returns NULL if memory runs out. */
 struct kz_territory_flow *kz_place_flow_territory(struct kz_place_flow *places, uint32_t number);
 
-/* Starts a new period. The places that are free or referred now are counted as `before`. */
+/* Starts a new reporting period. The places that are free or reserved now are carried over as
+ * `before`, and the period's other totals are reset. */
 void kz_place_flow_begin(struct kz_place_flow *places);
 
 void kz_place_flow_finish(struct kz_place_flow *places);

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The report's sections on the flow of places, and the totals that the verdict uses. */
+/* The report's sections on what happened to the kindergarten places, and the totals for the overall
+ * result at the top of the report. */
 #include "client/replay/report/charts.h"
 #include "client/replay/report/sections.h"
 
 #include <string.h>
 
-/* The chart tone for each state of a place. */
+/* The chart colour for each state of a kindergarten place. */
 enum { ENROLLED = 1, REFERRED = 2, FREE = 3, RETURNED = 4 };
 
 static uint64_t free_places(const struct kz_machine *machine, uint32_t territory)

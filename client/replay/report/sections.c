@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The report's sections on calls, waiting times, unused calls and late mornings. */
+/* The report's sections on calls (offers of a place to a family), waiting times, unused calls and
+ * late `morning` entries. */
 #include "client/replay/report/sections.h"
 
 #include "client/replay/report/charts.h"
@@ -7,11 +8,12 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define LATE_DATES_MAX 8 /* The maximum number of dates with late mornings that are listed. */
+/* The maximum number of dates that are listed as having a late `morning` entry. */
+#define LATE_DATES_MAX 8
 
-/* The number of calls per territory that is needed to compare the actual ratio with the configured
- * one. Every queue starts with first_priority, which inflates that category's share in a small
- * sample. */
+/* The minimum number of calls (offers of a place) per territory for comparing the actual ratio
+ * between the categories with the configured one. Every queue calls a first_priority application
+ * first, which inflates that category's share in a small sample. */
 #define ENOUGH_IN_TURN 200
 
 static const enum kz_category categories[] = {KZ_OUT_OF_TURN, KZ_FIRST_PRIORITY, KZ_GENERAL};
@@ -31,10 +33,10 @@ static void write_too_early(const struct kz_html *html, const char *tag)
     kz_html_put(html, tag, text);
 }
 
-/* ---- Calls by category ---- */
+/* ---- Offers of places, by category ---- */
 
-/* Writes the caption NAME and a bar with the shares of first_priority (FIRST out of WHOLE) and
- * general (the rest). */
+/* Writes the caption NAME and a bar that is divided between two categories. The first_priority
+ * category gets FIRST out of WHOLE, and the general category gets the rest. */
 static void write_order(const struct kz_html *html, const char *name, uint64_t first,
                         uint64_t whole)
 {
@@ -79,8 +81,8 @@ void kz_section_turns(const struct kz_html *html, const struct kz_report_data *d
 
 /* ---- Waiting times ---- */
 
-/* Writes the element TAG with a quantile of the waiting time: TENTHS tenths of the children waited
- * for less than that many months. */
+/* Writes the element TAG with a quantile of the waiting time, in months. TENTHS selects the
+ * quantile: 5 is the median, and 9 is the 90th percentile. */
 static void write_wait(const struct kz_html *html, const char *tag, const char *name,
                        const uint64_t waits[static KZ_WAITS], uint64_t tenths)
 {
@@ -150,9 +152,10 @@ void kz_section_waits(const struct kz_html *html, const struct kz_report_data *d
     (void)fputs("</table>\n</section>\n", html->out);
 }
 
-/* ---- Unused calls ---- */
+/* ---- Offers of places that families did not use ---- */
 
-/* Draws the calls by month, or by year where there are too many months. */
+/* Draws the numbers of used and unused offers of a place by month, or by year if there are too many
+ * months. */
 static void draw_calls(const struct kz_html *html, const struct kz_month months[static KZ_MONTHS])
 {
     uint32_t first = KZ_MONTHS;
@@ -219,10 +222,10 @@ void kz_section_unused(const struct kz_html *html, const struct kz_report_data *
     (void)fputs("</section>\n", html->out);
 }
 
-/* ---- Late mornings ---- */
+/* ---- Late `morning` entries ---- */
 
-/* Finds the dates whose mornings had the longest delays, the longest first. Returns their count,
- * which is at most LATE_DATES_MAX. */
+/* Finds the dates on which a `morning` entry had the longest delays, the longest first. Returns
+ * their count, which is at most LATE_DATES_MAX. */
 static uint32_t find_longest_delays(const struct kz_late_date dates[static KZ_DATES],
                                     uint32_t out_dates[static LATE_DATES_MAX])
 {

@@ -5,30 +5,34 @@
 
 #include "client/replay/report/html_report.h"
 
-/* Writes the section on what happened to the reported places. */
+/* Writes the section on what happened to the free places that kindergartens reported. */
 void kz_section_places(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Writes the section on calls and enrolments by category, and on whether the ratio was kept. */
+/* Writes the section on how many families of each category were offered a place and how many
+ * enrolled. It also shows whether the offers followed the configured ratio between the
+ * categories. */
 void kz_section_turns(const struct kz_html *html, const struct kz_report_data *data);
 
 /* Writes the section on how long the enrolled children had waited. */
 void kz_section_waits(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Writes the section on late mornings. */
+/* Writes the section on the days when the `morning` entry, which makes the day's places available,
+ * was late. */
 void kz_section_mornings(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Writes the section on unused calls. */
+/* Writes the section on families that were offered a place but did not take one in time. */
 void kz_section_unused(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Writes the flow of places for each territory, if there is more than one. */
+/* Writes the section on what happened to the places in each territory, if there is more than one
+ * territory. */
 void kz_section_territories(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Writes the section on findings. */
+/* Writes the section on findings, which are the entries that an auditor should review. */
 void kz_section_findings(const struct kz_html *html, const struct kz_report_data *data);
 
-/* Returns the flow of places summed over all territories, with the state machine's count of free
- * places. OUT_LOST receives the number of places by which that count differs from the count derived
- * from the entries. */
+/* Returns the counts of kindergarten places, summed over all territories. The count of free places
+ * is taken from the state machine. OUT_LOST receives the number of places by which that count
+ * differs from the one derived from the entries, which should be 0. */
 struct kz_flow kz_section_flow(const struct kz_report_data *data, uint64_t *out_lost);
 
 /* Writes the name of TERRITORY. */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Collects the statistics of a report: calls, enrolments, waiting times and late mornings. */
+/* Collects the statistics of a report: calls (offers of a place to a family), enrolments, waiting
+ * times and late `morning` entries. */
 #include "client/replay/report/statistics.h"
 
 #include <string.h>
@@ -45,8 +46,9 @@ static uint32_t months_between(int32_t from, int32_t to)
 
 /* ---- Applications ---- */
 
-/* Counts the end of a call. The call was used if it led to a referral, and unused if a `morning`
- * entry ended it (R23 c). A call that ends in another way, such as a withdrawal, is not counted. */
+/* Counts the end of a call, which is an offer of a place to a family. The call was used if the
+ * family got a place, and unused if it expired in a `morning` entry (rule R23, stage c). A call
+ * that ends in another way, such as a withdrawal, is not counted. */
 static void end_call(struct kz_period *period, const struct kz_machine_change *change,
                      enum kz_entry_type type, int32_t date)
 {
@@ -69,7 +71,8 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     int32_t offset = offset_of(machine, after->queue.territory);
     int32_t minutes = 0;
     int32_t date = kz_date_at(entry->time, offset, &minutes);
-    /* A grant can give a place directly, from the application's wishes. */
+    /* A `grant` entry can assign a place at once, from the family's list of preferred
+     * kindergartens. That counts as an offer that was used. */
     bool is_placed = entry->type == KZ_GRANT && after->state == KZ_REFERRED;
     if (before->state == KZ_CALLED || is_placed) end_call(period, change, entry->type, date);
     if (after->state == KZ_ENROLLED) {
@@ -79,8 +82,9 @@ static void count_change(struct kz_statistics *statistics, const struct kz_machi
     }
 }
 
-/* Counts a call, and records whether the ratio decided it. That is the case if no application took
- * precedence over first_priority and general (R6), and both categories were waiting. */
+/* Counts a call (an offer of a place), and records whether it was decided by the ratio between the
+ * categories first_priority and general. That is the case if applications of both categories were
+ * waiting, and no other application took precedence over them (rule R6). */
 static void count_call(struct kz_period *period, const struct kz_machine *machine)
 {
     uint32_t cursor = 0;
@@ -92,7 +96,8 @@ static void count_call(struct kz_period *period, const struct kz_machine *machin
     period->called[category]++;
     if (change.before.owed || category == KZ_OUT_OF_TURN) return;
     if (!kz_machine_calling(machine, change.before.queue, &calling)) return;
-    calling.waiting[category]++; /* Restore the count from before the call. */
+    /* The called application has already left the waiting count, so add it back. */
+    calling.waiting[category]++;
     if (calling.waiting[KZ_FIRST_PRIORITY] == 0 || calling.waiting[KZ_GENERAL] == 0) return;
 
     period->in_turn++;
@@ -101,7 +106,7 @@ static void count_call(struct kz_period *period, const struct kz_machine *machin
                                (calling.first_priority + calling.general);
 }
 
-/* ---- Mornings ---- */
+/* ---- `morning` entries ---- */
 
 static void count_late(struct kz_period *period, int32_t date, int32_t minutes)
 {
@@ -111,8 +116,8 @@ static void count_late(struct kz_period *period, int32_t date, int32_t minutes)
     period->late++;
 }
 
-/* Counts a `morning` entry. A territory's first morning is never late, because the territory may
- * have been created in the middle of a day. */
+/* Counts a `morning` entry, and its delay after the scheduled hour. A territory's first such entry
+ * never counts as late, because the territory may have been created in the middle of a day. */
 static bool count_morning(struct kz_statistics *statistics, const struct kz_machine *machine,
                           const struct kz_entry *entry)
 {

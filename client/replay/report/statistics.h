@@ -12,29 +12,32 @@
 #define KZ_MONTHS     2400 /* The number of months from 2000 to 2199. */
 /* The number of buckets for waiting times, one for each month. Longer waits are counted in the last
  * bucket. */
-#define KZ_WAITS        600
-#define KZ_DATES        (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* The number of valid dates. */
-#define KZ_LATE_MINUTES 1 /* The delay from which a morning counts as late. */
+#define KZ_WAITS 600
+#define KZ_DATES (KZ_DATE_MAX - KZ_DATE_MIN + 1) /* The number of valid dates. */
+/* The delay from which a territory's daily `morning` entry counts as late. */
+#define KZ_LATE_MINUTES 1
 #define KZ_SHARE_WHOLE  1000000
 /* The minimum number of children for a waiting time to be reported. With fewer, it could reveal the
  * waiting time of one child. */
 #define KZ_WAITS_ENOUGH 10
 
-/* The outcomes of the calls that ended in one month. */
+/* The number of calls (offers of a place to a family) that ended in one month, by whether the
+ * family took a place. */
 struct kz_month {
     uint64_t used;
     uint64_t unused;
 };
 
-/* The late mornings of one date. */
+/* The `morning` entries of one date that were written later than scheduled. */
 struct kz_late_date {
     int32_t minutes;      /* The longest delay, in minutes. */
-    uint32_t territories; /* The number of territories whose morning was late. */
+    uint32_t territories; /* The number of territories whose entry was late. */
 };
 
 /* The counts for the reporting period. */
 struct kz_period {
-    /* The time of the period's first entry that has one. Bootstrap entries have no time. */
+    /* The timestamp of the period's first entry that has one. The entries that create a cluster
+     * have none. */
     int64_t first_time;
 
     uint64_t called[KZ_CATEGORY_END];
@@ -42,11 +45,13 @@ struct kz_period {
     /* The number of enrolled children, by category and by whole months of waiting. */
     uint64_t waits[KZ_CATEGORY_END][KZ_WAITS];
 
-    /* The number of calls that the ratio decided: both first_priority and general applications were
-     * waiting, and no other application took precedence. */
+    /* The number of calls (offers of a place) that were decided by the ratio between the
+     * categories. That is the case if both first_priority and general applications were waiting,
+     * and no other application took precedence. */
     uint64_t in_turn;
-    uint64_t in_turn_first; /* How many of those calls went to first_priority. */
-    /* How many of those calls the ratio allots to first_priority, multiplied by KZ_SHARE_WHOLE. */
+    uint64_t in_turn_first; /* How many of the `in_turn` calls went to first_priority. */
+    /* How many of the `in_turn` calls should have gone to first_priority according to the ratio. It
+     * is a fixed-point number, scaled by KZ_SHARE_WHOLE. */
     uint64_t in_turn_by_rule;
 
     struct kz_month months[KZ_MONTHS];
@@ -74,9 +79,9 @@ bool kz_statistics_take(struct kz_statistics *statistics, const struct kz_machin
  * state, such as the number of waiting applications. */
 void kz_statistics_begin(struct kz_statistics *statistics);
 
-/* Returns a quantile of WAITS, a histogram by months: TENTHS tenths of the children waited for less
- * than the returned number of months. Returns 0 if there are fewer than KZ_WAITS_ENOUGH
- * children. */
+/* Returns a quantile of WAITS, which is a histogram of waiting times by month. TENTHS selects the
+ * quantile: for 9, nine in ten children waited for less than the returned number of months. Returns
+ * 0 if there are fewer than KZ_WAITS_ENOUGH children. */
 uint32_t kz_statistics_wait(const uint64_t waits[static KZ_WAITS], uint64_t tenths);
 
 void kz_statistics_finish(struct kz_statistics *statistics);

@@ -11,8 +11,9 @@ static void write_number(struct kz_csv *csv, const char *what, uint64_t number)
     kz_csv_end_row(csv);
 }
 
-/* Writes the flow of places for each territory. The first two numbers add up to the sum of the
- * other four. */
+/* Writes six counts of kindergarten places for each territory. The first two, the places carried
+ * over and those newly reported, add up to the sum of the other four, which say what happened to
+ * them. */
 static void write_places(struct kz_csv *csv, const struct kz_report_data *data)
 {
     const struct kz_place_flow *places = &data->statistics->places;
@@ -60,8 +61,8 @@ static void write_turns(struct kz_csv *csv, const struct kz_statistics *statisti
     }
 }
 
-/* Writes the used and unused calls by the month in which they ended. A month is written as its
- * first day. */
+/* Writes the numbers of used and unused calls (offers of a place) by the month in which they ended.
+ * A month is written as the date of its first day. */
 static void write_calls(struct kz_csv *csv, const struct kz_month months[static KZ_MONTHS])
 {
     for (int i = 0; i < KZ_MONTHS; i++) {
