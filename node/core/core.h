@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interface of the node's core, which makes all decisions and performs no I/O. A step takes the
- * events of one event-loop iteration and returns an update. The caller is the "host": either the
- * shell of kezekd, or the simulator, which runs a whole cluster.
+ * events of one event-loop iteration and returns an update, which lists the I/O to perform. The
+ * core's caller performs that I/O and is called the "I/O shell". It is node/shell in kezekd, and
+ * the simulator in tests. A "load" is a read of entries from the disk.
  *
  * Invariants:
  * 1. The core uses no clock, disk, socket, thread or random source. Time, seeds and data from the
  *    disk are arguments. Equal arguments give equal updates.
- * 2. The host carries out an update in this order: it makes the identity and the vote durable,
+ * 2. The I/O shell carries out an update in this order: it makes the identity and the vote durable,
  *    passes the writes to the disk writer in order, sends messages, starts loads, and closes
  *    connections. If `halted` is set, it only stores the identity.
  * 3. A response reveals only entries that are durable on a quorum and applied on this node.
@@ -28,7 +29,8 @@
 
 struct kz_core;
 
-/* The number that identifies a connection (a "link"). The host assigns it and never reuses it. */
+/* The number that identifies a connection (a "link"). The I/O shell assigns it and never reuses
+ * it. */
 typedef uint64_t kz_link;
 
 enum kz_event_type {
@@ -37,8 +39,8 @@ enum kz_event_type {
     /* A peer connected to this node's peer port. The peer sends its messages on this link. */
     KZ_EVENT_PEER_ACCEPTED,
     KZ_EVENT_CLIENT_ACCEPTED,
-    /* A frame with a valid checksum arrived on `link`. The host has already verified the signatures
-     * in a SUBMIT if kz_core_verifies_signatures_for() is true for the client. */
+    /* A frame with a valid checksum arrived on `link`. The I/O shell has already verified the
+     * signatures in a SUBMIT if kz_core_verifies_signatures_for() is true for the client. */
     KZ_EVENT_FRAME,
     /* `link` sent bytes that are not a valid frame, and `status` says why. The core closes the
      * link. */
@@ -47,14 +49,15 @@ enum kz_event_type {
      * with `report_drained` in struct kz_outgoing. */
     KZ_EVENT_DRAINED,
     KZ_EVENT_CLOSED, /* The connection `link` was closed. */
-    /* All writes up to `ticket` are durable. The status KZ_NO_SPACE means that they used the space
-     * reserved for a full disk, so the node must not accept new commands. */
+    /* All writes up to the write request `ticket` are durable. The status KZ_NO_SPACE means that
+     * the disk is full and they used the emergency reserve, so the node must not accept new
+     * commands. */
     KZ_EVENT_STORED,
-    /* The write `ticket` failed with `status`. After KZ_NO_SPACE the host retries the write. After
-     * any other status the node halts. */
+    /* The write `ticket` failed with `status`. After KZ_NO_SPACE the I/O shell retries the write.
+     * After any other status the node halts. */
     KZ_EVENT_STORE_FAILED,
-    /* The load `ticket` returned `batch` (and `results`, if requested), or failed with `status`.
-     * With KZ_CORRUPT, `fault` identifies the corrupted data. */
+    /* The disk read with the serial number `ticket` returned `batch` (and `results`, if requested),
+     * or failed with `status`. With KZ_CORRUPT, `fault` identifies the corrupted data. */
     KZ_EVENT_LOADED,
     KZ_EVENT_REPAIRED, /* The repair `ticket` is durable, or was rejected with `status`. */
     KZ_EVENT_HASHED,   /* The last hash request has finished, and `hashes` holds its result. */
@@ -85,7 +88,7 @@ struct kz_event {
     uint64_t peer; /* For PEER_DIALED, the id of the node that was dialed. */
     /* For PEER_DIALED, PEER_ACCEPTED and CLIENT_ACCEPTED, the remote side's public key and whether
      * that side is on this machine. The key has KZ_PUBLIC_KEY_SIZE bytes and stays valid as long as
-     * the link exists. The host may also use these two members in FRAME events. */
+     * the connection exists. In other events, the core ignores both fields. */
     const uint8_t *key;
     bool is_local;
     struct kz_frame frame;
@@ -101,7 +104,7 @@ struct kz_event {
     /* For STORED, the size of the ledger's file in bytes, or 0 if it is unknown. */
     uint64_t used_bytes;
     /* For a FRAME with a SUBMIT, one enum kz_check for each command, whether it is signed or not.
-     * NULL if the host verified no signatures. */
+     * NULL if the I/O shell verified no signatures. */
     const uint8_t *signature_checks;
     const struct kz_hashes *hashes; /* For HASHED, the computed hashes. */
     bool synchronized;              /* For CLOCK, true if the clock is synchronized. */
@@ -109,10 +112,10 @@ struct kz_event {
 
 struct kz_outgoing {
     kz_link link;
-    /* Complete frames, allocated with malloc(). The host takes ownership and frees them. */
+    /* Complete frames, allocated with malloc(). The I/O shell takes ownership and frees them. */
     uint8_t *bytes;
     size_t size;
-    /* If true, the host reports KZ_EVENT_DRAINED as soon as the link's send queue is below the
+    /* If true, the I/O shell reports KZ_EVENT_DRAINED as soon as the link's send queue is below the
      * low-water mark. */
     bool report_drained;
 };
@@ -124,13 +127,14 @@ struct kz_write_request {
      * KZ_EVENT_STORED. */
     struct kz_batch *batch;
     uint64_t result_first;
-    /* The results to store, or NULL. They are allocated with malloc(), and the host frees them. */
+    /* The results to store, or NULL. They are allocated with malloc(), and the I/O shell frees
+     * them. */
     uint8_t *results;
     uint32_t result_count;
 };
 
-/* A request to replace corrupted data. The host carries it out in order with the writes. The data
- * that it points to stays unchanged until KZ_EVENT_REPAIRED. */
+/* A request to replace corrupted data. The I/O shell carries it out in order with the writes. The
+ * data that it points to stays unchanged until KZ_EVENT_REPAIRED. */
 struct kz_repair_request {
     uint64_t ticket;
     struct kz_log_repair repair;
@@ -142,17 +146,18 @@ struct kz_load_request {
     uint32_t count_max;
     size_t size_max;
     bool with_results;
-    /* If true, the host does not log a failure, because this load is requested repeatedly. */
+    /* If true, a failure of this disk read is not logged. The read is requested repeatedly, so its
+     * failures would flood the service log. */
     bool is_quiet;
 };
 
 /* A request for the hashes that a checkpoint of the entry `at` needs: the Merkle root of the ledger
  * up to that entry, and the Merkle root of the positions of the applications that were waiting
- * then. The host responds with KZ_EVENT_HASHED. */
+ * then. The I/O shell responds with KZ_EVENT_HASHED. */
 struct kz_hash_request {
     /* The index of the last entry to hash, or 0 if there is no request. */
     uint64_t at;
-    /* A copy of the waiting applications, allocated with kz_allocator_system. The host takes
+    /* A copy of the waiting applications, allocated with kz_allocator_system. The I/O shell takes
      * ownership. */
     struct kz_waiting_copy waiting;
 };
@@ -175,7 +180,7 @@ struct kz_log_event {
 };
 
 /* The output of a step. The arrays and the data that they point to belong to the core and stay
- * valid until the next step, unless a member's comment says that the host takes ownership. */
+ * valid until the next step, unless a field's comment says that the caller takes ownership. */
 struct kz_update {
     const struct kz_identity *identity; /* The identity to store, or NULL if it is unchanged. */
     /* The term and vote to store, or NULL if they are unchanged. */
@@ -196,7 +201,7 @@ struct kz_update {
     uint32_t log_event_count;
     /* The nodes to stay connected to, including this node, or NULL if the list is unchanged. */
     const struct kz_membership_fields *dial;
-    /* The monotonic time at which the host must run the next step, at the latest. */
+    /* The monotonic time at which the I/O shell must run the next step, at the latest. */
     uint64_t wake_ms;
     /* True if the core has finished after KZ_EVENT_STOP, so that the process may exit. */
     bool stopped;
@@ -205,13 +210,13 @@ struct kz_update {
     struct kz_error halt;
 };
 
-/* A summary of the ledger on disk, which the host reads at startup with kz_log_last_index() and
- * similar functions. */
+/* A summary of the ledger on disk, which the I/O shell reads at startup with kz_log_last_index()
+ * and similar functions. */
 struct kz_core_ledger {
     uint64_t last_index; /* The index of the last entry, or 0 if the ledger is empty. */
     uint64_t applied;    /* The value of kz_log_applied_index(). */
-    /* The runs of entries with equal terms. The array belongs to the ledger and is valid until the
-     * next append. */
+    /* The Raft terms of all entries, as ranges of consecutive entries with the same term. The array
+     * belongs to the ledger and is valid until the next append. */
     const struct kz_term_run *runs;
     uint32_t run_count;
     uint64_t used_bytes;
@@ -224,18 +229,19 @@ struct kz_core_image;
 /* A node's preference for being the leader, in ascending order. A leader transfers its leadership
  * to a node with a higher value. */
 enum kz_lead {
-    KZ_LEAD_NOT_NOW = -2, /* The node is not ready. */
-    KZ_LEAD_NEVER = -1,   /* The node leads only if no other node can. */
-    KZ_LEAD_ANY = 0,      /* The node has no preference. */
-    KZ_LEAD_PREFER = 1,   /* The node leads whenever it can. */
+    /* The node is not ready to lead, for example because it is catching up. */
+    KZ_LEAD_NOT_NOW = -2,
+    KZ_LEAD_NEVER = -1, /* The node leads only if no other node can. */
+    KZ_LEAD_ANY = 0,    /* The node has no preference. */
+    KZ_LEAD_PREFER = 1, /* The node leads whenever it can. */
 };
 
 struct kz_core_options {
     uint64_t id;
     /* The strings in `self` and `first` must stay valid as long as the core exists. */
     struct kz_member self; /* This node's own addresses. */
-    /* The members given with --cluster, for the first start. Once a ledger exists, the list still
-     * supplies the nodes' keys. Its count is 0 with `join`. */
+    /* The cluster members given with --cluster, for the first start. Once a ledger exists, the list
+     * still supplies the nodes' keys. The list is empty if `join` is set. */
     struct kz_membership_fields first;
     /* If true, an empty node waits to be added to a cluster instead of bootstrapping one. */
     bool join;
@@ -248,13 +254,13 @@ struct kz_core_options {
     enum kz_lead lead;
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
-    /* The number of refused entries allowed per actor and minute, or 0 for
-     * KZ_REFUSALS_PER_MINUTE. */
+    /* The number of each actor's entries that the rules may refuse per minute before the actor is
+     * rate-limited, or 0 for KZ_REFUSALS_PER_MINUTE. */
     uint32_t refusals_per_minute;
     /* The limit on the total number of commands in flight, or 0 for KZ_PENDING_MAX. */
     uint32_t pending_max;
-    /* The number of entries between digests, or 0 for KZ_DIGEST_INTERVAL. It must be equal on all
-     * nodes. */
+    /* The number of entries between two comparisons of the nodes' state hashes, or 0 for
+     * KZ_DIGEST_INTERVAL. It must be equal on all nodes. */
     uint32_t digest_interval;
     /* The limit on the number of entries in the ledger, or 0 for KZ_ENTRIES_MAX. */
     uint64_t entries_max;
@@ -263,9 +269,11 @@ struct kz_core_options {
     /* A state image of this ledger to start from (see state_image.h), or NULL to replay from the
      * first entry. The core takes ownership if kz_core_create() succeeds. */
     struct kz_core_image *image;
-    /* The time in which the scrub reads the whole ledger once, or 0 for no such target. */
+    /* The time in which the scrub (the background check for corruption) should read the whole
+     * ledger once, or 0 for no such target. */
     uint64_t scrub_pass_ms;
-    /* The minimum speed of the scrub, or 0 for none. The scrub is off if both settings are 0. */
+    /* The minimum read speed of the background check for corruption, or 0 for no minimum. The check
+     * is off if both this field and `scrub_pass_ms` are 0. */
     uint64_t scrub_bytes_per_s;
     /* `sign` signs TEXT with this node's key. `is_signed` returns true if SIGNATURE is valid for
      * TEXT and the public KEY. Both must be pure functions, so the same text always gets the same
@@ -303,9 +311,9 @@ enum kz_status kz_core_save(const struct kz_core *core, const struct kz_batch *e
 void kz_core_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms,
                   const struct kz_event *events, uint32_t count, struct kz_update *out_update);
 
-/* Returns true if the host must verify the signatures of commands from the client with KEY. Only a
- * leader verifies them, and only for clients that may submit commands, so an unknown client cannot
- * cause any verification work. */
+/* Returns true if the I/O shell must verify the signatures of commands from the client with KEY.
+ * Only a leader verifies them, and only for clients that may submit commands, so an unknown client
+ * cannot cause any verification work. */
 bool kz_core_verifies_signatures_for(const struct kz_core *core,
                                      const uint8_t key[static KZ_PUBLIC_KEY_SIZE], bool is_local);
 
@@ -325,19 +333,21 @@ struct kz_core_metrics {
     /* The numbers of voters and standbys in the latest membership that this node knows. */
     uint64_t voters, standbys;
     int64_t ledger_time;
-    /* How far the ledger's time is ahead of the voters' clocks, or 0 if it is not (see
-     * timestamps.h). */
+    /* How far the last entry's timestamp is ahead of the voters' clocks, or 0 if it is not ahead
+     * (see timestamps.h). */
     int64_t ledger_ahead_ms;
     /* How far this node's clock is ahead of those of a quorum, or 0 if they agree. A negative value
      * means that it is behind. */
     int64_t clock_off_ms;
     bool serves; /* True if the node knows a leader and serves linearizable reads. */
-    /* The reason (enum kz_reason) why the leader's clock may not stamp entries, or 0 if it may. */
+    /* The reason (enum kz_reason) why the leader's clock is not trusted to timestamp entries, or 0
+     * if it is trusted. */
     uint8_t clock_trouble;
     bool disk_full; /* True if commands are refused until disk space is freed. */
     /* True if new applications are refused because the state has reached `state_bytes_max`. */
     bool memory_full;
-    /* True if a clock entry is due and has not yet been applied on this node. */
+    /* True if a scheduled entry (`publish`, `morning` or `grant`) is due and has not yet been
+     * applied on this node. */
     bool is_due;
     /* True if the ledger holds more than half of the maximum number of entries. */
     bool ledger_large;
@@ -345,19 +355,23 @@ struct kz_core_metrics {
     uint64_t damaged_index;
     /* The numbers of corruptions that this process has found and repaired. */
     uint64_t damaged, repaired;
-    uint64_t scrubbed_index; /* The last index that the current scrub pass has read. */
+    /* The last index that the background check for corruption (the scrub) has read in its current
+     * pass. */
+    uint64_t scrubbed_index;
     uint64_t scrub_passes;
     /* The wall-clock time at which the last scrub pass ended, or 0 if none has. */
     int64_t scrub_last_ms;
     /* The number of commands, queries and changes that authorization refused, for each reason. */
     uint64_t authorization_failures[KZ_REASON_END];
     uint64_t replay_target; /* The index that the replay at startup has to reach. */
-    /* The last index that a digest or checkpoint entry covers, or 0 if there is none. */
+    /* The index of the entry up to which the latest `checkpoint` or `digest` entry attests the
+     * state, or 0 if there is no such entry. */
     uint64_t digest_at;
-    /* The number of indexes after `digest_at` that are eligible for a digest or checkpoint. */
+    /* The number of entries after `digest_at` at which the state was hashed, but for which no
+     * `checkpoint` or `digest` entry exists yet. */
     uint32_t digests_due;
-    /* The number of voters whose latest report on the last or the next digest differs from this
-     * node's value. */
+    /* The number of voters whose latest reported state hashes differ from this node's hashes for
+     * the same index. */
     uint32_t digest_differs;
     uint32_t rules;       /* The version of the rules that is in force. */
     uint32_t rules_known; /* The newest version of the rules that this build supports. */

@@ -15,12 +15,13 @@
 
 /* The limits on commands and reads in flight.
  *
- * The total is twice the load of a full benchmark (8 connections with 1,024 requests each). Even at
- * ten times that load, an accepted request therefore waits for no more requests than this. One
- * connection may use half of the total, so that it cannot crowd out all others. For that limit,
- * each application in a query counts separately, because a query for 4,096 positions takes as long
- * as 4,096 queries. Unknown clients may fill only a quarter of the total, so that they cannot lock
- * out known ones.
+ * The total is twice what a full benchmark keeps in flight (8 connections with 1,024 requests
+ * each). It bounds the latency under overload, because no accepted request waits behind more
+ * requests than this.
+ *
+ * One connection may use half of the total, so that it cannot crowd out all others. For that limit,
+ * a query counts once for each application that it asks about, because its cost grows accordingly.
+ * Unknown clients may fill only a quarter of the total, so that they cannot lock out known ones.
  */
 #define KZ_PENDING_MAX          16384
 #define KZ_PENDING_PER_LINK_MAX 8192
@@ -39,8 +40,8 @@
  * membership change accepts only one of the next KZ_IDS_AHEAD_MAX ids. */
 #define KZ_IDS_AHEAD_MAX 16
 
-/* The number of one actor's entries that the rules may refuse per minute. This is the default of
- * --refusals-per-minute. */
+/* The number of one actor's entries that the rules may refuse per minute. Beyond it, the actor's
+ * commands get BUSY until the minute ends. This is the default of --refusals-per-minute. */
 #define KZ_REFUSALS_PER_MINUTE 100000
 
 /* The limit on response bytes that a client has not read yet. Above it, queries get BUSY, because a
@@ -50,12 +51,12 @@
 /* The limits on the work of one step, which keep a step within a few milliseconds. The next step
  * follows immediately and continues with the remaining work.
  *
- * - APPLIED counts committed entries. Responses leave when the step ends, and their clients then
- *   send again at the same time. Large steps would therefore move the load in waves, with no
- *   responses between them.
- * - LOOKUPS counts the applications, positions and places that queries ask for. The query that
- *   exceeds the limit is still completed.
- * - ENTRIES counts the entries sent to watchers. Each watcher adds the cost of 64 entries.
+ * - APPLIED counts committed entries. Responses are sent only when the step ends, and their clients
+ *   then all send new commands at once. Large steps would therefore make the traffic bursty.
+ * - LOOKUPS counts the applications, queue positions and kindergarten places that queries ask for.
+ *   The query that exceeds the limit is still completed.
+ * - ENTRIES counts the entries streamed to watching clients. Each client adds a fixed cost of 64
+ *   entries.
  */
 #define KZ_STEP_APPLIED_MAX 256
 #define KZ_STEP_LOOKUPS_MAX 4096
@@ -86,19 +87,21 @@
  * because the node exits if it cannot open the file that stores its vote. */
 #define KZ_DESCRIPTORS_RESERVED 256
 
-/* Timeouts. The client protocol has no ping, and a watcher may be silent for hours. A client
- * therefore counts as idle only if no data went in either direction. The shorter idle timeout
- * applies only while connections are scarce, which means that 90% of them are in use. */
+/* Timeouts. The client protocol has no ping, and a client that watches the ledger may send nothing
+ * for hours. A client therefore counts as idle only if no data went in either direction. The
+ * shorter idle timeout applies only while connections are scarce, which means that 90% of them are
+ * in use. */
 
 /* The time from accept() to the first complete frame. */
 #define KZ_HANDSHAKE_MS 3000
 /* The time from a frame's first byte to its last, unless the node has paused reading. */
 #define KZ_FRAME_MS 10000
-/* The idle timeout while connections are scarce. */
+/* The idle timeout while at least 90% of the allowed connections are in use. */
 #define KZ_IDLE_SCARCE_MS 30000
 /* The normal idle timeout. */
 #define KZ_IDLE_MS 600000
-/* The time in which a full send queue must shrink below its low-water mark. */
+/* The time in which a full send queue must shrink below its low-water mark. Otherwise the
+ * connection is closed. */
 #define KZ_STALLED_MS 30000
 /* How long the node waits, after sending its last byte, for the remote side to close. */
 #define KZ_LINGER_MS 1000
@@ -106,7 +109,8 @@
 #define KZ_PEER_UNACKNOWLEDGED_MS 1000
 /* The largest difference between a command's signing time and the node's real clock. */
 #define KZ_SIGNED_MS 300000
-/* The delay after a client's entry until the leader begins a checkpoint that covers it. */
+/* How long the leader waits after a client's entry before it begins a checkpoint that covers the
+ * entry. */
 #define KZ_CHECKPOINT_DELAY_MS 5000
 /* How long a checkpoint that a quorum has signed waits for the remaining signatures. */
 #define KZ_SIGNATURES_MS 1000
@@ -148,15 +152,18 @@
 #define KZ_WRITE_GROUP_SIZE (512u * 1024)
 
 /* The disk space that the ledger reserves for writes that must continue when the disk is full:
- * 65,536 commands in flight (about 190 bytes each), the barriers of new leaders, and results. */
+ * 65,536 commands in flight (about 190 bytes each), the empty entry with which each new leader
+ * begins its term, and the results of applied entries. */
 #define KZ_DISK_RESERVE_SIZE (16u * 1024 * 1024)
 
 /* The interval of the check for other processes that hold long read transactions on the ledger.
  * Such transactions make its file grow. */
 #define KZ_READERS_CHECK_MS 5000
-/* If a reader holds at least this many bytes of pages, the node logs its process id. */
+/* If another process's read transaction keeps at least this many bytes of the ledger's LMDB pages
+ * from being reused, the node logs the id of that process. */
 #define KZ_HELD_PAGES_SIZE (16u * 1024 * 1024)
-/* The interval at which the node repeats that log message while the reader holds the pages. */
+/* The interval at which the node repeats its warning about a process that keeps LMDB pages from
+ * being reused. */
 #define KZ_HELD_PAGES_AGAIN_MS 600000
 
 /* The minimum interval between two log messages about unauthorized requests. */

@@ -33,13 +33,14 @@
 enum kz_phase {
     KZ_REPLAYING,     /* The node is replaying its ledger at startup. */
     KZ_BOOTSTRAPPING, /* The ledger is empty, and the node is contacting the other nodes. */
-    KZ_STORING,       /* The first entry is being stored. */
+    KZ_STORING,       /* The first entry of a new cluster's ledger is being written to the disk. */
     KZ_RUNNING,
 };
 
 struct kz_core {
     /* ---- Configuration ---- */
-    /* A copy of the options given at startup. The core does not own the data that they point to. */
+    /* A copy of the options given at startup. The core does not own the data that their pointers
+     * refer to. */
     struct kz_core_options options;
 
     /* ---- The current step ---- */
@@ -47,8 +48,8 @@ struct kz_core {
     int64_t wall_ms;
     struct kz_log_event log_events[KZ_LOG_EVENTS_MAX];
     uint32_t log_event_count;
-    bool identity_changed; /* True if the host must make the identity durable. */
-    bool vote_changed;     /* True if the host must make the term and vote durable. */
+    bool identity_changed; /* True if the I/O shell must make the identity durable. */
+    bool vote_changed;     /* True if the I/O shell must make the term and vote durable. */
 
     /* ---- Lifecycle ---- */
     enum kz_phase phase;
@@ -58,11 +59,12 @@ struct kz_core {
     bool stopped;
     bool halted;
     uint64_t stop_deadline_ms;
-    /* The time at which a halt is reported to the host. Until then the core sends nothing new, and
-     * its earlier messages have time to arrive. */
+    /* The time at which a halt is reported to the I/O shell. Until then the core sends nothing new,
+     * and its earlier messages have time to arrive. */
     uint64_t halt_due_ms;
     struct kz_error halt;
-    /* The counters among the metrics. The other metrics are computed on demand. */
+    /* The metrics that are cumulative counters. kz_core_metrics() computes all other metrics on
+     * demand. */
     struct kz_core_metrics metrics;
 
     /* ---- Raft, and the leadership as of the last step ---- */
@@ -74,13 +76,14 @@ struct kz_core {
     /* The last time at which a leader was known, or else the time at which Raft started. */
     uint64_t led_ms;
     bool is_leaderless; /* True if the current absence of a leader has been logged. */
-    /* True if `voter_far` has been logged during this node's current leadership. */
+    /* True if this leader has already logged the warning `voter_far` (an election would need a
+     * distant voter) since it was elected. */
     bool is_far_voter_logged;
 
     /* ---- Peers ---- */
     struct kz_identity identity;
-    /* The state that this node reports in its hello messages. peer_admission.c fills in the members
-     * that are derived from other state. */
+    /* The state that this node reports in its hello messages. Some fields are not kept here,
+     * because peer_admission.c computes them each time that it builds a hello. */
     struct kz_peer_state own;
     struct kz_links links;
     struct kz_peer peers[KZ_PEERS_MAX];
@@ -100,7 +103,8 @@ struct kz_core {
     /* The time since which peers have reported that this node was removed, or 0 if they have
      * not. */
     uint64_t removed_since_ms;
-    /* The first report from a peer that this node's data directory was rolled back. */
+    /* The status and message with which to halt, set when a peer first reports that this node's
+     * data directory was rolled back to an older copy. */
     struct kz_error rollback_report;
     bool dial_changed;
     /* The last time at which this node's hello messages were checked for changes. Setting it to 0
@@ -130,7 +134,8 @@ struct kz_core {
     struct kz_persistent_condition ledger_ahead;
     /* Tracks how long this node's clock has differed from those of a quorum. */
     struct kz_persistent_condition clock_off;
-    /* The reason why the leader's clock may not stamp entries, or KZ_REASON_NONE if it may. */
+    /* The reason why the leader's clock is not trusted to timestamp entries, or KZ_REASON_NONE if
+     * it is trusted. */
     enum kz_reason clock_trouble;
     bool is_ledger_size_logged;
     bool is_join_logged;
@@ -142,10 +147,11 @@ struct kz_core {
     /* ---- Clients ---- */
     struct kz_refusal_log refusal_log;
     uint64_t actors_index; /* The index of the last applied `actor` entry. */
-    /* The value of `actors_index` when clients were last notified of their identities. */
+    /* The value of `actors_index` when the connected clients' rights were last rechecked, and the
+     * clients notified of any change. */
     uint64_t notified_actors_index;
-    uint64_t notified_members_index; /* The index of the membership of which clients were last
-                                        notified. */
+    /* The value of `members_index` when clients were last notified of a membership change. */
+    uint64_t notified_members_index;
     /* True if clients were notified that this node lags far behind the leader. */
     bool notified_behind;
     struct kz_inflight inflight;

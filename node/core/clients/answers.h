@@ -13,15 +13,16 @@
 void kz_submission_answer(struct kz_core *core, struct kz_submission *submission, uint16_t slot,
                           const struct kz_answer *answer);
 
-/* Answers the command that waits for ENTRY, if there is one. ENTRY was just applied at INDEX in
- * TERM, with OUTCOME. */
+/* Sends OUTCOME to the client whose command became ENTRY, if that client waits on this node. ENTRY
+ * was just applied, and has INDEX and TERM. */
 void kz_answers_on_applied(struct kz_core *core, uint64_t index, uint64_t term,
                            const struct kz_entry *entry, const struct kz_outcome *outcome);
 /* Returns true if ENTRY, submitted at TIME, has the request id of an applied entry. OUT_ANSWER then
  * receives the answer to this duplicate request (Raft thesis, section 6.3). */
 bool kz_answers_find_duplicate(const struct kz_core *core, const struct kz_entry *entry,
                                int64_t time, struct kz_answer *out_answer);
-/* Answers all commands that wait for entries after the index KEEP with CODE and REASON. */
+/* Fails each waiting command whose entry has an index greater than KEEP, by answering it with CODE
+ * and REASON. */
 void kz_answers_fail_after(struct kz_core *core, uint64_t keep, enum kz_answer_code code,
                            enum kz_reason reason);
 

@@ -30,7 +30,8 @@ static const uint8_t rights_of[KZ_ROLE_END] = {
 /* ---- Principals ---- */
 
 /* Returns true if ACTOR is an administrator of all territories. Such an actor may run `kezek clock
- * accept`, because it cannot create an operator while the clocks block all writes. */
+ * accept`, which normally needs the operator role. While a clock problem blocks all writes, the
+ * administrator could not create an operator to run it. */
 static bool is_global_administrator(const struct kz_actor_fields *actor)
 {
     return actor->role == KZ_ADMINISTRATOR && actor->territory == 0;
@@ -130,7 +131,8 @@ static bool signed_by(const struct kz_signature *signature, const struct kz_acto
     return memcmp(hash, actor->key_hash, KZ_HASH_SIZE) == 0;
 }
 
-/* Returns true if the role `portal` needs the family code for ENTRY. */
+/* Returns true if the gateway (the role `portal`) may submit ENTRY only together with the family
+ * code, the secret on the family's receipt. */
 static bool needs_code(const struct kz_entry *entry)
 {
     switch (entry->type) {
@@ -144,9 +146,10 @@ static bool needs_code(const struct kz_entry *entry)
     }
 }
 
-/* Checks the family code of ENTRY. If the application does not exist yet, the command is refused
- * without an entry. The application might otherwise exist by the time the entry is applied, and its
- * code would never have been checked. */
+/* Checks CODE, the family's secret, against the application that ENTRY refers to. If that
+ * application does not exist yet, the command is refused at once and is not appended. Otherwise the
+ * application might be created before the entry is applied, and the entry would act on it with an
+ * unchecked code. */
 static struct kz_denial check_family_code(const struct kz_core *core, const struct kz_entry *entry,
                                           const uint8_t *code)
 {
@@ -202,7 +205,7 @@ void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *
     struct kz_refusal_log *refused = &core->refusal_log;
     core->metrics.authorization_failures[reason]++;
     refused->unlogged_count++;
-    if (core->now_ms < refused->next_log_ms) return; /* The next log message counts this refusal. */
+    if (core->now_ms < refused->next_log_ms) return; /* A later log message reports the count. */
 
     char key[2 * 8 + 1];
     kz_hex_write(link->key_hash, 8, key); /* The same prefix as in `kezek actor list`. */

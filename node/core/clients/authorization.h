@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The authorization of clients, and the quotas on refused entries. A client is identified by the
- * key of its connection, and has the rights of all actors with that key
- * (docs/reference/protocol.md, "Authentication and authorization"). Until the ledger has an actor,
- * clients on this machine have all rights. */
+ * key of its connection, and has the rights of all actors (the ledger's user accounts) with that
+ * key. Until the ledger has an actor, clients on this machine have all rights. See
+ * docs/reference/protocol.md, "Authentication and authorization". */
 #ifndef KZ_CLIENTS_AUTHORIZATION_H
 #define KZ_CLIENTS_AUTHORIZATION_H
 
@@ -12,8 +12,8 @@ struct kz_principal;
 struct kz_link_state;
 struct kz_submitted;
 
-/* The rights of a role, apart from commands, which rule R30 governs. A STATUS query needs no
- * right. */
+/* The rights that a role can have for requests other than commands. The state machine decides which
+ * commands a role may submit (rule R30). A STATUS query needs no right. */
 enum kz_right {
     KZ_MAY_QUERY = 1, /* The right to query the state machine. */
     KZ_MAY_SEE_MEMBERS = 2,
@@ -22,7 +22,8 @@ enum kz_right {
     KZ_MAY_ACCEPT_CLOCKS = 16,
 };
 
-/* Returns the principal of the client on LINK. It is valid until the next entry is applied. */
+/* Returns the identity and the rights of the client on LINK. The pointer is valid until the next
+ * entry is applied. */
 const struct kz_principal *kz_authorization_principal(const struct kz_core *core,
                                                       struct kz_link_state *link);
 
@@ -32,10 +33,13 @@ const struct kz_principal *kz_authorization_principal(const struct kz_core *core
 enum kz_reason kz_authorization_require(struct kz_core *core, struct kz_link_state *link,
                                         enum kz_right right);
 
-/* Returns how much of LIMIT, which all clients share, may be in use for LINK to add to it. This is
- * the whole limit for a known client, and a quarter for an unknown one, so that unknown clients
- * cannot lock out the others. A client is known if its key belongs to an actor or, while there are
- * no actors, if it is on this machine. */
+/* Returns the threshold at which the client on LINK is denied a resource that all clients share,
+ * and whose total size is LIMIT. The threshold is LIMIT for a known client. It is a quarter of
+ * LIMIT for an unknown one, so that unknown clients cannot lock out the others.
+ *
+ * A client is known if its key belongs to an actor or, while there are no actors, if it is on this
+ * machine.
+ */
 uint32_t kz_authorization_share(const struct kz_core *core, struct kz_link_state *link,
                                 uint32_t limit);
 
@@ -44,7 +48,8 @@ struct kz_denial {
     enum kz_reason reason;
     /* The result for the client, or KZ_RESULT_OK if the command is not denied. */
     enum kz_result result;
-    /* True if the denial depends on the state, so that a newer leader might decide differently. */
+    /* True if the denial depends on the ledger's state. If this node is an outdated leader, the
+     * real leader might then decide differently. */
     bool depends_on_state;
 };
 
@@ -71,11 +76,11 @@ void kz_authorization_refused(struct kz_core *core, const struct kz_link_state *
 /* ---- Quotas ---- */
 
 /* A quota counts each actor's refused entries in the current minute, so that no actor can fill the
- * ledger with refusals. Minutes are measured in the ledger's time. All nodes therefore have the
- * same counts, and a new leader does not reset them.
+ * ledger with refusals. The minute is taken from the entries' timestamps. All nodes therefore have
+ * the same counts, and a new leader does not reset them.
  *
- * Actors whose numbers differ by a multiple of KZ_QUOTA_COUNTERS − 1 share a counter, which bounds
- * the memory. Actor 0 has a counter of its own.
+ * Actors whose IDs differ by a multiple of KZ_QUOTA_COUNTERS − 1 share a counter, which bounds the
+ * memory. Actor 0 has a counter of its own.
  */
 #define KZ_QUOTA_COUNTERS 65536
 
@@ -97,7 +102,7 @@ void kz_quota_count(struct kz_quota *quota, uint32_t actor, int64_t time);
 uint32_t kz_quota_wait_ms(const struct kz_quota *quota, uint32_t actor, int64_t time);
 
 /* Returns the actor whose quota is charged if ENTRY is refused. Nonexistent actors share the quota
- * of actor 0, because each invented actor number would otherwise get its own quota. */
+ * of actor 0, because a client could otherwise get a fresh quota by inventing an actor ID. */
 uint32_t kz_quota_actor(const struct kz_core *core, const struct kz_entry *entry);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Computes the write gate and the node's readiness. A node is ready if the cluster could write an
- * entry now and this node would store it. kz_core_health() reports only the first problem that it
- * finds, because it checks causes before their consequences. */
+/* Decides whether entries may be appended (the "write gate"), and computes the node's readiness. A
+ * node is ready if the cluster could write an entry now and this node would store it.
+ * kz_core_health() reports only the first problem that it finds, and checks causes before their
+ * consequences. */
 #include "node/core/clients/health.h"
 
 #include "node/core/ledger/storage_requests.h"
@@ -35,8 +36,8 @@ static void warn_if_ledger_large(struct kz_core *core, uint64_t last_index)
                 (unsigned long long)last_index, (unsigned long long)core->options.entries_max);
 }
 
-/* Returns the gate according to the conditions that block the current leader's writes and that
- * every node can see. */
+/* Checks the conditions that block all writes and that every node can see: a full disk, a full
+ * ledger, and a leader whose clock is not trusted. */
 static struct kz_gate gate_of_cluster(struct kz_core *core)
 {
     uint64_t full = kz_storage_full_node(core);
@@ -55,7 +56,8 @@ struct kz_gate kz_gate_of(struct kz_core *core)
     if (core->role != KZ_LEADER) return (struct kz_gate){.code = KZ_ANSWER_NOT_LEADER};
     if (!kz_driver_established(core->driver) || core->applied_term != core->term)
         return closed(KZ_REASON_NO_LEADER); /* A quorum has not yet confirmed the new leader. */
-    /* The leader first has to append a `version` entry (see membership_changes.h). */
+    /* Under older rules, the leader accepts no commands until it has upgraded the rules with a
+     * `version` entry (see membership_changes.h). */
     if (kz_machine_rules(core->machine) < KZ_RULES_WITH_CHECKPOINTS)
         return closed(KZ_REASON_NO_LEADER);
 
@@ -110,9 +112,9 @@ static void append_leaderless_since(const struct kz_core *core, struct kz_health
     append_text(out, "no leader since %s %s UTC: ", date, hour);
 }
 
-/* Explains why there is no leader. It reports that the ledger lists a different address for this
- * node, or names the unreachable voters if they are too many for an election. This node cannot know
- * whether those voters are running. */
+/* Explains why there is no leader. If the ledger lists a wrong address for this node, it reports
+ * that. Otherwise, if too few voters are reachable for an election, it names the unreachable ones.
+ * This node cannot know whether those voters are down or only cut off. */
 static void describe_leaderless(struct kz_core *core, struct kz_health *out)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
@@ -158,11 +160,12 @@ static uint64_t lateness_ms(struct kz_core *core)
     return late_ms > KZ_CLOCK_FRESH_MS ? late_ms : 0;
 }
 
-/* Returns true if this node lacks too many committed entries. Once clients were notified of this,
- * the threshold is halved, so that they do not switch back and forth between nodes. */
+/* Returns true if this node has too many committed entries left to apply. Once clients were
+ * notified of the lag, the threshold is halved, so that they do not switch back and forth between
+ * nodes. */
 static bool is_lagging(const struct kz_core *core)
 {
-    uint64_t threshold = core->options.pending_max; /* A larger gap cannot be merely in flight. */
+    uint64_t threshold = core->options.pending_max; /* Normal traffic can cause this much lag. */
     if (core->notified_behind) threshold /= 2;
     return kz_driver_leader_commit(core->driver) > core->applied + threshold;
 }

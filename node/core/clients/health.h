@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Determines whether this node and its cluster accept writes, and if not, why. The "gate" gives the
- * result for commands, and kz_core_health() in core.h gives it as text. */
+/* Determines whether this node and its cluster accept writes, and if not, why. kz_gate_of() returns
+ * the decision as a code for answering commands, and kz_core_health() in core.h returns it as
+ * text. */
 #ifndef KZ_CLIENTS_HEALTH_H
 #define KZ_CLIENTS_HEALTH_H
 
 #include "node/core/core.h"
 
-/* The decision whether an entry may be appended now. */
+/* The "write gate", which is the decision whether an entry may be appended now. */
 struct kz_gate {
     /* KZ_ANSWER_APPLIED if an entry may be appended, or else the code for the client's response. */
     enum kz_answer_code code;

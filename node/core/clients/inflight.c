@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Implements the ring buffer of waiters, its index by request id, and the list of deferred
- * commands. */
+/* Implements the containers for commands that wait for an answer: a ring buffer of appended
+ * commands ("waiters"), its index by request id, and a list of deferred commands. */
 #include "node/core/clients/inflight.h"
 
 #include "statemachine/base/checksum.h"

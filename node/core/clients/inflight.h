@@ -45,20 +45,24 @@ struct kz_waiter {
     uint64_t term;
     struct kz_submission *submission;
     uint16_t slot;
-    /* The actor that this command changes if it is an `actor` entry, or else 0. */
+    /* If this command is an `actor` entry, the ID of the actor (user account) that it creates or
+     * changes. Otherwise it is 0. */
     uint32_t changed_actor;
     uint8_t request[KZ_ID_SIZE]; /* The request id, or all zero if the command has none. */
 };
 
 /* A command whose decision is postponed, for one of these reasons:
- * - Authorization refuses it in the current state.
- * - It is an independent command, and the rules refuse it in the current state.
- * - An entry in flight changes its actor.
+ * - Authorization refuses it, but this leader's state may be out of date.
+ * - The rules refuse it, but this leader's state may be out of date. This applies only to commands
+ *   that the client marked as `independent` of earlier ones, because the others are appended
+ *   without that check.
+ * - An entry in flight changes the actor that submitted it.
  * - A command with the same request id is already in flight. */
 struct kz_deferred {
     struct kz_deferred *next;
     struct kz_submitted submitted;
-    /* The round that must confirm this node's leadership first (see read_requests.h). */
+    /* The confirmation round in which a quorum must confirm that this node is still the leader,
+     * before the command is checked again (see read_requests.h). */
     uint64_t round;
     uint64_t index; /* The index that must be applied before the command is checked again. */
     /* True if the command duplicates one that is in flight and may still be applied. */
@@ -74,9 +78,11 @@ struct kz_inflight {
     uint32_t waiters;
     uint32_t deferred;
     uint32_t capacity;
-    uint32_t actors; /* The number of waiters that change an actor. */
+    /* The number of commands in `ring` that are `actor` entries, which may change a client's
+     * rights. */
+    uint32_t actors;
     uint32_t changing[KZ_CHANGING_COUNTERS];
-    struct kz_index slots; /* A hash index from request ids to slots in `ring`. */
+    struct kz_index slots; /* A hash index from request ids to array indexes in `ring`. */
     uint64_t seed;
     struct kz_deferred *first_deferred;
     struct kz_deferred *last_deferred;
@@ -94,18 +100,18 @@ uint32_t kz_inflight_count(const struct kz_inflight *inflight);
 bool kz_inflight_has(const struct kz_inflight *inflight, const uint8_t request[static KZ_ID_SIZE]);
 
 /* Returns true if an `actor` entry in flight may change ACTOR. Rare false positives are possible,
- * because actors share counters. */
+ * because such entries are counted by the actor's ID modulo KZ_CHANGING_COUNTERS. */
 bool kz_inflight_changes(const struct kz_inflight *inflight, uint32_t actor);
 
 /* Adds WAITER after the last one. Its request id, if it has one, must not be in flight already. */
 void kz_inflight_add(struct kz_inflight *inflight, const struct kz_waiter *waiter);
 
-/* Return the first or the last waiter, or NULL if there is none. The pointer is valid until the
- * next call. */
+/* These functions return the first or the last waiter, or NULL if there is none. The pointer is
+ * valid until INFLIGHT changes. */
 const struct kz_waiter *kz_inflight_front(const struct kz_inflight *inflight);
 const struct kz_waiter *kz_inflight_back(const struct kz_inflight *inflight);
 
-/* Remove the first or the last waiter, and return it. */
+/* These functions remove the first or the last waiter, and return it. */
 struct kz_waiter kz_inflight_pop_front(struct kz_inflight *inflight);
 struct kz_waiter kz_inflight_pop_back(struct kz_inflight *inflight);
 

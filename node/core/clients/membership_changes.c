@@ -76,7 +76,7 @@ static bool is_settled(struct kz_core *core, const struct kz_change_waiting *wai
                        struct kz_changed *out_changed)
 {
     *out_changed = waiting->changed;
-    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* A newer leader might accept it. */
+    if (waiting->changed.code == KZ_ANSWER_REFUSED) { /* A newer leader might accept the change. */
         if (kz_reads_confirmed_round(core) >= waiting->round) return true;
         *out_changed = retry_later(KZ_ANSWER_NOT_LEADER, KZ_REASON_NONE);
         return lost;
@@ -120,8 +120,8 @@ static struct kz_changed propose(struct kz_core *core, const struct kz_entry *en
 }
 
 /* Appends the membership NEXT, unless an earlier change is not yet committed (Raft thesis, section
- * 4.1). The entry repeats the previous entry's timestamp (rule R1), so it does not need a trusted
- * clock. */
+ * 4.1). A membership entry repeats the previous entry's timestamp, so it can be appended even while
+ * the leader's clock is not trusted. */
 static struct kz_changed change_to(struct kz_core *core, uint32_t actor,
                                    const struct kz_membership_fields *next)
 {
@@ -162,8 +162,8 @@ static struct kz_changed evaluate(struct kz_core *core, struct kz_link_state *li
                                   const struct kz_change *change,
                                   char message[static KZ_CHANGE_MESSAGE_SIZE_MAX])
 {
-    /* A change does not need a trusted clock. The gate checks the clock last, so a clock problem
-     * means that all its other checks passed. */
+    /* A membership change is allowed even if the leader's clock is not trusted. kz_gate_of() checks
+     * the clock last, so if it reports a clock problem, nothing else blocks writes. */
     const struct kz_gate gate = kz_gate_of(core);
     enum kz_reason reason = gate.reason;
     bool lacks_clock = reason != KZ_REASON_NONE && reason == core->clock_trouble;
@@ -228,8 +228,8 @@ void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
 
 /* ---- Changes that a leader makes by itself ---- */
 
-/* Adds one known key that the membership NEXT lacks, and returns true if it did. It adds only one,
- * because each membership entry may change only one member. */
+/* Fills in one node's public key that the membership NEXT lacks and this node knows. Returns true
+ * if it did. It fills in only one key, because each membership entry may change only one node. */
 static bool add_key(const struct kz_core *core, struct kz_membership_fields *next)
 {
     for (unsigned i = 0; i < next->count; i++) {

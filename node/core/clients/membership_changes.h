@@ -13,23 +13,25 @@ struct kz_link_state;
 struct kz_change_waiting {
     kz_link link;
     uint64_t tag;
-    /* The response to send if nothing intervenes. Its code is APPLIED or REFUSED. */
+    /* The response to send unless this node loses its leadership or the change times out. Its code
+     * is APPLIED or REFUSED. */
     struct kz_changed changed;
     char message[KZ_CHANGE_MESSAGE_SIZE_MAX];
     uint64_t node;        /* For a leadership transfer, the node that should become the leader. */
     uint64_t deadline_ms; /* The time by which a leadership transfer must be complete. */
-    /* For a refusal, the round that must confirm this node's leadership first (see
-     * read_requests.h). */
+    /* For a refusal, the confirmation round in which a quorum must confirm that this node is still
+     * the leader, before the refusal is sent (see read_requests.h). */
     uint64_t round;
 };
 
 struct kz_changes {
     struct kz_change_waiting waiting[KZ_CHANGES_MAX];
     uint32_t waiting_count;
-    /* The index of the membership entry whose checkpoint a change of the voters last had to wait
-     * for. */
+    /* A change of the voters must wait until a signed checkpoint covers the previous membership
+     * entry. This is the index of the membership entry that last caused such a wait. */
     uint64_t unsigned_index;
-    uint64_t unsigned_ms; /* The time at which the wait for that checkpoint began. */
+    /* The time at which the wait for a checkpoint of the entry `unsigned_index` began. */
+    uint64_t unsigned_ms;
 };
 
 void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
@@ -37,9 +39,9 @@ void kz_changes_on_request(struct kz_core *core, struct kz_link_state *link,
 /* Responds to the waiting changes whose outcome is known. LOST is true if this node has just lost
  * its leadership, and therefore cannot learn the outcome of uncommitted changes. */
 void kz_changes_settle(struct kz_core *core, bool lost);
-/* Appends the entries that a leader writes before any others: a `version` entry for version 3 of
- * the rules, which every node supports, and memberships with the nodes' keys, which a restored
- * ledger may lack. */
+/* Appends the entries that a leader adds by itself to complete an older or restored ledger. If the
+ * rules are older than version 3, which every node supports, it appends a `version` entry for
+ * version 3. If the membership lacks a node's key, it appends a membership with that key. */
 void kz_changes_complete(struct kz_core *core);
 
 #endif

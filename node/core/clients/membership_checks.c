@@ -15,7 +15,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* How long the leader dials a node that is to be added, counted from the last request. */
+/* How long the leader keeps trying to connect to a node that is to be added, counted from the
+ * operator's last request. */
 #define CANDIDATE_MS 10000
 
 typedef unsigned long long number;
@@ -27,7 +28,7 @@ struct validation {
     const struct kz_membership_fields *present;
     /* The member of `present` that the change concerns, or NULL if the node is not a member. */
     const struct kz_member *member;
-    /* The peer that the change concerns, or NULL if this node has not met it. */
+    /* The peer that the change concerns, or NULL if this node has never been connected to it. */
     const struct kz_peer *peer;
     struct kz_membership_check_result *out;
 };
@@ -107,8 +108,8 @@ static bool check_addresses(const struct validation *context)
     return true;
 }
 
-/* Accepts a host name only if every member can resolve names. If the membership already contains a
- * host name, this was checked earlier. */
+/* Accepts a DNS name as the new peer address only if every cluster member runs a version that can
+ * resolve names. If the membership already contains a name, this was checked earlier. */
 static bool check_name(const struct validation *context)
 {
     const struct kz_text name = context->change->peer;
@@ -131,8 +132,9 @@ static bool check_name(const struct validation *context)
     return true;
 }
 
-/* Sets the key of STANDBY to that of the node at its address. If that node is not connected yet,
- * this function has it dialed for CANDIDATE_MS and rejects the change for now. */
+/* Sets the key of STANDBY to the public key that the node at its address presents. If that node is
+ * not connected yet, this function starts connection attempts for CANDIDATE_MS and asks the client
+ * to retry. */
 static bool find_key(const struct validation *context, struct kz_member *standby)
 {
     struct kz_core *core = context->core;
@@ -157,9 +159,9 @@ static bool find_key(const struct validation *context, struct kz_member *standby
         (int)change->peer.size, change->peer.bytes);
 }
 
-/* Checks KEY, which the node at the new address presented. It must match the key in the request, if
- * there is one. It must not belong to a member, which may be reachable under another name of its
- * machine. */
+/* Checks KEY, which the node at the new address presented. KEY must match the key in the request,
+ * if there is one. KEY must not belong to an existing member, because the new address would then be
+ * only another name for that member's machine. */
 static bool check_key(const struct validation *context,
                       const uint8_t key[static KZ_PUBLIC_KEY_SIZE])
 {
@@ -178,7 +180,8 @@ static bool check_key(const struct validation *context,
                   change->peer.bytes);
 }
 
-/* Validates an ADD or a FIND. A FIND has the same arguments as an ADD, but changes nothing. */
+/* Validates an ADD or a FIND. A FIND is a dry run of an ADD: it checks that the new node responds
+ * at its address, and changes nothing. */
 static void add(const struct validation *context)
 {
     const struct kz_change *change = context->change;
@@ -187,7 +190,8 @@ static void add(const struct validation *context)
         .id = change->node, .role = KZ_STANDBY, .peer = change->peer, .client = change->client};
 
     if (!check_id(context)) return;
-    /* For a FIND, the lost node may still hold the addresses. */
+    /* A FIND precedes the removal of the node that is being replaced, so that node may still have
+     * the same addresses. */
     if (!finds && !check_addresses(context)) return;
     if (!check_name(context)) return;
     if (finds || !kz_member_is_key(change->key)) {
@@ -203,7 +207,8 @@ static void add(const struct validation *context)
 /* ---- Existing members ---- */
 
 /* Validates a request to add a node that is already a member. If the request or the node at that
- * address has a different key, the member's data directory was lost. */
+ * address has a different key than the member, the member has lost its data directory, which holds
+ * its key. The request is then refused with instructions for replacing the node. */
 static void add_again(const struct validation *context)
 {
     const struct kz_member *member = context->member;
@@ -219,9 +224,10 @@ static void add_again(const struct validation *context)
                (number)member->id, next, next, (number)member->id);
 }
 
-/* Allows a voter to be added or removed only after a checkpoint covers the current membership
- * (docs/internals/node.md, "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS,
- * so that a cluster that cannot produce checkpoints remains repairable. */
+/* Allows a voter to be added or removed only after a signed checkpoint covers the current
+ * membership, so that auditors can follow each change of the signing keys (docs/internals/node.md,
+ * "The chain of signers"). The wait ends after KZ_CHECKPOINT_TIMEOUT_MS, so that a cluster that
+ * cannot produce checkpoints remains repairable. */
 static bool check_signed(const struct validation *context)
 {
     const struct kz_core *core = context->core;

@@ -3,13 +3,14 @@
  * allowed, and computes the new membership (Raft thesis, section 4.1).
  *
  * libraft relies on these invariants:
- * 1. Only one member differs, and the others keep their order. If the number of members stays the
- *    same, libraft finds a follower's progress by its index in the list.
+ * 1. Only one member differs, and the others keep their order. The order matters because, if the
+ *    number of members stays the same, libraft finds a follower's progress by its index in the
+ *    list.
  * 2. A new voter was a standby before, and has the ledger (Raft thesis, section 4.2.1).
- * 3. A voter is never demoted, and a leader never removes itself, so a single voter is always the
- *    leader. Otherwise, a node that is the only one with such an entry would neither start an
- *    election nor vote for the nodes without it. Removing another voter is safe, because that voter
- *    is not sent the entry.
+ * 3. A voter is never demoted, and a leader never removes itself. A node whose own demotion or
+ *    removal is in its log starts no election. If no other node had that entry, it would also
+ *    refuse to vote for them, and the cluster could stall. Removing another voter is safe, because
+ *    that voter is not sent the entry. It follows that a single voter is always the leader.
  */
 #ifndef KZ_CLIENTS_MEMBERSHIP_CHECKS_H
 #define KZ_CLIENTS_MEMBERSHIP_CHECKS_H

@@ -41,15 +41,16 @@
 
 #include <string.h>
 
-/* The retry delay grows by 1 ms for this many rejected commands, which assumes a throughput of
- * 100,000 commands per second. */
+/* The number of commands rejected with BUSY that add 1 ms to the suggested retry delay. The value
+ * assumes a throughput of 100,000 commands per second. */
 #define REJECTIONS_PER_MS 100
 
 /* The retry delay when memory is exhausted. It is long, because an operator must add memory
  * first. */
 #define MEMORY_RETRY_MS 10000
 
-/* The size of the largest clock entry, which is a `grant`. */
+/* The size of a `grant` record, which is the largest of the entries that the leader appends on a
+ * schedule. */
 #define DUE_SIZE_MAX (KZ_RECORD_HEADER_SIZE + 16)
 
 void kz_proposals_gather(struct kz_core *core, const struct kz_event *submit)
@@ -66,10 +67,14 @@ struct proposal {
     uint64_t last_index;    /* The ledger's last index, including the added entries. */
     uint64_t term;
     int64_t time;
-    /* The last round in which a quorum confirmed this node's leadership (see read_requests.h). */
+    /* The last confirmation round in which a quorum confirmed that this node is still the leader
+     * (see read_requests.h). */
     uint64_t confirmed;
-    bool lacks_memory;  /* True if there is no memory for new applications. */
-    bool lacks_reserve; /* True if the memory reserve for all other commands is also exhausted. */
+    /* True if the state has reached its memory limit, so that new applications are refused. */
+    bool lacks_memory;
+    /* True if the state has also used up the reserve beyond its memory limit, so that all commands
+     * are refused. */
+    bool lacks_reserve;
     /* Upper bounds on the number and the size of the entries, so that the batch needs only one
      * allocation. */
     uint32_t count_max;
@@ -166,9 +171,10 @@ static struct kz_answer append_command(struct kz_core *core, struct proposal *pr
     return later;
 }
 
-/* Defers COMMAND until a quorum has confirmed this node's leadership. The command also waits for
- * all entries in flight if REPEATS says that it duplicates one of them, or if any of them is an
- * `actor` entry, which may change the client's rights. */
+/* Postpones the decision on COMMAND until a quorum has confirmed that this node is still the
+ * leader. In two cases the command also waits until all entries in flight are applied: if REPEATS
+ * says that it duplicates one of them, and if one of them is an `actor` entry, which may change the
+ * client's rights. */
 static struct kz_answer defer(struct kz_core *core, const struct proposal *proposal,
                               const struct proposed_command *command, bool repeats)
 {
@@ -188,8 +194,9 @@ static struct kz_answer defer(struct kz_core *core, const struct proposal *propo
     return later;
 }
 
-/* Returns the reason to refuse COMMAND, from authorization or, for an independent command, from the
- * rules. */
+/* Returns the reason to refuse COMMAND without appending it, if there is one. Authorization is
+ * always checked. The queue rules are checked here only if the client marked the command as
+ * independent of earlier ones, because entries in flight could otherwise change the outcome. */
 static struct kz_denial find_denial(struct kz_core *core, const struct proposed_command *command,
                                     const struct kz_entry *entry)
 {
@@ -239,14 +246,15 @@ static struct kz_answer decide(struct kz_core *core, struct proposal *proposal,
     if (kz_machine_rules(core->machine) < kz_record_rules(entry))
         return answer_with(KZ_ANSWER_UNAVAILABLE, KZ_REASON_RULES, KZ_RETRY_MS);
 
-    /* If the host did not verify the signature, the client was still unknown when the command
-     * arrived. The client must retry. */
+    /* Signatures are verified only for known clients. If this one was not verified, the client was
+     * still unknown when the command arrived, and must send it again. */
     const struct kz_denial denial = find_denial(core, command, entry);
     if (denial.reason == KZ_REASON_SIGNATURE && command->submitted.checked == KZ_CHECK_END)
         return answer_with(KZ_ANSWER_BUSY, KZ_REASON_PENDING, KZ_RETRY_MS);
 
-    /* A newer leader might not refuse the command, and an `actor` entry in flight may change the
-     * actor's key. */
+    /* Defer the command if the decision could still change. A refusal could, if this node is an
+     * outdated leader. An acceptance could, if an `actor` entry in flight changes the actor's
+     * key. */
     bool is_refused = denial.result != KZ_RESULT_OK;
     bool may_change = is_refused ? denial.depends_on_state && !command->confirmed
                                  : kz_inflight_changes(inflight, entry->actor);
@@ -316,8 +324,8 @@ static void answer_all(struct kz_core *core, struct kz_submission *submission,
         kz_submission_answer(core, submission, slot, &answer);
 }
 
-/* Returns the answer to a command while GATE is closed. LINK is the client's link, or NULL if the
- * client has disconnected. */
+/* Returns the answer to a command while GATE says that no entry may be appended. LINK is the
+ * client's link, or NULL if the client has disconnected. */
 static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
                                            const struct kz_link_state *link)
 {
@@ -328,7 +336,7 @@ static struct kz_answer closed_gate_answer(const struct kz_gate *gate,
                               .index = names_node ? gate->node : 0};
 }
 
-/* Processes one SUBMIT frame. PROPOSAL is NULL if GATE is closed. */
+/* Processes one SUBMIT frame. PROPOSAL is NULL if GATE says that no entry may be appended. */
 static void take_submit(struct kz_core *core, const struct kz_gate *gate, struct proposal *proposal,
                         const struct kz_event *submit)
 {
@@ -400,7 +408,8 @@ void kz_proposals_fail_deferred(struct kz_core *core)
 
 /* ---- The step ---- */
 
-/* Raises the capacity of PROPOSAL to fit DUE clock entries and all commands of this step. */
+/* Raises the capacity of PROPOSAL to fit all commands of this step and the scheduled entries, whose
+ * count is DUE. */
 static void reserve_capacity(const struct kz_core *core, struct proposal *proposal, uint32_t due)
 {
     proposal->count_max += due;
@@ -420,8 +429,8 @@ static void reserve_capacity(const struct kz_core *core, struct proposal *propos
     }
 }
 
-/* Proposes the clock entries that are due, then a checkpoint if the voters have agreed on one, and
- * then the commands. */
+/* Proposes the scheduled entries that are due, then a `checkpoint`, `barrier` or `version` entry if
+ * one is due, and then the clients' commands. */
 static void propose_all(struct kz_core *core, const struct kz_gate *gate)
 {
     struct proposal proposal = begin(core, kz_timestamps_time(core));
@@ -432,7 +441,8 @@ static void propose_all(struct kz_core *core, const struct kz_gate *gate)
     uint64_t last_due = proposal.last_index + due;
     struct kz_entry agreed;
     bool has_agreed = kz_state_comparison_due(core, &agreed);
-    /* Avoid spare capacity, because batches stay in memory. */
+    /* begin() reserved space for one entry of any size, which only a checkpoint or similar entry
+     * needs. Drop that space otherwise, because batches stay cached in memory. */
     if (!has_agreed) proposal.size_max = 0;
     reserve_capacity(core, &proposal, due);
 

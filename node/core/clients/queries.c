@@ -56,9 +56,9 @@ static uint64_t match_of(const struct kz_core *core, uint64_t id)
     return kz_driver_match(core->driver, id);
 }
 
-/* Writes the applied membership and each member's replication progress. It does not use a
- * membership that is only appended, because that may still be lost, and clients permanently forget
- * the key of a removed node. */
+/* Writes the last applied membership and each member's replication progress. A membership that is
+ * appended but not applied is not reported, because it may still be overwritten. A client that saw
+ * a node missing from it would permanently forget that node's key. */
 static void write_members(struct kz_core *core, uint32_t version, struct kz_writer *writer)
 {
     const struct kz_membership_fields *members = &core->members.fields;
@@ -88,7 +88,8 @@ static void write_members(struct kz_core *core, uint32_t version, struct kz_writ
     kz_item_write_members(writer, version, &all);
 }
 
-/* Works like kz_replies_find(), but also handles the STATUS and MEMBERS queries. */
+/* Returns true if the item that QUERY asks for exists, and sets OUT_SIZE to an upper bound on the
+ * answer's size. This extends kz_replies_find() to the STATUS and MEMBERS queries. */
 static bool find(const struct kz_core *core, const struct kz_query *query, size_t *out_size)
 {
     if (query->what == KZ_QUERY_STATUS) {

@@ -9,7 +9,7 @@
 
 struct kz_link_state;
 
-/* Returns the number of lookups that QUERY needs. */
+/* Returns the cost of answering QUERY, as the number of lookups in the state machine. */
 uint32_t kz_queries_cost(const struct kz_core *core, const struct kz_query *query);
 /* Authorizes and answers the encoded query in BODY. */
 void kz_queries_answer(struct kz_core *core, struct kz_link_state *link, uint64_t tag,

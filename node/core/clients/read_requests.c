@@ -37,8 +37,8 @@ void kz_reads_init(struct kz_core *core)
 {
     core->reads.local.end = &core->reads.local.first;
     core->reads.waiting.end = &core->reads.waiting.first;
-    /* Start at a random round number, so that responses to an earlier process of this node are not
-     * mistaken for responses to this one. */
+    /* Start at a random round number, so that late responses to requests from before a restart are
+     * not mistaken for responses to new ones. */
     core->reads.round = core->options.seed << 24 >> 1;
     core->reads.confirmed = core->reads.round;
 }
@@ -116,8 +116,9 @@ void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link)
         link->watch.is_asked = add(core, &core->reads.waiting, link, &nothing, 1);
 }
 
-/* Responds to READ. If IS_SURE is false, no leader could confirm the commit index. A query is then
- * refused, and a watcher's check is repeated later. */
+/* Responds to READ. IS_SURE is false if no leader confirmed the commit index in time. A query is
+ * then refused. A read without a query, which was queued for a watching client, is repeated
+ * later. */
 static void respond(struct kz_core *core, struct kz_link_state *link, const struct kz_read *read,
                     bool is_sure)
 {
@@ -126,10 +127,10 @@ static void respond(struct kz_core *core, struct kz_link_state *link, const stru
     } else if (read->size > 0) {
         kz_queries_refuse(core, link, read->tag, read->body[0], KZ_ANSWER_UNAVAILABLE,
                           KZ_REASON_NO_LEADER);
-    } else if (link->watch.tag == read->tag) { /* Otherwise a later WATCH has replaced it. */
+    } else if (link->watch.tag == read->tag) { /* Ignore the read if a new WATCH was sent. */
         link->watch.is_asked = false;
         link->watch.is_sure = is_sure;
-        core->has_more |= is_sure; /* The watchers were already served in this step. */
+        core->has_more |= is_sure; /* Run another step, to serve this watcher. */
     }
 }
 
@@ -166,8 +167,8 @@ void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint6
 
 void kz_reads_on_index(struct kz_core *core, struct kz_peer_pair pair)
 {
-    /* Ignore a response to an earlier process of this node. The leader may send one on its link to
-     * the current process. */
+    /* A request number that this process has not used yet belongs to a request from before this
+     * node restarted. Ignore the response. */
     if (pair.first > core->reads.round) return;
     for (struct kz_read *read = core->reads.waiting.first; read != NULL; read = read->next) {
         if (read == core->reads.unasked || read->round > pair.first) break;
@@ -184,8 +185,9 @@ void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz
 
 /* ---- Confirmation rounds ---- */
 
-/* Discards all rounds after the term or the leader has changed. A former leader also fails its
- * waiting reads, because it cannot know what is committed now. */
+/* Discards all pending leadership confirmations and read index requests, after the term or the
+ * leader has changed. A former leader also fails its waiting reads, because it cannot know what is
+ * committed now. */
 static void reset_rounds(struct kz_core *core)
 {
     struct kz_reads *reads = &core->reads;
@@ -215,8 +217,10 @@ static void send_confirms(struct kz_core *core)
     core->metrics.confirm_rounds++;
 }
 
-/* Assigns the next round and INDEX to all reads that have no round yet. Returns true if anything
- * waits for that round. */
+/* Starts the next round for all reads that do not wait for one yet. On a leader, a round confirms
+ * its leadership, and INDEX is the read index. On a follower, a round asks the leader for the read
+ * index, and INDEX is 0. Returns true if anything waits for the new round, so that the caller must
+ * send it. */
 static bool begin_round(struct kz_core *core, uint64_t index)
 {
     struct kz_reads *reads = &core->reads;
@@ -279,8 +283,8 @@ static void run_leader(struct kz_core *core)
         send_confirms(core);
     uint64_t confirmed = kz_reads_confirmed_round(core);
     if (confirmed > reads->confirmed) {
-        /* Deferred commands and changes wait for this round, but were already handled in this
-         * step. */
+        /* Deferred commands and membership changes may be waiting for this confirmation. They are
+         * processed earlier in a step, so request another step. */
         core->has_more |= reads->requested_round > reads->confirmed;
         reads->confirmed = confirmed;
     }

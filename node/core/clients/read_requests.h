@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The queues of queries that wait to be answered. A local query is answered from the applied state.
- * Any other query is linearizable, and is answered after a quorum has confirmed the leader in a
- * "confirmation round" (Raft thesis, section 6.4). One step performs about KZ_STEP_LOOKUPS_MAX
- * lookups at most, and the next step continues. */
+ * Any other query is linearizable, and must wait for a "confirmation round": an exchange of
+ * messages in which a quorum confirms that the leader is still the leader (Raft thesis, section
+ * 6.4). One step performs about KZ_STEP_LOOKUPS_MAX lookups at most, and the next step
+ * continues. */
 #ifndef KZ_CLIENTS_READ_REQUESTS_H
 #define KZ_CLIENTS_READ_REQUESTS_H
 
@@ -13,22 +14,27 @@ struct kz_read {
     struct kz_read *next;
     kz_link link;
     uint64_t tag;
-    uint64_t round; /* The confirmation round or read index request that covers this read. */
+    /* The sequence number of the exchange that this read waits for: on a leader, a round of
+     * leadership confirmations; on a follower, a request to the leader for the read index. */
+    uint64_t round;
     /* The index that must be applied before the read is answered, or 0 if it is not known yet. */
     uint64_t index;
     uint64_t deadline_ms;
-    uint32_t lookups; /* The number of lookups that the answer needs. */
-    /* The size of the query in `body`. It is 0 if this read is a watcher's check from
-     * kz_reads_check_ledger_end(). */
+    uint32_t lookups; /* The cost of the answer, as the number of lookups in the state machine. */
+    /* The size of the query in `body`. It is 0 if this read has no query, because
+     * kz_reads_check_ledger_end() queued it only to wait for the leader's commit index. */
     size_t size;
     uint8_t body[];
 };
 
-/* A follower's request for the read index, as the leader stores it. */
+/* A follower's request for the read index, as the leader stores it. The read index is the commit
+ * index that a linearizable read must reflect. */
 struct kz_read_index {
     uint64_t peer;
     uint64_t nonce;
-    uint64_t round; /* The confirmation round for this request, or 0 if none was sent yet. */
+    /* The round of leadership confirmations that must complete before the leader responds, or 0 if
+     * none was started yet. */
+    uint64_t round;
     uint64_t index;
 };
 
@@ -42,18 +48,21 @@ struct kz_read_queue {
 struct kz_reads {
     struct kz_read_queue local;
     struct kz_read_queue waiting; /* The linearizable reads. */
-    /* The first read in `waiting` for which no round was sent yet, or NULL. */
+    /* The first read in `waiting` for which no leadership confirmation or read index was requested
+     * yet, or NULL. */
     struct kz_read *unasked;
     uint32_t count; /* The number of reads in both queues. */
     size_t bytes;
-    /* The number of the last confirmation round that a leader sent, or of the last read index
-     * request that a follower sent. */
+    /* The sequence number of this node's latest request: on a leader, a round of leadership
+     * confirmations; on a follower, a request for the read index. */
     uint64_t round;
-    uint64_t confirmed; /* On a leader, the last round that a quorum has confirmed. */
+    /* On a leader, the last round in which a quorum confirmed its leadership. */
+    uint64_t confirmed;
     /* On a leader, the last round that was requested with kz_reads_request_round(). */
     uint64_t requested_round;
     uint64_t sent_ms;
-    /* The term to which the rounds belong. A new term or a new leader invalidates them. */
+    /* The Raft term in which the pending confirmations were requested. A new term or a new leader
+     * invalidates them. */
     uint64_t term;
     uint64_t leader;
     struct kz_read_index remote[KZ_READ_INDEXES_MAX];
@@ -64,9 +73,9 @@ void kz_reads_init(struct kz_core *core);
 void kz_reads_finish(struct kz_core *core);
 void kz_reads_on_query(struct kz_core *core, struct kz_link_state *link,
                        const struct kz_frame *frame);
-/* Finds out whether the entry that the watcher on LINK already has can still reach this node. It
- * cannot once this node has applied every entry that any client could have seen. `watch.is_sure` is
- * then set. */
+/* Handles a watching client on LINK that says it has an entry which this node lacks. This function
+ * queues a linearizable read, to learn whether this node is only lagging. When the read completes,
+ * this node has applied every entry that any client could have seen, and `watch.is_sure` is set. */
 void kz_reads_check_ledger_end(struct kz_core *core, struct kz_link_state *link);
 /* Handles a follower's request for the read index. */
 void kz_reads_on_index_request(struct kz_core *core, struct kz_peer *peer, uint64_t nonce);
@@ -76,9 +85,11 @@ void kz_reads_on_confirmed(struct kz_core *core, struct kz_peer *peer, struct kz
 /* Requests a new round in which a quorum confirms that this node is still the leader. Returns the
  * number of that round. */
 uint64_t kz_reads_request_round(struct kz_core *core);
-/* Returns the last round that a quorum has confirmed. This node counts towards the quorum. */
+/* Returns the last round in which a quorum confirmed this node's leadership. This node counts
+ * towards the quorum. */
 uint64_t kz_reads_confirmed_round(struct kz_core *core);
-/* Sends the rounds that are due, and answers the reads that are ready. */
+/* Sends the leadership confirmations or read index requests that are due, and answers the reads
+ * that are ready. */
 void kz_reads_run(struct kz_core *core);
 
 #endif

@@ -85,8 +85,8 @@ void kz_sessions_welcome_all(struct kz_core *core)
     }
 }
 
-/* Sends LINK a new WELCOME if its principal has changed, and ends its watch if it is no longer
- * authorized. */
+/* Sends the client on LINK a new WELCOME if its actor or role has changed. Disconnects the client
+ * if it is watching the ledger and is no longer authorized to. */
 static void refresh_principal(struct kz_core *core, struct kz_link_state *link)
 {
     const struct kz_principal *previous = &link->reported_principal;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends entries to watchers, from memory if they are cached and from the disk otherwise. Entries
- * are not buffered for a slow watcher. After SEND_MAX bytes, nothing more is sent until the host
- * reports that the send queue has drained.
+/* Streams entries to watchers, which are clients that sent a WATCH request. Entries come from
+ * memory if they are cached, and from the disk otherwise. They are not buffered for a slow watcher:
+ * after SEND_MAX bytes, nothing more is sent until the connection's send queue has drained.
  *
  * A watcher may already have an entry that this node lacks. It then either used a node that was
  * ahead of this one, or all nodes were rolled back to a backup. Clients see only committed entries,
@@ -26,7 +26,9 @@
 #define LOAD_COUNT   4096
 #define LOAD_SIZE    (256u * 1024)
 #define HEADERS_SIZE (KZ_FRAME_HEADER_SIZE + 16)
-#define WATCHER_COST 64 /* The fixed cost of one frame, measured in entries. */
+
+/* The fixed cost of sending one frame, expressed as the number of entries that cost as much. */
+#define WATCHER_COST 64
 
 void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
                           const struct kz_frame *frame)
@@ -46,8 +48,9 @@ void kz_watchers_on_watch(struct kz_core *core, struct kz_link_state *link,
     memcpy(link->watch.last, last, KZ_HASH_SIZE);
 }
 
-/* Returns true if entry FROM of BATCH is the entry that the watcher already has. An entry that
- * differs is sent, so that the watcher detects the difference. */
+/* Returns true if entry FROM of BATCH has the hash that the client gave for the last entry that it
+ * already has. If the hashes differ, the caller sends the entry, so that the client detects the
+ * difference. */
 static bool is_known(struct kz_link_state *link, const struct kz_batch *batch, uint32_t from)
 {
     uint32_t size;
@@ -92,8 +95,8 @@ static uint32_t send_entries(struct kz_core *core, struct kz_link_state *link,
     return entries.count;
 }
 
-/* Sends an empty ENTRIES message. It means that the watcher has caught up, or that the ledger ends
- * before the watcher's entry. */
+/* Sends an empty ENTRIES message. It means that the watching client has caught up, or that this
+ * ledger ends before the last entry that the client already has. */
 static void send_end(struct kz_core *core, struct kz_link_state *link)
 {
     struct kz_message_writer entries;
@@ -121,7 +124,8 @@ static uint32_t send_from_memory(struct kz_core *core, struct kz_link_state *lin
 static void load(struct kz_core *core, struct kz_link_state *link)
 {
     uint64_t next = link->watch.next;
-    /* Try again later. Results are stored within 200 ms. */
+    /* Entries are sent with their results, and this entry's result is not on the disk yet. It will
+     * be within 200 ms, so a later step tries again. */
     if (next > core->results.stored) return;
     uint64_t left = core->results.stored + 1 - next;
     const struct kz_pending_load request = {
@@ -145,8 +149,8 @@ void kz_watchers_on_loaded(struct kz_core *core, const struct kz_pending_load *l
     (void)send_entries(core, link, batch, 0, batch->count, results);
 }
 
-/* Serves the watcher on LINK. Returns the cost in entries, which counts towards
- * KZ_STEP_ENTRIES_MAX. */
+/* Sends pending entries to the watching client on LINK. Returns the cost, which counts towards the
+ * step's budget of KZ_STEP_ENTRIES_MAX entries. */
 static uint32_t serve(struct kz_core *core, struct kz_link_state *link)
 {
     uint32_t cost = 0;

@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The first start of a node, in which it bootstraps a cluster with the other nodes or joins one.
+/* The first start of a node, in which it bootstraps a cluster with the other nodes or joins one. A
+ * node is "empty" if it has no ledger yet.
  *
- * 1. An empty node waits until it has met every node in --cluster. If all are empty and have the
- *    same list, it puts the hash of the first entry, which lists all members with both addresses,
- *    into its HELLO.
+ * 1. An empty node waits for a hello from every other node in --cluster. If all are empty and have
+ *    the same list, it computes the first entry, which lists all members with both addresses. It
+ *    puts the hash of that entry into its own hello.
  * 2. When every other node has sent the same hash, the node makes term 1 with no vote durable,
  *    stores the entry, and starts Raft.
- * 3. If it meets a node that has a ledger instead, that node must have pinned this very directory.
- *    While the initial membership is in force, that node sends the first entry to an initial
- *    member, because a majority may need that member's vote. Any other node receives the whole
- *    ledger through Raft.
+ * 3. If a peer already has a ledger, that peer must know this node by its current data directory.
+ *    While the initial membership is in force, the peer sends the first entry to an initial member,
+ *    because a majority may need that member's vote. Any other node receives the whole ledger
+ *    through Raft.
  * 4. A joining node waits until it has been added and the members connect to it. Raft delivers the
  *    membership first, so the node does not vote before its own ledger says that it is a voter.
  *
- * A node refuses to start without a ledger, or without its term and vote, if its directory once had
- * them (identity_pins.h). A ledger without its term always counts as data loss, even if the node
- * has not pinned itself yet, because a failed write can leave entries without that pin.
+ * Once a node has stored an entry, it records that fact in its identity file (identity_pins.h).
+ * From then on, it refuses to start without its ledger, term and vote. A ledger without its term
+ * counts as data loss even without that record, because a failed write can leave entries without
+ * it.
  */
 #include "node/core/ledger/bootstrap.h"
 
@@ -34,7 +36,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The size of the cache of recent entries, from which followers and watchers are served. */
+/* The size of the in-memory cache of recent entries, from which followers and watching clients are
+ * served. */
 #define CACHE_BYTES (UINT64_C(64) << 20)
 
 bool kz_bootstrap_is_empty(const struct kz_core *core)
@@ -106,7 +109,8 @@ static void sink_vote(void *context, const struct kz_vote *vote)
     struct kz_core *core = context;
     core->vote = *vote;
     core->vote_changed = true;
-    /* Send a new HELLO at once, so that the peers remember the vote (identity_pins.h). */
+    /* Send a new hello at once. The peers remember the vote, so that they can detect a later
+     * rollback of this node's disk (identity_pins.h). */
     core->hellos_checked_ms = 0;
 }
 
@@ -126,7 +130,7 @@ static void sink_load(void *context, uint64_t first, uint32_t count_max, size_t 
         .purpose = KZ_LOAD_DRIVER,
         .request = {.first = first, .count_max = count_max, .size_max = size_max}};
     uint64_t ticket = kz_storage_load(context, &load);
-    KZ_ASSERT(ticket != 0); /* There is at most one such load per peer. */
+    KZ_ASSERT(ticket != 0); /* Slots are reserved for Raft's one disk read per peer. */
 }
 
 void kz_bootstrap_start_raft(struct kz_core *core, const struct kz_driver_start *start)
@@ -181,7 +185,8 @@ void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID
 }
 
 /* Fills in the initial membership, which every node in --cluster computes identically. Returns true
- * if this node has met all of them and all are empty. */
+ * if every other node in that list has connected to this one and has reported that it has no ledger
+ * yet. */
 static bool first_members(struct kz_core *core, struct kz_membership_fields *out)
 {
     *out = core->options.first;

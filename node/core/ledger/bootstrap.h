@@ -13,8 +13,8 @@ struct kz_peer;
 enum kz_status kz_bootstrap_check(struct kz_core *core, struct kz_error *error);
 /* Returns true if this node has not stored any entry. */
 bool kz_bootstrap_is_empty(const struct kz_core *core);
-/* Hashes the members in --cluster, regardless of their order. OUT is all zero without that
- * option. */
+/* Hashes the list of nodes in the --cluster option, regardless of their order. OUT is all zero if
+ * that option was not given. */
 void kz_bootstrap_list_hash(const struct kz_core *core, uint8_t out[static KZ_ID_SIZE]);
 
 /* Starts Raft on the ledger that START describes. The phase becomes KZ_RUNNING. */
@@ -27,8 +27,9 @@ void kz_bootstrap_on_first_entry(struct kz_core *core, const struct kz_frame *fr
 /* Starts Raft after BATCH, which holds the first entry, has become durable. */
 void kz_bootstrap_on_stored(struct kz_core *core, struct kz_batch *batch);
 
-/* Sends the cluster's first entry to PEER, which has no ledger yet. If PEER is not a member of the
- * initial membership, or that membership has changed, the message is empty. */
+/* Sends the cluster's first entry to PEER, which has no ledger yet. If PEER is not in the initial
+ * membership, or that membership has changed, the message has no entry. PEER then receives the
+ * whole ledger through Raft. */
 void kz_bootstrap_send_first_entry(struct kz_core *core, struct kz_peer *peer);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Extends the ledger's Merkle tree up to a checkpoint's barrier, and computes its root and the root
- * of the positions. */
+/* Extends the ledger's Merkle tree up to the entry that a checkpoint refers to. It then computes
+ * the root of that tree, and the Merkle root of the waiting applications' queue positions. */
 #include "node/core/ledger/checkpoint_hashing.h"
 
 #include "log/log.h"

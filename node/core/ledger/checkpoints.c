@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Creates signed checkpoints. A checkpoint goes through these steps:
- * 1. The leader appends a barrier, called the point. It does so once a `publish` or `morning` and
- *    all entries that it made due are applied, after many entries, and a few seconds after any
- *    other entry of a client. It also does so at once after a membership change, because the next
- *    change of the voters waits for that checkpoint.
- * 2. Each voter that applies the barrier asks its host to hash the ledger up to it, and the
- *    positions of the waiting applications at that point. The point's value is then complete, and
- *    the voter reports it.
+ * 1. The leader appends a `barrier` entry, called the point, which the checkpoint will refer to. It
+ *    does so at these times: after a `publish` or `morning` and all entries that it made due; after
+ *    many entries; a few seconds after a client's entry; and at once after a membership change,
+ *    because the next change of the voters waits for that checkpoint.
+ * 2. Each voter that applies the barrier hashes its state, the ledger up to the barrier, and the
+ *    queue positions of the waiting applications. It reports these hashes, called the point's
+ *    value, to the other voters.
  * 3. Each voter that sees its own value reported by a majority signs it, and reports the signature.
  * 4. The leader appends the value with the signatures of a majority, and of all other voters that
  *    sign within a second. More signatures allow verification with older lists of the nodes' keys.
@@ -35,7 +35,7 @@
 
 #include <string.h>
 
-/* ---- Points ---- */
+/* ---- Starting a checkpoint at a barrier ---- */
 
 void kz_checkpoints_cancel_request(struct kz_core *core)
 {
@@ -48,7 +48,8 @@ static bool is_open(const struct kz_core *core)
     return core->checkpoints.point > kz_digests_last(core->comparison.digests);
 }
 
-/* Returns true if the last point has got no checkpoint within KZ_CHECKPOINT_TIMEOUT_MS. */
+/* Returns true if the checkpoint that began at the last barrier is still incomplete after
+ * KZ_CHECKPOINT_TIMEOUT_MS. */
 static bool is_overdue(const struct kz_core *core)
 {
     return is_open(core) && core->now_ms >= core->checkpoints.point_ms + KZ_CHECKPOINT_TIMEOUT_MS;
@@ -82,7 +83,8 @@ void kz_checkpoints_applied(struct kz_core *core, const struct kz_entry *entry)
     if (entry->type == KZ_MEMBERSHIP) {
         /* The voters or their keys may have changed, so the collected signatures are void. */
         checkpoints->signed_fields.count = 0;
-        checkpoints->point = 0; /* A new voter has no hashes for the open point. */
+        /* Abandon the unfinished checkpoint, because a new voter has no hashes for it. */
+        checkpoints->point = 0;
     } else if (entry->type == KZ_BARRIER) {
         begin_point(core);
     } else if (!kz_type_is_cluster(entry->type) && checkpoints->unproven_ms == 0) {

@@ -11,9 +11,11 @@ struct kz_leader_preference {
     uint64_t next_transfer_ms; /* The earliest time for the next transfer to a preferred node. */
     /* The node to which an operator moved the leadership from this node, or 0 if there is none. */
     uint64_t moved_to;
-    uint64_t moved_until; /* The time until which the leadership stays on that node. */
-    uint64_t
-        next_yield_ms; /* The earliest time at which kz_leader_preference_yield() tries again. */
+    /* The time until which the leadership is not moved away from the node `moved_to`
+     * automatically. */
+    uint64_t moved_until;
+    /* The earliest time at which a leader that cannot work tries again to hand over. */
+    uint64_t next_yield_ms;
 };
 
 /* Returns the best voter to succeed this leader, or 0 if there is none. A candidate must be able to
@@ -30,7 +32,7 @@ void kz_leader_preference_run(struct kz_core *core);
 /* Records that an operator is moving the leadership from this node to NODE. */
 void kz_leader_preference_on_moved(struct kz_core *core, uint64_t node);
 /* Returns true while the leadership should stay where an operator moved it. This node reports that
- * to its peers. */
+ * to its peers, so that the new leader does not hand over to a preferred node. */
 bool kz_leader_preference_keeps_leader(const struct kz_core *core);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asks the state machine which clock entries are due. It does so only if an entry of this leader's
- * own term has been applied, no earlier clock entry is in flight, and something may have
- * changed. */
+/* Asks the state machine which scheduled entries (`publish`, `morning` and `grant`) are due. It
+ * does so only if an entry of this leader's own term has been applied, no earlier scheduled entry
+ * is in flight, and either the next due time has come or an applied entry may have made one due. */
 #include "node/core/ledger/scheduled_entries.h"
 
 #include "node/core/state.h"
@@ -41,7 +41,7 @@ void kz_scheduled_entries_applied(struct kz_core *core, uint64_t index, enum kz_
     struct kz_scheduled_entries *schedule = &core->scheduled;
     schedule->may_be_due |=
         type == KZ_TERRITORY || type == KZ_POLICY || kz_type_is_clock(type) ||
-        kz_machine_is_calling(core->machine); /* Calls by wishes can be due at any hour. */
+        kz_machine_is_calling(core->machine); /* A `grant` entry can be due at any hour. */
     if (!kz_type_is_clock(type)) return;
 
     schedule->accepted |= result == KZ_RESULT_OK;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The leader's scheduler for clock entries, which become due with the passage of time (R4):
- * publications, mornings and grants. */
+/* The leader's scheduler for "clock entries", which no client submits: the leader appends them when
+ * they become due. They are the `publish`, `morning` and `grant` entries (rule R4). */
 #ifndef KZ_LEDGER_SCHEDULED_ENTRIES_H
 #define KZ_LEDGER_SCHEDULED_ENTRIES_H
 
@@ -8,12 +8,14 @@
 
 struct kz_scheduled_entries {
     struct kz_entry *entries; /* A buffer for the entries that are due at the same time. */
-    uint64_t last_index;      /* The index of the last clock entry that this node appended. */
-    /* True if an entry may be due, so that the state machine must be asked. A new leader sets
-     * it. */
+    uint64_t last_index;      /* The index of the last scheduled entry that this node appended. */
+    /* True if an entry may be due even before `next_due`, so that the state machine must be asked.
+     * It is also set when this node becomes the leader. */
     bool may_be_due;
-    int64_t next_due; /* The wall-clock time of the next `publish` or `morning`. */
-    /* The earliest time for the next attempt, after the rules refused a whole batch. */
+    /* The wall-clock time at which the next `publish` or `morning` entry may become due. */
+    int64_t next_due;
+    /* The earliest time at which scheduled entries are proposed again, after the rules refused
+     * every entry of the previous batch. */
     uint64_t not_before_ms;
     /* True if the rules accepted at least one entry of the batch in flight. */
     bool accepted;

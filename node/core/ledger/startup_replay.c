@@ -26,7 +26,7 @@
 
 /* ---- Loading and applying entries ---- */
 
-/* Requests the next entries. The host reads them while the previous ones are being applied. */
+/* Requests a disk read of the next entries. It runs while the previous ones are being applied. */
 static void load_next(struct kz_core *core)
 {
     const struct kz_core_ledger *ledger = &core->options.ledger;

@@ -15,8 +15,8 @@ struct kz_startup_replay {
     uint32_t tail_capacity;
 };
 
-/* Begins the replay. Starts Raft once the whole ledger is read and the other nodes have had a
- * chance to refuse this node. */
+/* Begins or continues the replay. Starts Raft once the whole ledger is read and the other nodes
+ * have had time to report a rollback of this node's data directory. */
 void kz_startup_replay_run(struct kz_core *core);
 /* Handles the next BATCH of entries. RESULTS are their stored results, if they were applied before.
  * BATCH is NULL if the entries could not be read. */

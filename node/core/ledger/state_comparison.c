@@ -3,8 +3,9 @@
  * of the rules (`version` entries).
  *
  * Checkpoints:
- * 1. Each voter reports the value of the newest point to all others, on each new link and after
- *    each checkpoint. A new leader therefore does not need to ask for it.
+ * 1. Each voter hashes its state and ledger at the newest `barrier` entry. It reports these hashes,
+ *    called its "value", to all other voters, on each new link and after each checkpoint. A new
+ *    leader therefore does not need to ask for them.
  * 2. A voter halts if a majority of the voters has reported a different value. If all have reported
  *    and no value has a majority, all halt. A voter that does not report blocks nothing.
  * 3. The voters sign the majority's value (checkpoints.c).
@@ -52,7 +53,8 @@ struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *opt
 
 /* ---- Halting ---- */
 
-/* The text form of a value, for messages: the state hash and the prefixes of the other hashes. */
+/* A checkpoint's hashes as text, for error messages: the whole state hash, and prefixes of the
+ * other hashes. */
 struct description {
     char text[160];
 };
@@ -82,8 +84,8 @@ static void halt_against(struct kz_core *core, const struct kz_digest_value *own
 
 /* ---- Verifying applied entries ---- */
 
-/* Returns the value that ENTRY, a digest or a checkpoint, claims. SINCE is the previous digest's
- * point. */
+/* Returns the hashes that ENTRY, a `digest` or `checkpoint` entry, contains. SINCE is the index of
+ * the entry up to which the previous such entry attested the state. */
 static struct kz_digest_value value_of(const struct kz_entry *entry,
                                        const struct kz_digest_fields *claim, uint64_t since)
 {
@@ -108,8 +110,8 @@ static bool verify_hashes(struct kz_core *core)
     return false;
 }
 
-/* Compares ENTRY, a digest or a checkpoint, with this node's value. Returns false if the node has
- * halted. */
+/* Compares the hashes in ENTRY, a `digest` or `checkpoint` entry, with those that this node
+ * computed, and halts the node if they differ. Returns false if the node has halted. */
 static bool verify_entry(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                          const struct kz_digest_fields *claim)
 {
@@ -157,8 +159,9 @@ static bool is_voter(const struct kz_core *core, uint64_t id)
     return kz_member_votes(kz_core_members(core), id);
 }
 
-/* Returns this node's value for the point that PEER has reported, if the two differ. Returns NULL
- * if they are equal, or if this node has no comparable value. */
+/* Compares the hashes that PEER has reported with this node's hashes for the same ledger index, and
+ * returns this node's if they differ. Returns NULL if they are equal, or if this node has none for
+ * that index. */
 static const struct kz_digest_value *difference(const struct kz_core *core,
                                                 const struct kz_peer *peer)
 {
@@ -200,8 +203,8 @@ void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *l
                 describe(&reported).text);
 }
 
-/* Sends this node's value and signature to PEER, if it is a voter and has not yet received them on
- * this link. */
+/* Sends this node's hashes for the next checkpoint, and its signature, to PEER. It sends nothing if
+ * PEER is not a voter or has already received them on this link. */
 static void report_to(struct kz_core *core, const struct kz_peer *peer)
 {
     static const uint8_t none[KZ_SIGNATURE_SIZE];
@@ -239,7 +242,8 @@ void kz_state_comparison_run(struct kz_core *core)
 
 /* ---- Evaluating reports ---- */
 
-/* The voters' values that can be compared with this node's, including its own. */
+/* The checkpoint hashes of the voters, including this node, that refer to the same ledger index as
+ * this node's own and can therefore be compared. */
 struct digest_tally {
     const struct kz_digest_value *values[KZ_MEMBERS_MAX];
     unsigned voters;
@@ -264,7 +268,8 @@ static struct digest_tally count_reports(struct kz_core *core)
     return tally;
 }
 
-/* Returns the value that more than half of all voters have reported, or NULL if there is none. */
+/* Returns the checkpoint hashes that more than half of all voters have reported, or NULL if no
+ * majority agrees. */
 static const struct kz_digest_value *majority_of(const struct digest_tally *tally)
 {
     for (unsigned i = 0; i < tally->reported; i++) {

@@ -13,39 +13,43 @@ struct kz_peer;
 
 struct kz_state_comparison {
     struct kz_digests *digests;
-    /* This node's value for the next checkpoint. Its `at` is 0 if there is none. */
+    /* This node's hashes of its state and ledger for the next checkpoint. The field `at` is 0 if
+     * there are none. */
     struct kz_digest_value own;
-    /* The value in the last `checkpoint` or `digest` entry that was checked. Its `at` is 0 if there
-     * is none. */
+    /* The hashes in the last `checkpoint` or `digest` entry that was checked. The field `at` is 0
+     * if there was no such entry. */
     struct kz_digest_value verified;
     /* The index of the last `checkpoint`, `barrier` or `version` entry that this leader
      * appended. */
     uint64_t appended_index;
     bool stale; /* True if `own` must be recomputed. */
-    /* True if a report or `own` has changed, so that the next step must compare them. */
+    /* True if a peer's reported hashes or this node's own have changed, so that the next step must
+     * compare them. */
     bool needs_evaluation;
-    /* True if a majority of the voters has reported the value `own`. */
+    /* True if a majority of the voters has reported the same hashes as those in `own`. */
     bool agreed;
     bool is_signed; /* True if this node has signed `own`. */
 };
 
-/* Returns a new digest tracker for a node that has not applied any entry. */
+/* Returns a new tracker of state hashes (log/digests.h) for a node that has not applied any
+ * entry. */
 struct kz_digests *kz_state_comparison_digests(const struct kz_core_options *options);
 /* Records that entry INDEX was applied with RESULT, and verifies it if it is a `digest` or
  * `checkpoint`. Returns false if the node has halted. */
 bool kz_state_comparison_applied(struct kz_core *core, uint64_t index, const struct kz_entry *entry,
                                  enum kz_result result);
-/* Handles the HASHES that the host has computed for a hash request (checkpoints.h). */
+/* Handles the HASHES that the I/O shell has computed for a hash request (checkpoints.h). */
 void kz_state_comparison_on_hashed(struct kz_core *core, const struct kz_hashes *hashes);
 void kz_state_comparison_on_report(struct kz_core *core, struct kz_link_state *link,
                                    struct kz_peer *peer, const struct kz_frame *frame);
-/* Compares the values that the voters have reported, and halts this node if it differs from the
- * majority. A step calls this before it sends any response. */
+/* Compares the state hashes that the voters have reported, and halts this node if its own differ
+ * from the majority's. A step calls this before it sends any response. */
 void kz_state_comparison_evaluate(struct kz_core *core);
 /* Fills in the `checkpoint`, `barrier` or `version` entry that this leader should append now.
  * Returns false if none is due. */
 bool kz_state_comparison_due(struct kz_core *core, struct kz_entry *out_entry);
-/* Updates and signs this node's value, and reports any change to the other voters. */
+/* Updates this node's hashes for the next checkpoint, signs them once a majority agrees, and
+ * reports any change to the other voters. */
 void kz_state_comparison_run(struct kz_core *core);
 void kz_state_comparison_metrics(const struct kz_core *core, struct kz_core_metrics *out_metrics);
 

@@ -15,7 +15,7 @@
 
 #define TAG_HEADER  0x43414c50U /* The block tag "PLAC", of the image header. */
 #define TAG_MEMBERS 0x424d454dU /* The block tag "MEMB", of the last membership. */
-#define TAG_DIGESTS 0x32474944U /* The block tag "DIG2", of the digest tracker. */
+#define TAG_DIGESTS 0x32474944U /* The block tag "DIG2", of the saved state hashes. */
 
 /* The image header, which identifies the ledger and the entry to which the state belongs. The first
  * block holds this struct byte for byte. */
@@ -23,7 +23,7 @@ struct image_header {
     uint8_t cluster[KZ_ID_SIZE];
     uint64_t index; /* The index of the last applied entry. */
     uint64_t term;
-    struct kz_hash128 entry; /* The hash of that entry's record. */
+    struct kz_hash128 entry; /* The hash of the last applied entry's record. */
     uint8_t digest[KZ_ID_SIZE];
     uint64_t id_max;
     uint64_t members_index;
@@ -34,7 +34,7 @@ struct kz_core_image {
     struct kz_machine *machine;
     struct kz_digests *digests;
     struct image_header header;
-    /* The last membership. Its texts point into the image's memory. */
+    /* The last membership. Its strings point into the image's memory. */
     struct kz_membership_fields members;
     uint64_t seed;
     size_t size;
@@ -92,7 +92,7 @@ static bool read_header(struct kz_image_reader *reader, struct kz_core_image *im
     return entry.type == KZ_MEMBERSHIP;
 }
 
-/* Returns true if MACHINE has the applied index and the digest that HEADER records. */
+/* Returns true if MACHINE has the applied index and the state hash that HEADER records. */
 static bool matches_header(const struct kz_machine *machine, const struct image_header *header)
 {
     uint8_t digest[KZ_ID_SIZE];

@@ -21,15 +21,20 @@
 
 #include "node/core/core.h"
 
-/* An opened image: the restored state machine, and the point in the ledger to which it belongs. */
+/* An opened state image: the restored state machine, and the index and term of the last entry that
+ * was applied to it. */
 struct kz_core_image;
 
-/* Opens the image in the SIZE bytes at AREA. The state machine uses and modifies AREA, so it must
+/* Opens the image in the SIZE bytes at AREA. The state machine uses and modifies AREA, so AREA must
  * outlive the core that is created from the image. OPTIONS are the options of that core. ENTRY is
- * the entry after which the image was saved, as read from the ledger. O(size).
- * Errors, each with a reason in ERROR: KZ_NEWER (the image is from a newer version of the program,
- * or from an older one with a different layout), KZ_CORRUPT, KZ_MISMATCH (it belongs to another
- * ledger, or is ahead of the stored results). */
+ * the entry after which the image was saved, as read from the ledger. The cost is proportional to
+ * SIZE.
+ *
+ * Errors, each with a reason in ERROR:
+ *   KZ_NEWER     the image is from a newer program, or from an older one with another layout
+ *   KZ_CORRUPT   the image is corrupted
+ *   KZ_MISMATCH  the image belongs to another ledger, or is ahead of the stored results
+ */
 enum kz_status kz_core_image_open(void *area, size_t size, const struct kz_core_options *options,
                                   const struct kz_batch *entry, struct kz_core_image **out_image,
                                   struct kz_error *error);

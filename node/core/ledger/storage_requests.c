@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Tracks the writes and loads that the host performs for the core, buffers results, and reacts to a
- * full disk or full memory. */
+/* Tracks the disk writes and reads ("loads") that the core has requested, buffers the results of
+ * applied entries, and reacts to a full disk or full memory. */
 #include "node/core/ledger/storage_requests.h"
 
 #include "node/core/ledger/leader_preference.h"
@@ -17,8 +17,8 @@
 #define RESULTS_RING    (UINT32_C(1) << 20)
 #define RESULTS_WAIT_MS 200
 #define PROBE_MS        1000 /* The interval between two probes for free space on a full disk. */
-/* The load slots that watchers and peers may not use, so that Raft and the scrub always find
- * one. */
+/* The number of slots for disk reads that watching clients and peers may not use, so that Raft and
+ * the scrub always find a free one. */
 #define LOADS_RESERVED 20
 
 void kz_storage_init(struct kz_core *core, uint64_t applied)
@@ -144,9 +144,12 @@ static const struct kz_peer_state *state_of(struct kz_core *core, uint64_t id)
     return peer != NULL && peer->accepted != NULL ? &peer->state : NULL;
 }
 
-/* A leader with a full disk transfers its leadership (leader_preference.h). The disks' reserves are
- * meant for entries in flight and for elections. New entries are therefore refused unless a
- * majority of the voters has its whole reserve, and a majority is connected and can still write. */
+/* Each node keeps a reserve of disk space, which is meant only for entries in flight and for
+ * elections. New entries are therefore accepted only if all of these conditions hold:
+ * - The leader has not begun to use its reserve. If it has, it transfers its leadership
+ *   (leader_preference.h).
+ * - A majority of the voters has not begun to use its reserve.
+ * - Voters that have exhausted their reserve are not needed for a connected majority. */
 uint64_t kz_storage_full_node(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_core_members(core);
@@ -240,7 +243,7 @@ void kz_storage_flush(struct kz_core *core, bool now)
     results->requested = core->applied;
 }
 
-/* ---- Loads ---- */
+/* ---- Disk reads ("loads") ---- */
 
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_pending_load *load)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The core's requests to write to the ledger and to load from it, and a buffer of the results of
- * applied entries. The host performs the requests. Each has a number, called its *ticket*.
+/* The core's requests to write to the ledger and to read from it, and a buffer of the results of
+ * applied entries. The I/O shell performs the requests. A disk read is called a *load*, and a
+ * request's serial number is called its *ticket*.
  *
  * Invariant: results are written in the order of their indexes, and only for applied entries. Such
  * an entry is already stored, or is part of the same write or an earlier one.
@@ -16,8 +17,8 @@
 struct kz_pending_write {
     uint64_t ticket;
     struct kz_batch *batch; /* The entries being written, or NULL if the write has none. */
-    /* This write makes the results before this index durable. It is 0 if the write has no
-     * results. */
+    /* One more than the index of the last entry whose result this write stores, or 0 if the write
+     * stores no results. */
     uint64_t results_end;
 };
 
@@ -26,46 +27,50 @@ enum kz_load_purpose {
     KZ_LOAD_WATCH,
     KZ_LOAD_REPLAY,
     KZ_LOAD_PEER,  /* A peer needs the entries to repair its corrupted copy. */
-    KZ_LOAD_SCRUB, /* The scrub checks that the entries can be read. */
-    /* A checkpoint could not hash the entries, and the load triggers their repair. */
+    KZ_LOAD_SCRUB, /* The background check for corruption verifies that the entries can be read. */
+    /* The entries could not be hashed for a checkpoint. Reading them again detects the corruption
+     * and starts a repair. */
     KZ_LOAD_HASH,
 };
 
 struct kz_pending_load {
-    /* The request to the host. Its ticket is 0 if this slot is unused. */
+    /* The request for the disk read. Its serial number, `ticket`, is 0 if this slot is unused. */
     struct kz_load_request request;
     enum kz_load_purpose purpose;
     kz_link link;               /* For KZ_LOAD_WATCH, the watcher's connection. */
     uint64_t peer;              /* For KZ_LOAD_PEER, the peer's id. */
     struct kz_peer_fetch fetch; /* For KZ_LOAD_PEER, the peer's request. */
-    /* The index at which this load last found corruption, or 0 if it has found none. */
+    /* The index of the entry that this disk read last found corrupted, or 0 if it has found no
+     * corruption. */
     uint64_t fault;
-    /* The number of consecutive attempts that found corruption at that index. */
+    /* The number of consecutive attempts that found the entry `fault` corrupted. */
     uint32_t times;
-    bool waits; /* True while the load waits for a repair. */
+    bool waits; /* True while this disk read waits for a corrupted entry to be repaired. */
 };
 
 struct kz_storage {
-    uint64_t last_ticket; /* The ticket of the most recent write. */
+    uint64_t last_ticket; /* The serial number of the most recent write request. */
     uint64_t last_load;
-    struct kz_pending_write *writes; /* The writes in progress, in the order of their tickets. */
+    struct kz_pending_write *writes; /* The writes in progress, oldest first. */
     uint32_t write_count;
     uint32_t write_capacity;
     struct kz_pending_load loads[KZ_LOADS_MAX];
     struct kz_write_request *write_requests; /* The write requests of the current step. */
     uint32_t write_request_count;
     uint32_t write_request_capacity;
-    struct kz_load_request load_requests[KZ_LOADS_MAX]; /* The load requests of the current step. */
+    /* The disk reads requested in the current step. */
+    struct kz_load_request load_requests[KZ_LOADS_MAX];
     uint32_t load_request_count;
     /* The time at which an empty write last probed the full disk for free space. */
     uint64_t probed_ms;
 };
 
-/* The results of the most recently applied entries, kept for the next write and for watchers. */
+/* The results (accepted, or a reason for refusal) of the most recently applied entries. They are
+ * kept until they are written to the disk, and for clients that watch the ledger. */
 struct kz_results {
     /* A ring buffer of results, indexed by the entry's index modulo the buffer's size. */
     uint8_t *ring;
-    /* The last index whose result is durable or has been passed to the host for writing. */
+    /* The last index whose result is durable or has been passed to the I/O shell for writing. */
     uint64_t requested;
     uint64_t stored; /* The last index whose result is durable. */
     uint64_t waiting_since_ms;
@@ -90,9 +95,9 @@ uint64_t kz_storage_full_node(struct kz_core *core);
 /* Returns true if the state has reached its memory limit on this node, or on so many other voters
  * that no majority can accept new applications. */
 bool kz_storage_lacks_memory(struct kz_core *core);
-/* Returns true if this node's state has also used up the reserve for all other commands, which is a
- * further half of the memory limit. Every command takes memory, because its request id is
- * remembered. */
+/* Returns true if this node's state exceeds its memory limit by half or more. At the limit only new
+ * applications are refused, but from here on all commands are. Every command takes memory, because
+ * its request id is remembered. */
 bool kz_storage_lacks_reserve(const struct kz_core *core);
 /* Checks the memory limit. If the disk or the memory is full and this node leads, it tries to
  * transfer the leadership. While the disk is full, it periodically probes for free space. */
@@ -107,11 +112,12 @@ bool kz_storage_result_of(const struct kz_core *core, uint64_t index, uint8_t *o
  * true. */
 void kz_storage_flush(struct kz_core *core, bool now);
 
-/* Requests LOAD. Returns its ticket, or 0 if too many loads are in progress. */
+/* Requests the disk read that LOAD describes. Returns its serial number (ticket), or 0 if too many
+ * reads are in progress. */
 uint64_t kz_storage_load(struct kz_core *core, const struct kz_pending_load *load);
-/* Requests LOAD again, after it has waited for a repair. */
+/* Requests the disk read LOAD again, after it has waited for a corrupted entry to be repaired. */
 void kz_storage_repeat_load(struct kz_core *core, struct kz_pending_load *load);
-/* Returns the load with TICKET, which must be in progress. */
+/* Returns the disk read with the serial number TICKET, which must be in progress. */
 struct kz_pending_load *kz_storage_find_load(struct kz_core *core, uint64_t ticket);
 
 #endif

@@ -73,8 +73,8 @@ void kz_timestamps_check_jump(struct kz_core *core)
 
 /* ---- Comparing the ledger and this node's clock with a majority's clocks ---- */
 
-/* Returns how far TIME is ahead of a majority's clocks, in milliseconds, or 0 if it is within the
- * tolerance or too few clocks are known. */
+/* Returns how far TIME is ahead of the median of the voters' clocks, in milliseconds. Returns 0 if
+ * it is within the allowed clock skew, or if too few clocks are known. */
 static int64_t offset_from_majority(const struct kz_core *core, int64_t time)
 {
     int64_t clocks =
@@ -95,7 +95,8 @@ int64_t kz_timestamps_clock_offset(const struct kz_core *core)
     return offset_from_majority(core, core->wall_ms);
 }
 
-/* Returns true once per episode, when the condition HOLDS and has held for PERSIST_MS. */
+/* Returns true when HOLDS has been true for PERSIST_MS without interruption. It does so only once,
+ * until HOLDS has been false again, so that the caller logs the problem only once. */
 static bool has_persisted(const struct kz_core *core, struct kz_persistent_condition *condition,
                           bool holds)
 {

@@ -15,22 +15,23 @@ struct kz_persistent_condition {
 int64_t kz_timestamps_last(const struct kz_core *core);
 /* Returns the timestamp for a client's entry that is appended now. */
 int64_t kz_timestamps_time(const struct kz_core *core);
-/* Returns the latest timestamp that is acceptable in an entry from a leader, which is one day after
- * the time of a majority's clocks. */
+/* Returns the latest timestamp that this node accepts in an entry from a leader, which is one day
+ * after the median of the voters' clocks. */
 int64_t kz_timestamps_limit(const struct kz_core *core);
-/* Returns how far the last entry is ahead of a majority's clocks, in milliseconds. Returns 0 if it
- * is not ahead by more than the clocks' tolerance, or if too few clocks are known. */
+/* Returns how far the last entry's timestamp is ahead of the median of the voters' clocks, in
+ * milliseconds. Returns 0 if it is not ahead by more than the allowed clock skew, or if too few
+ * clocks are known. */
 int64_t kz_timestamps_ahead(const struct kz_core *core);
-/* Returns how far this node's clock is ahead of a majority's clocks, in milliseconds; the value is
- * negative if it is behind. Returns 0 if it is within the tolerance, or if too few clocks are
- * known. */
+/* Returns how far this node's clock is ahead of the median of the voters' clocks, in milliseconds;
+ * the value is negative if it is behind. Returns 0 if it is within the allowed clock skew, or if
+ * too few clocks are known. */
 int64_t kz_timestamps_clock_offset(const struct kz_core *core);
 /* Checks whether the wall clock has jumped. A jump invalidates the earlier readings of the peers'
  * clocks, so new ones are requested. */
 void kz_timestamps_check_jump(struct kz_core *core);
 /* Decides whether the leader's clock may be used for timestamps. A leader whose clock remains
- * untrusted transfers its leadership. Also logs a message if the ledger stays ahead of the clocks,
- * or if this node's clock stays wrong. */
+ * untrusted transfers its leadership. This function also logs a message if the last entry's
+ * timestamp stays ahead of the voters' clocks, or if this node's clock stays wrong. */
 void kz_timestamps_check(struct kz_core *core);
 
 #endif

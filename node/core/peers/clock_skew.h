@@ -34,8 +34,8 @@ struct kz_clock_reading {
 struct kz_clock {
     uint32_t rate;
     bool started;
-    /* The monotonic time of the reference point for detecting jumps. The next member is the
-     * wall-clock time of the same point. */
+    /* The monotonic time of the reference point for detecting jumps of the wall clock.
+     * `checked_wall_ms` is the wall-clock time at the same moment. */
     uint64_t checked_ms;
     int64_t checked_wall_ms;
     /* The reading of this node's own clock. Its offset is 0, and it never expires. */
@@ -65,9 +65,9 @@ const struct kz_clock_reading *kz_clock_read(const struct kz_clock *clock, uint6
 bool kz_clock_agrees(const struct kz_clock *clock, uint64_t now_ms,
                      const struct kz_membership_fields *members, uint64_t id, bool synchronized);
 
-/* Returns the earliest time that the clocks of a majority of the voters in MEMBERS have not yet
- * passed. WALL_MS is this node's current wall-clock time. Returns INT64_MAX if too few clocks are
- * known. */
+/* Returns the median of the clocks of the voters in MEMBERS, so that a majority of the clocks shows
+ * this time or an earlier one. Unknown clocks count as later than all others. WALL_MS is this
+ * node's current wall-clock time. Returns INT64_MAX if no majority of the clocks is known. */
 int64_t kz_clock_majority(const struct kz_clock *clock, uint64_t now_ms, int64_t wall_ms,
                           const struct kz_membership_fields *members);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Maintains the pins in the node's identity, and determines which key each peer must present. */
+/* Maintains the pins, which are the records of each node's key and data directory in the identity
+ * file, and determines which key each peer must present. */
 #include "node/core/peers/identity_pins.h"
 
 #include "node/core/peers/members.h"
@@ -42,7 +43,7 @@ const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id)
         const struct kz_member *member = kz_member_find(known[i], id);
         if (member == NULL || id == core->candidate || is_foreign(core, known[i])) continue;
         if (kz_member_is_key(member->key)) return member->key;
-        break; /* An older list may describe the cluster from which this ledger was restored. */
+        break; /* The remaining lists may hold keys from before this ledger was restored. */
     }
     const struct kz_pinned_peer *pin = kz_pins_find(core, id);
     return pin != NULL && kz_member_is_key(pin->key) ? pin->key : NULL;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Pins, which bind each node id to one data directory and one key, and the detection of rollbacks.
  *
- * The identity file holds a pin for each node that this node has met. A pin contains the node's
- * "incarnation", a random number that was generated when its data directory was created. A peer
- * that returns with an emptied directory is therefore recognized.
+ * The identity file holds a pin for each peer that this node has ever admitted. A pin contains the
+ * peer's "incarnation", a random number that was generated when its data directory was created. A
+ * peer that returns with an emptied directory is therefore recognized.
  *
  * A pin also contains a key. A node id has the same key forever. That key comes from the ledger or
  * from --cluster, or else from the pin, which records the key that the node first presented.
@@ -44,10 +44,12 @@ struct kz_durable {
  * happens with an intact disk. */
 bool kz_durable_has_regressed(const struct kz_durable *now, const struct kz_durable *earlier);
 
-/* Returns the pin of node ID, or NULL if there is none. */
+/* Returns the pin of node ID, which is the stored record of its key and data directory, or NULL if
+ * there is none. */
 const struct kz_pinned_peer *kz_pins_find(const struct kz_core *core, uint64_t id);
-/* Pins the INCARNATION and KEY that node ID presented, unless the node is already pinned. Returns
- * false if the table is full and holds only current members. */
+/* Permanently records the KEY and the INCARNATION (the random id of the data directory) that node
+ * ID presented, unless a record for that node exists. Returns false if the table is full and no
+ * former member can be evicted from it. */
 bool kz_pins_add(struct kz_core *core, uint64_t id, const uint8_t incarnation[static KZ_ID_SIZE],
                  const uint8_t key[static KZ_PUBLIC_KEY_SIZE]);
 /* Returns the public key that node ID must have, or NULL if any key is acceptable. */
@@ -55,8 +57,8 @@ const uint8_t *kz_pins_key(const struct kz_core *core, uint64_t id);
 
 #define KZ_PINS_REASON_SIZE 384
 
-/* Returns true if KEY, which authenticated a link to or from node ID, is the key that this node
- * must have. Otherwise WHY receives a message that names both keys and says what to do. */
+/* Returns true if KEY, which authenticated a link to or from node ID, is the key that is expected
+ * of node ID. Otherwise WHY receives a message that names both keys and says what to do. */
 bool kz_pins_match(const struct kz_core *core, uint64_t id,
                    const uint8_t key[static KZ_PUBLIC_KEY_SIZE],
                    char why[static KZ_PINS_REASON_SIZE]);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The core's table of connections ("links") to clients and peers. Everything that a step sends on a
- * link is collected in that link's buffer. The host receives the buffers at the end of the step.
+ * link is collected in that link's buffer. The I/O shell receives the buffers at the end of the
+ * step.
  *
  * Invariants:
  * 1. A link can be found by its number until either side closes it.
@@ -23,68 +24,78 @@ enum kz_link_kind {
 struct kz_watch {
     uint64_t next; /* The index of the next entry to send, or 0 if the link has no watch. */
     uint64_t tag;
-    uint64_t load;  /* The ticket of the load in progress, or 0 if there is none. */
+    /* The serial number of the disk read in progress for this watch, or 0 if there is none. */
+    uint64_t load;
     bool caught_up; /* True if the client was notified that it has caught up. */
     uint32_t slot;  /* The index of this link in kz_links.watching. */
-    /* True if the client already has the entry `next`, whose leaf hash is `last`. The hashes are
-     * compared once this node has that entry. */
+    /* True if the client already has the entry with the index `next`. `last` is then the Merkle
+     * leaf hash of the client's copy, which is compared with this node's copy before streaming
+     * begins. */
     bool has_next;
     uint8_t last[KZ_HASH_SIZE];
-    /* True while a read is pending that finds out whether the entry `next` can still arrive (see
-     * clients/read_requests.h). */
+    /* True while this node asks the leader for the commit index, because the client already has the
+     * entry `next` and this node does not (see clients/read_requests.h). */
     bool is_asked;
-    /* True if the entry `next` cannot arrive, because this node has every entry that any client
-     * could have seen. */
+    /* True if this node has since applied every entry that any client could have seen. If it still
+     * lacks the client's entry `next`, that entry was lost in a rollback. */
     bool is_sure;
 };
 
-/* The authenticated client of a link, described by the actors that have its key (see
- * clients/authorization.h). */
+/* The identity and rights of an authenticated client. They are derived from all actors (the
+ * ledger's user accounts) that have the client's key (see clients/authorization.h). */
 struct kz_principal {
-    /* The index of the last `actor` entry that this description reflects. */
+    /* The index of the last `actor` entry that was applied when this struct was computed. A newer
+     * one makes the struct out of date. */
     uint64_t as_of;
-    /* The lowest number of an actor with this key, or 0 if there is none. */
+    /* The lowest ID among the actors with the client's key, or 0 if there is none. */
     uint32_t actor;
-    uint32_t actors; /* The number of actors with this key. */
-    /* The lowest number of an operator with this key, or 0 if there is none. */
+    uint32_t actors; /* The count of actors with the client's key. */
+    /* The lowest ID among the operators with the client's key, or 0 if there is none. */
     uint32_t operator_number;
-    /* The lowest number of an administrator of all territories with this key, or 0 if there is
-     * none. */
+    /* The lowest ID among the administrators of all territories with the client's key, or 0 if
+     * there is none. */
     uint32_t administrator_number;
     uint8_t role;    /* The role of `actor`. */
-    uint8_t rights;  /* The combined rights (enum kz_right) of all actors with this key. */
+    uint8_t rights;  /* The combined rights (enum kz_right) of all actors with the client's key. */
     bool has_actors; /* True if the ledger has any actors. */
 };
 
 struct kz_link_state {
     kz_link number;
     enum kz_link_kind kind;
-    const uint8_t *key;             /* The remote side's public key. The host owns the memory. */
+    /* The remote side's public key. The I/O shell owns the memory. */
+    const uint8_t *key;
     bool is_local;                  /* True if the remote side is on this machine. */
     uint8_t key_hash[KZ_HASH_SIZE]; /* The hash of `key`, in the form that an `actor` entry uses. */
     struct kz_principal principal;
-    struct kz_principal
-        reported_principal; /* The principal that the last WELCOME reported to the client. */
-    /* True if the remote side's hello was accepted or, on a dialed link, if this node's hello was
-     * sent. */
+    /* The actor and role that the last WELCOME message reported to the client. */
+    struct kz_principal reported_principal;
+    /* On an incoming link, true if the remote side's hello was accepted. On an outgoing link, true
+     * if this node's hello was sent. */
     bool has_hello;
     /* On a client's link, the newest message version that the client supports. */
     uint32_t version;
     bool report_drained;
-    /* The number of bytes sent to a client since the host last reported that its send queue had
-     * drained. */
+    /* The number of bytes sent to a client since the I/O shell last reported that its send queue
+     * had drained. */
     size_t unread;
     /* On a peer's link, the peer's node id. It is 0 until the peer is identified. */
     uint64_t peer;
-    /* The number of this client's commands and query lookups that wait for an answer. */
+    /* The client's pending work: one for each unanswered command, plus the number of lookups in its
+     * unanswered queries. */
     uint32_t pending;
     uint32_t slot; /* The index of this link in kz_links.all. */
-    /* The index of this link in kz_links.dirty plus 1, or 0 if it has nothing to send. */
+    /* One more than the index of this link in the array kz_links.dirty, or 0 if the link has
+     * nothing to send. */
     uint32_t dirty;
-    /* The number of messages sent on a dialed link, or received on an accepted link. */
+    /* On a link between nodes, the count of messages sent (outgoing link) or received (incoming
+     * link). It supplies the messages' sequence numbers. */
     uint64_t numbered;
-    uint64_t hello_hash;  /* The hash of the last hello that was sent on a dialed link. */
-    uint64_t report_hash; /* The hash of the last digest report that was sent on a dialed link. */
+    /* The hash of the last hello sent on this link, which avoids sending the same one again. */
+    uint64_t hello_hash;
+    /* The hash of the last report of checkpoint hashes sent on this link, which avoids sending the
+     * same one again. */
+    uint64_t report_hash;
     struct kz_watch watch;
     uint8_t *bytes;
     size_t size;
@@ -106,7 +117,8 @@ struct kz_links {
     kz_link *closes;
     uint32_t close_count;
     uint32_t close_capacity;
-    struct kz_link_state **watching; /* The links that have a watch, without gaps. */
+    /* The links of clients that stream the ledger with a WATCH request, without gaps. */
+    struct kz_link_state **watching;
     uint32_t watchers;
     uint32_t turn; /* The index in `watching` of the link that the next step serves first. */
     uint32_t watching_capacity;
@@ -123,12 +135,13 @@ struct kz_link_state *kz_links_find(const struct kz_links *links, kz_link number
 /* Removes and frees LINK, and discards its unsent data. */
 void kz_links_remove(struct kz_links *links, struct kz_link_state *link);
 
-/* Starts a watch at the index NEXT, which must be positive. It replaces any earlier watch of
- * LINK. */
+/* Starts streaming entries to LINK from the index NEXT, which must be positive. This replaces any
+ * earlier WATCH request of LINK. */
 void kz_links_watch(struct kz_links *links, struct kz_link_state *link, uint64_t next,
                     uint64_t tag);
 
-/* Asks the host to close LINK after it has sent the queued data, and removes and frees LINK. */
+/* Asks the I/O shell to close LINK after it has sent the queued data, and removes and frees
+ * LINK. */
 void kz_links_close(struct kz_links *links, struct kz_link_state *link);
 
 /* Returns a writer with a capacity of SIZE_MAX bytes for the next frames on LINK. A link has only
@@ -139,7 +152,7 @@ void kz_links_written(struct kz_links *links, struct kz_link_state *link,
 
 void kz_links_begin_step(struct kz_links *links);
 
-/* Moves the links' buffers to `outgoing`, for the host. */
+/* Moves the links' buffers to `outgoing`, for the I/O shell. */
 void kz_links_end_step(struct kz_links *links);
 
 #endif

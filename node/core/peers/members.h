@@ -33,9 +33,11 @@ struct kz_members {
 /* Copies MEMBERS and their strings to OUT. The strings may already point into OUT. */
 void kz_members_copy(struct kz_members *out, const struct kz_membership_fields *members);
 
-/* Returns the appended membership. Its count is 0 if this node knows none. */
+/* Returns the last membership in this node's log, whether it is committed or not. Its count is 0 if
+ * this node knows none. */
 const struct kz_membership_fields *kz_core_members(const struct kz_core *core);
-/* Fills OUT with the members of both the appended and the applied membership. */
+/* Fills OUT with the union of the last applied membership and the last one in the log, which may be
+ * uncommitted. */
 void kz_members_known(const struct kz_core *core, struct kz_membership_fields *out);
 /* Records MEMBERS, the content of entry INDEX, as the applied membership. */
 void kz_members_on_applied(struct kz_core *core, uint64_t index,
@@ -44,7 +46,8 @@ void kz_members_on_applied(struct kz_core *core, uint64_t index,
  * node, its members are dialed. */
 void kz_members_on_reported(struct kz_core *core, uint64_t index,
                             const struct kz_membership_fields *members);
-/* Dials MEMBER for DURATION_MS, because an operator wants to add it to this leader's cluster. */
+/* Keeps connecting to MEMBER for DURATION_MS. An operator wants to add that node to the cluster,
+ * and this leader must first learn its key. */
 void kz_members_dial_candidate(struct kz_core *core, const struct kz_member *member,
                                uint64_t duration_ms);
 /* Updates the list of nodes to dial. This function is called at the end of each step. */

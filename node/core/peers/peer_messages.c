@@ -11,7 +11,7 @@
 #define FLAG_SYNCHRONIZED 4
 #define FLAG_MEMORY_FULL  8
 #define FLAG_DISK_STALLED 16
-#define FLAGS_LEAD        96 /* Two bits that hold an index into `leads`. */
+#define FLAGS_LEAD        96 /* The preference for leading, as a two-bit index into `leads`. */
 #define LEAD_SHIFT        5
 #define FLAG_KEEPS_LEADER 128
 #define MESSAGE_SIZE_MAX  512

@@ -108,8 +108,9 @@ enum kz_peer_frame {
 };
 
 /* The newest version of these messages that this build supports. Each hello reports it. */
-#define KZ_PEER_VERSION            2
-#define KZ_PEER_VERSION_WITH_NAMES 2 /* The first version in which a node can dial host names. */
+#define KZ_PEER_VERSION 2
+/* The first version of these messages whose nodes can connect to a peer by its DNS name. */
+#define KZ_PEER_VERSION_WITH_NAMES 2
 
 /* A buffer size that fits any of these frames except "hello", "first entry" and "fetched". */
 #define KZ_PEER_SMALL_SIZE_MAX 1024
@@ -119,8 +120,8 @@ enum kz_peer_frame {
 enum kz_refusal {
     /* The two nodes are not configured as members of the same cluster. */
     KZ_REFUSED_MISMATCH = 1,
-    /* The peer's id is pinned to another incarnation, or the peer is a voter with an empty ledger.
-     * It must never vote with this id again. */
+    /* The peer has a different data directory than before, or is a voter with an empty ledger. It
+     * has lost its data and must never vote with this id again. */
     KZ_REFUSED_LOST = 2,
     KZ_REFUSED_NOT_MEMBER = 3, /* The peer has not been added to the cluster yet. */
     /* This node is still replaying its ledger, or does not know the peer yet. The peer retries. */
@@ -136,14 +137,18 @@ enum kz_refusal {
 struct kz_peer_state {
     /* The node's durable progress, or all zero if it has not reported any. */
     struct kz_durable durable;
-    uint8_t first[KZ_ID_SIZE]; /* The hash of the first entry that the node would write. */
-    bool empty;                /* True if the node has no ledger yet. */
-    /* True if the node's disk is full, so that its reserved space is in use or exhausted. */
+    /* While a cluster is bootstrapped, the hash of the first entry that the node would write. All
+     * nodes must agree on it. */
+    uint8_t first[KZ_ID_SIZE];
+    bool empty; /* True if the node has no ledger yet. */
+    /* True if the node's disk is full, so that the node has begun to use its emergency reserve of
+     * disk space. */
     bool disk_full;
-    /* True if the reserved space is exhausted too, so that the node cannot store the leader's
-     * entries. */
+    /* True if the disk is full and the emergency reserve is exhausted too, so that the node cannot
+     * store the leader's entries. */
     bool disk_stalled;
-    bool memory_full; /* True if the node's state has reached `state_bytes_max`. */
+    /* True if the node's in-memory state has reached its limit, `state_bytes_max`. */
+    bool memory_full;
     /* True if the node's kernel reports its wall clock as synchronized. */
     bool synchronized;
     /* True if an operator chose the current leader, so that it must not be replaced
@@ -222,16 +227,19 @@ enum kz_status kz_peer_hello_decode(const struct kz_frame *frame, struct kz_peer
 enum kz_status kz_peer_refused_decode(const struct kz_frame *frame, enum kz_refusal *out_why,
                                       struct kz_text *out_message);
 enum kz_status kz_peer_pair_decode(const struct kz_frame *frame, struct kz_peer_pair *out_pair);
-/* OUT_MEMBERS gets a count of 0 if the message is empty. */
+/* Decodes a "first entry" message. OUT_MEMBERS receives the initial membership, or a count of 0 if
+ * the message has no entry. */
 enum kz_status kz_peer_first_entry_decode(const struct kz_frame *frame,
                                           struct kz_membership_fields *out_members);
-/* `at` in OUT_VALUE is 0 if the report must be ignored. */
+/* Decodes a voter's report of its checkpoint hashes. If the report comes from a node that predates
+ * checkpoints, `at` in OUT_VALUE is 0, and the caller must ignore it. */
 enum kz_status kz_peer_digest_report_decode(const struct kz_frame *frame,
                                             struct kz_digest_value *out_value,
                                             uint8_t out_signature[static KZ_SIGNATURE_SIZE]);
 
 enum kz_status kz_peer_fetch_decode(const struct kz_frame *frame, struct kz_peer_fetch *out_fetch);
-/* This function does not validate the content of an entry. kz_batch_parse() does that. */
+/* Decodes the response to a fetch request. An entry in the response is not validated here, so the
+ * caller must pass it to kz_batch_parse(). */
 enum kz_status kz_peer_fetched_decode(const struct kz_frame *frame,
                                       struct kz_peer_fetched *out_fetched);
 

@@ -25,24 +25,30 @@ struct kz_peer {
     struct kz_peer_state state; /* The state that the peer reported in its last hello. */
     /* True if the peer's ledger is empty and this node still has to send it the first entry. */
     bool first_due;
-    bool has_answered; /* True if the peer has accepted a hello from this process. */
-    /* True if the node at the peer's address presented a key that is not the member's. */
+    /* True if the peer has accepted a hello from this node since this node started. */
+    bool has_answered;
+    /* True if the node at the peer's address presented a different key than the one that is
+     * expected for this id. */
     bool has_other_key;
     /* True if the peer reports that this node's data directory was rolled back. */
     bool reports_rollback;
-    /* The peer address and the client address that the node reports in its hello. */
+    /* The addresses at which the peer listens for other nodes and for clients, as reported in its
+     * hello. */
     struct kz_text peer;
     struct kz_text client;
     char addresses[2][KZ_ADDRESS_SIZE_MAX]; /* The storage that `peer` and `client` point into. */
-    /* The last round in which the peer confirmed this node's leadership. */
+    /* The sequence number of the last leadership confirmation request that the peer has
+     * acknowledged to this node. */
     uint64_t confirmed;
-    /* The time of the last clock request, or 0 if none was sent on the current link. */
+    /* The time at which this node last asked the peer for its clock, or 0 if it has not asked on
+     * the current link. */
     uint64_t clock_asked_ms;
-    /* The round-trip times, measured with the clock requests. */
+    /* The round-trip times to the peer, measured with the periodic requests for its clock. */
     struct kz_round_trip distance;
-    /* The peer's last digest report on the current link. Its member `at` is 0 if there is none. */
+    /* The checkpoint hashes that the peer last reported on the current link. The field `at` is 0 if
+     * it has reported none. */
     struct kz_digest_value reported;
-    /* The signature in the last digest report, or all zero if it had none. */
+    /* The peer's signature of the hashes in `reported`, or all zero if it has not signed them. */
     uint8_t signature[KZ_SIGNATURE_SIZE];
 };
 

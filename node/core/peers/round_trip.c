@@ -89,9 +89,9 @@ static uint32_t longest_to(const struct kz_peer *peer)
     return distance->waited_ms > distance->longest_ms ? distance->waited_ms : distance->longest_ms;
 }
 
-/* Returns the slowest of the fastest voters that form a quorum with one voter to spare. The spare
- * is needed because the next node to fail may be one of them. Unreachable voters do not count.
- * Returns NULL if the result is this node. */
+/* Sorts the reachable voters by round-trip time, takes a quorum plus one of the fastest, and
+ * returns the slowest of those. The extra voter is included because one of the others may be the
+ * next node to fail. Returns NULL if the result is this node. */
 static const struct kz_peer *last_of_majority(struct kz_core *core)
 {
     const struct kz_membership_fields *members = kz_driver_membership(core->driver);

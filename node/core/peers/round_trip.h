@@ -30,18 +30,19 @@ struct kz_round_trip {
     bool is_asked;        /* True while a timed request waits for its response. */
     uint64_t asked_ms;    /* The time at which the timed request was sent. */
     /* How long the timed request had waited when the last message from the peer arrived, or 0 if no
-     * request is waiting. */
+     * request is waiting. This is a lower bound on the current round-trip time. */
     uint32_t waited_ms;
     uint32_t congested_checks; /* The number of consecutive checks that found the link congested. */
 };
 
-/* Records that a clock request was sent. IS_FIRST is true for the first request on a new link,
- * because a pending response may have been lost with the previous link. */
+/* Records that a clock request was sent, and times it unless an earlier one is still being timed.
+ * IS_FIRST is true for the first request on a new link. The earlier request is then abandoned,
+ * because its response may have been lost with the previous link. */
 void kz_round_trip_asked(struct kz_round_trip *distance, uint64_t now_ms, bool is_first);
 /* Records the response to the clock request that was sent at SENT_MS. */
 void kz_round_trip_answered(struct kz_round_trip *distance, uint64_t sent_ms, uint64_t now_ms);
-/* Records that a message from the peer arrived. The link preserves order, so a pending response
- * will take at least as long as it has waited until now. */
+/* Records that a message from the peer arrived. The link is therefore alive, so the time for which
+ * the pending clock request has waited counts as a lower bound on the round-trip time. */
 void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms);
 
 /* Returns an upper bound on how old this node's newest information from the peer is, in
@@ -50,8 +51,9 @@ void kz_round_trip_on_message(struct kz_round_trip *distance, uint64_t now_ms);
 uint64_t kz_round_trip_lateness(const struct kz_round_trip *distance, uint64_t now_ms);
 
 /* Returns the typical round-trip time to node ID in milliseconds, which is at least 1. Returns 0 if
- * ID is this node or was not measured yet. A slower response raises the value even before it
- * arrives. For an unreachable node, the last known value is returned. */
+ * ID is this node or was not measured yet. If a pending request has already waited longer than
+ * usual while the node sent other messages, that waiting time is returned. For an unreachable node,
+ * the last known value is returned. */
 uint32_t kz_round_trip_to(const struct kz_core *core, uint64_t id);
 
 /* Logs a warning if the link to PEER is congested. Once per leadership, it also logs a warning if

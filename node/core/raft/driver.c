@@ -5,8 +5,9 @@
 
 #include "node/core/raft/driver_internal.h"
 
-/* libraft's deadline can remain in the past, because it includes members to which it sends nothing.
- * The driver then ticks again after the heartbeat interval divided by this number. */
+/* libraft's next deadline can stay in the past, because it includes heartbeat timers of cluster
+ * members to which it sends nothing. To avoid a busy loop, the driver then waits for the heartbeat
+ * interval divided by this constant. */
 #define HEARTBEAT_PARTS 10
 
 /* The upper limit of the election timeout. Distance alone cannot require more, so longer round
@@ -26,9 +27,9 @@ void kz_driver_tick(struct kz_driver *driver, uint64_t now)
                          kz_membership_is_lone_voter(kz_driver_membership(driver), driver->raft.id);
     if (elects_itself) kz_driver_raise_own_term(driver);
 
-    /* A standby never starts an election, so libraft never makes it forget a silent leader. It
-     * would then refuse to vote for any other node. The driver therefore clears the leader
-     * itself. */
+    /* libraft forgets a silent leader only when it starts an election, which a standby never does.
+     * A node that still knows a leader refuses to vote for any other. The driver therefore clears
+     * the leader itself after the timeout. */
     bool was_follower = raft_state(&driver->raft) == RAFT_FOLLOWER;
     struct raft_event event = {.type = RAFT_TIMEOUT};
     kz_driver_step(driver, &event, NULL);
@@ -81,7 +82,8 @@ void kz_driver_set_round_trips(struct kz_driver *driver, uint32_t leader_ms, uin
 {
     struct raft *raft = &driver->raft;
     raft_id leader = raft_state(raft) == RAFT_FOLLOWER ? raft->follower_state.current_leader.id : 0;
-    /* libraft still reports the previous leader after this node has voted for another candidate. */
+    /* After this node has voted for another candidate, libraft still reports the previous leader.
+     * That leader's round-trip time is then no longer relevant. */
     bool follows = leader != 0 && (raft->voted_for == 0 || raft->voted_for == leader);
     uint64_t trip_ms = follows ? leader_ms : majority_ms;
     uint64_t needed_ms = KZ_ELECTION_TRIPS * trip_ms;

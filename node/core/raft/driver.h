@@ -7,8 +7,8 @@
  * Invariants:
  * 1. A peer's messages are validated first, and reach libraft in the order of their arrival.
  * 2. kz_driver_committed() never decreases, and never exceeds the last durable index of this node.
- * 3. A step requests the write of the term and vote before it requests any message. The host makes
- *    them durable first (Raft thesis, section 3.8).
+ * 3. A step requests the write of the term and vote before it requests any message. The I/O shell
+ *    makes them durable first (Raft thesis, section 3.8).
  * 4. libraft treats entries as durable only after kz_driver_stored().
  * 5. InstallSnapshot is never sent, and startup does not scan the log. A follower receives entries
  *    however far behind it is, from the tail cache or from the disk.
@@ -48,8 +48,8 @@ struct kz_driver_sink {
     /* Sends a frame of SIZE bytes to PEER. If there is no link, the callee drops the frame, and
      * Raft sends the message again later. */
     void (*send)(void *context, uint64_t peer, const uint8_t *frame, size_t size);
-    /* Reads at most COUNT_MAX entries and SIZE_MAX bytes from the log, starting at index FIRST. The
-     * callee passes them to kz_driver_loaded(). */
+    /* Reads at most COUNT_MAX entries and SIZE_MAX bytes from the log on disk, starting at index
+     * FIRST. The callee passes them to kz_driver_loaded(). */
     void (*load)(void *context, uint64_t first, uint32_t count_max, size_t size_max);
 };
 
@@ -59,7 +59,8 @@ struct kz_driver_options {
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms; /* The heartbeat interval, 50 by default. */
     uint64_t seed;
-    uint64_t cache_bytes; /* The size limit of the tail cache, 64 MiB by default. */
+    /* The size limit of the in-memory cache of recent entries, 64 MiB by default. */
+    uint64_t cache_bytes;
     struct kz_driver_sink sink;
 };
 
@@ -72,7 +73,8 @@ struct kz_driver_start {
     uint64_t applied;
     int64_t applied_time; /* The timestamp of the entry `applied`, or 0 if there is none. */
     uint64_t last_index;
-    const struct kz_term_run *runs; /* The runs of entries with equal terms, for the whole log. */
+    /* The terms of all entries, as ranges of consecutive entries with the same term. */
+    const struct kz_term_run *runs;
     const uint8_t *membership;
     size_t membership_size;
     uint64_t membership_index;
@@ -114,15 +116,15 @@ uint32_t kz_driver_election_ms(const struct kz_driver *driver);
  * accepted only if the nodes' clocks confirm it. */
 #define KZ_TIME_GAP_MS_MAX INT64_C(86400000)
 
-/* How far a peer's term may be ahead of this node's. This many elections would take a month.
- * Without a limit, a single message could permanently raise every node's term to the largest
- * possible value. */
+/* How far a peer's term may be ahead of this node's. Real elections would need a month to advance
+ * the term this far. Without a limit, a single message could permanently raise every node's term to
+ * the largest possible value. */
 #define KZ_TERMS_AHEAD_MAX (UINT64_C(1) << 24)
 
 /* The limits on the content of an entry that is not yet known to be committed. */
 struct kz_entry_limits {
-    /* The latest timestamp for an entry that is more than KZ_TIME_GAP_MS_MAX after the previous
-     * one. */
+    /* The latest acceptable timestamp. It is enforced only for an entry that is more than
+     * KZ_TIME_GAP_MS_MAX after the previous one. */
     int64_t time_max;
     uint32_t rules_max; /* The highest version of the rules that a `version` entry may activate. */
 };
@@ -158,8 +160,9 @@ bool kz_driver_submit(struct kz_driver *driver, uint64_t now, struct kz_batch *b
 /* Reports that BATCH, which was passed to sink.write, and all earlier batches are durable. */
 void kz_driver_stored(struct kz_driver *driver, uint64_t now, const struct kz_batch *batch);
 
-/* Delivers BATCH as the result of the load that began at index FIRST. The caller keeps its
- * reference. BATCH is NULL if the load failed, and the driver then requests it again later. */
+/* Delivers BATCH as the result of the disk read that sink.load requested at index FIRST. The caller
+ * keeps its reference. BATCH is NULL if the read failed, and the driver then requests it again
+ * later. */
 void kz_driver_loaded(struct kz_driver *driver, uint64_t now, uint64_t first,
                       struct kz_batch *batch);
 

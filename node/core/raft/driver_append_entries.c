@@ -63,9 +63,9 @@ static uint64_t end_of_run(const struct kz_batch *batch, uint64_t first, uint64_
     return batch->first_index + i;
 }
 
-/* Sends PEER one frame with as many entries as fit, starting at FIRST and below LIMIT. The first
- * entries come from BATCH, and the rest from the cache. Returns the index after the last entry
- * sent. */
+/* Sends PEER one frame with as many entries as fit, starting at the index FIRST and ending before
+ * the index LIMIT. The first entries come from BATCH, and the rest from the cache. Returns the
+ * index after the last entry sent. */
 static uint64_t send_entries(struct kz_driver *driver, uint64_t peer, const struct kz_batch *batch,
                              uint64_t first, uint64_t limit)
 {
@@ -132,8 +132,8 @@ static void load(struct kz_driver *driver, struct kz_feed *feed)
                       count < UINT32_MAX ? (uint32_t)count : UINT32_MAX, KZ_RAFT_ENTRIES_SIZE_MAX);
 }
 
-/* Sends the pending entries that are in the cache or in LOADED, which may be NULL. Requests a load
- * for the remaining ones. */
+/* Sends the follower of FEED its pending entries that are in the cache or in LOADED, which may be
+ * NULL. Requests a disk read for the remaining ones. */
 static void send_pending(struct kz_driver *driver, struct kz_feed *feed,
                          const struct kz_batch *loaded)
 {

@@ -22,8 +22,9 @@
  * libraft's default of 32, replication is twenty times slower. */
 #define KZ_INFLIGHT_ENTRIES_MAX 65536
 
-/* The stream of entries to one follower. libraft names the entries that it counts as sent, and the
- * feed sends them in order. Cached entries are sent at once, and the others after they are loaded.
+/* The stream of entries to one follower. libraft only gives the range of indexes to send, and this
+ * "feed" sends the entries in order. Cached entries are sent at once, and the others after they are
+ * read from the disk.
  *
  *   start            next               end
  *     | already sent   | to be sent       | not yet requested by libraft
@@ -33,10 +34,10 @@ struct kz_feed {
     uint64_t start;
     uint64_t next;
     uint64_t end;
-    uint64_t loading;     /* The first index of the load in progress, or 0 if there is none. */
+    uint64_t loading;     /* The first index of the disk read in progress, or 0 if there is none. */
     uint64_t received_ms; /* The time of the last message from the follower. */
-    /* True if sent entries may have been lost. The feed then restarts at the next range that
-     * libraft names. */
+    /* True if sent entries may have been lost. The stream then restarts at the next range of
+     * entries that libraft asks to send. */
     bool broken;
 };
 
@@ -88,16 +89,18 @@ int kz_driver_step(struct kz_driver *driver, struct raft_event *event, struct kz
 /* Makes this follower forget its current leader. */
 void kz_driver_forget_leader(struct kz_driver *driver);
 
-/* Processes UPDATE, the result of RAFT_START, and runs the steps that must follow it. */
+/* Processes UPDATE, the result of RAFT_START. It then appends a barrier if this node already leads,
+ * and reports the committed memberships to libraft. */
 void kz_driver_settle_start(struct kz_driver *driver, const struct raft_update *update);
 
-/* Converts entry I of BATCH to libraft's form. TOKEN stands in for the pointer to the entry's
- * memory. Only a membership gets a payload, which the caller frees with raft_free(). libraft sees
- * every other entry, including a barrier, as a command. */
+/* Converts entry I of BATCH to libraft's form. libraft expects a pointer to the allocation that
+ * holds the entry, and gets the placeholder TOKEN. Only a membership gets a payload, which the
+ * caller frees with raft_free(). libraft sees every other entry, including a barrier, as a
+ * command. */
 struct raft_entry kz_driver_entry(const struct kz_batch *batch, uint32_t i, void *token);
 
-/* Increments the term before this node elects itself as the only voter, because libraft does
- * not. */
+/* Increments the term before this node elects itself as the only voter. libraft would otherwise
+ * make it the leader in the old term. */
 void kz_driver_raise_own_term(struct kz_driver *driver);
 
 /* ---- driver_append_entries.c ---- */
@@ -107,11 +110,11 @@ void kz_driver_raise_own_term(struct kz_driver *driver);
 void kz_feed_send(struct kz_driver *driver, const struct raft_message *message,
                   size_t entries_size);
 
-/* Resets all feeds when this node becomes the leader. */
+/* Resets the streams of entries to all followers, when this node becomes the leader. */
 void kz_feeds_reset(struct kz_driver *driver);
 
-/* Returns the feed for PEER, and creates it if necessary. Returns NULL if PEER has no feed and is
- * not a member. */
+/* Returns the stream of entries (the feed) to PEER, and creates it if necessary. Returns NULL if
+ * PEER has no feed and is not a member of the cluster. */
 struct kz_feed *kz_feed_of(struct kz_driver *driver, uint64_t peer);
 
 /* Sends the AppendEntries that libraft requests in MESSAGE. */

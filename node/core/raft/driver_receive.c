@@ -110,8 +110,8 @@ static enum kz_status check_committed_entries(struct kz_driver *driver,
 
 /* ---- AppendEntries ---- */
 
-/* Rejects an AppendEntries from an old term. libraft would leave the last index in its response
- * uninitialized. */
+/* Rejects an AppendEntries from an old term. The driver does this itself, because libraft would
+ * leave the last index in its response uninitialized. */
 static void reject_old_term(struct kz_driver *driver, uint64_t peer,
                             const struct raft_append_entries *append)
 {
@@ -158,10 +158,10 @@ static enum kz_status receive_append(struct kz_driver *driver, struct raft_messa
 
 /* ---- Other messages ---- */
 
-/* Handles a follower's rejection of an AppendEntries. If the rejected index is already known to
- * match, the rejection is out of date. libraft would move back before the match index and never
- * advance again, so the rejection is cleared. Any other rejection breaks the stream to that
- * follower. */
+/* Handles a follower's rejection of an AppendEntries. If the follower is already known to have the
+ * rejected index, the rejection is out of date. It is then cleared, because libraft would move back
+ * before the match index and never advance again. After any other rejection, the stream of entries
+ * to that follower must restart. */
 static void handle_rejection(struct kz_driver *driver, uint64_t peer,
                              struct raft_append_entries_result *result)
 {
@@ -176,9 +176,9 @@ static void handle_rejection(struct kz_driver *driver, uint64_t peer,
     if (feed != NULL) feed->broken = true;
 }
 
-/* Forgets a silent leader once the minimum election timeout has passed. A follower that is far from
- * its leader has a longer timeout, during which libraft refuses to vote. The other nodes should not
- * have to wait that long for its vote. */
+/* Forgets a silent leader once the minimum election timeout has passed, so that this node can vote.
+ * libraft refuses to vote until its own timeout expires, which is longer on a follower that is far
+ * from its leader. That would delay the other nodes' election. */
 static void forget_silent_leader(struct kz_driver *driver)
 {
     const struct raft *raft = &driver->raft;
@@ -206,8 +206,8 @@ static void receive_request_vote(struct kz_driver *driver, struct raft_message *
     if (is_standby) self->role = RAFT_STANDBY;
 }
 
-/* Returns true if this vote result may be passed to libraft. libraft reads its candidate state even
- * if the node is not a candidate. */
+/* Returns true if this vote result may be passed to libraft. A node that is not a candidate must
+ * drop it, because libraft would read candidate-only state without checking the role. */
 static bool accepts_vote_result(struct kz_driver *driver,
                                 const struct raft_request_vote_result *result)
 {

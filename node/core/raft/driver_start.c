@@ -64,7 +64,7 @@ struct kz_driver *kz_driver_create(const struct kz_driver_options *options)
     KZ_ASSERT(failed == 0);
     driver->raft.tracer = NULL;
     uint64_t seed = options->seed ^ options->id * 0x9E3779B97F4A7C15u;
-    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* The next call uses the generator. */
+    raft_seed(&driver->raft, (unsigned)(seed ^ seed >> 32)); /* Seed before setting the timeout. */
     raft_set_election_timeout(&driver->raft, options->election_timeout_ms);
     raft_set_heartbeat_timeout(&driver->raft, options->heartbeat_ms);
     raft_set_pre_vote(&driver->raft, true);

@@ -65,8 +65,9 @@ static void write_batch(struct kz_driver *driver, struct kz_batch *batch)
     driver->sink.write(driver->sink.context, drop_from, batch);
 }
 
-/* Returns a batch with the barrier that begins this leader's term, at the next free index. The
- * barrier repeats the previous entry's timestamp (rule R1). */
+/* Returns a batch with the barrier (an empty entry) that begins this leader's term, at the next
+ * free index. The barrier repeats the previous entry's timestamp, so it does not depend on the
+ * clock. */
 static struct kz_batch *make_barrier(struct kz_driver *driver)
 {
     driver->own_first = kz_tail_cache_end(&driver->cache);
@@ -102,10 +103,10 @@ static void write_entries(struct kz_driver *driver, const struct raft_update *up
 
 /* ---- Messages ---- */
 
-/* Lowers the hint in a rejection, which is the index at which the leader should retry. libraft goes
+/* Lowers the index at which a rejection of an AppendEntries asks the leader to retry. libraft goes
  * back only one entry per round trip, so the driver skips the whole conflicting term (Raft thesis,
- * section 3.5). The hint never falls below entries that are known to match, which are the committed
- * ones and those that the current leader sent. */
+ * section 3.5). The index never falls below entries that are known to match, which are the
+ * committed ones and those that the current leader sent. */
 static void lower_hint(struct kz_driver *driver, struct raft_append_entries_result *result)
 {
     if (result->rejected == 0) return;
@@ -205,8 +206,9 @@ static int step_once(struct kz_driver *driver, struct raft_event *event, struct 
     event->time = driver->now;
     event->capacity = 1;
 
-    /* A one-byte allocation stands in for the memory of the received entries. libraft frees it,
-     * unless the update asks to write the entries. */
+    /* libraft takes ownership of the memory of received entries, so it gets a dummy one-byte
+     * allocation. libraft frees it, unless the update asks to write the entries. In that case it is
+     * freed below. */
     void *lent = batch != NULL && event->type == RAFT_RECEIVE ? raft_malloc(1) : NULL;
     if (batch != NULL) attach_entries(driver, event, batch, lent != NULL ? lent : batch);
     int failed = raft_step(&driver->raft, event, &update);

@@ -21,8 +21,10 @@ static const char *const peer_address = "peer";
  * ends a list. */
 struct layout {
     enum raft_message_type type;
-    size_t numbers[5]; /* The terms and indexes. The first is the message's term. */
-    size_t flags[2];   /* Two booleans, encoded as bits 0 and 1 of one more number. */
+    /* The offsets of the terms and indexes. The first is that of the message's term. */
+    size_t numbers[5];
+    /* The offsets of two booleans, which are encoded as bits 0 and 1 of one 64-bit field. */
+    size_t flags[2];
 };
 
 #define AT(field) offsetof(struct raft_message, field)
@@ -124,7 +126,9 @@ static bool complete(struct raft_message *message)
     }
 }
 
-/* Returns true if the entries of BATCH satisfy invariants 1 and 2 of raft_messages.h for APPEND. */
+/* Returns true if the entries of BATCH are valid in the message APPEND. Their terms must lie
+ * between that of the preceding entry and that of the message, and only the first may be a
+ * membership. */
 static bool entries_may_follow(const struct raft_append_entries *append,
                                const struct kz_batch *batch)
 {

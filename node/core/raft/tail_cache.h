@@ -18,7 +18,7 @@
 
 #include <stdint.h>
 
-/* To initialize a cache, set `bytes_max`, `floor` and `floor_time`, and zero all other members. */
+/* To initialize a cache, set `bytes_max`, `floor` and `floor_time`, and zero all other fields. */
 struct kz_tail_cache {
     /* The cached batches, at the array indexes from `front` to `back` − 1. */
     struct kz_batch **batches;
@@ -36,7 +36,8 @@ void kz_tail_cache_finish(struct kz_tail_cache *cache);
 /* Adds BATCH, which must directly follow the last entry, and retains a reference to it. */
 void kz_tail_cache_append(struct kz_tail_cache *cache, struct kz_batch *batch);
 
-/* Drops the entries at INDEX and later. INDEX must be greater than `floor`. */
+/* Drops the entries at INDEX and later. INDEX must be greater than `floor`, the last index that is
+ * not cached. */
 void kz_tail_cache_truncate(struct kz_tail_cache *cache, uint64_t index);
 
 /* Drops the oldest batches while the cache holds more than `bytes_max` bytes. Entries after INDEX
@@ -50,7 +51,8 @@ struct kz_batch *kz_tail_cache_find(const struct kz_tail_cache *cache, uint64_t 
 /* Returns the index after the last entry. */
 uint64_t kz_tail_cache_end(const struct kz_tail_cache *cache);
 
-/* Returns the timestamp of entry INDEX, or `floor_time` if the entry is not cached. */
+/* Returns the timestamp of entry INDEX. If the entry is not cached, it returns the timestamp of the
+ * entry just before the cached ones. */
 int64_t kz_tail_cache_time(const struct kz_tail_cache *cache, uint64_t index);
 
 #endif

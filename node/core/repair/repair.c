@@ -13,12 +13,14 @@
 
 #include <string.h>
 
-/* The time to wait for the peers' responses and, before a halt, for their own requests. */
+/* How long a repair waits for the peers' responses. A node that must halt also waits this long
+ * first, so that it can still answer the peers' own repair requests. */
 #define GRACE_MS 1000
 #define FETCH_MS 200 /* The interval between two requests to the peers. */
 /* The interval between two log messages about a repair that is still waiting. */
 #define LOG_MS 10000
-/* The most times in a row that a load may find the same entry corrupted before the node halts. */
+/* The most times in a row that a disk read may find the same entry corrupted before the node
+ * halts. */
 #define TIMES_MAX 3
 
 /* ---- Serving a peer's fetch ---- */
@@ -73,7 +75,7 @@ void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct
         .purpose = KZ_LOAD_PEER,
         .peer = peer->id,
         .fetch = fetch};
-    /* If too many loads are in progress, this one is dropped, and the peer asks again. */
+    /* If too many disk reads are in progress, this one is dropped, and the peer asks again. */
     kz_storage_load(core, &load);
 }
 
@@ -89,8 +91,8 @@ void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *loa
         respond(core, load->peer, fetch, KZ_FETCHED_ABSENT, NULL, 0);
 }
 
-/* Handles a LOAD for a peer that has found FAULT. The load does not wait for the repair, because
- * the peer will ask again. */
+/* Handles LOAD, a disk read on behalf of a peer, which has found the corruption FAULT. The read is
+ * dropped instead of waiting for the repair, because the peer will ask again. */
 static void respond_damaged(struct kz_core *core, struct kz_pending_load *load,
                             const struct kz_fault *fault)
 {
@@ -130,8 +132,8 @@ static struct kz_repair_response *help_of(struct kz_current_repair *repair, uint
     return NULL;
 }
 
-/* Ends the current repair, and repeats all waiting loads. A load that was waiting for a different
- * entry will find that corruption again. */
+/* Ends the current repair, and repeats all disk reads that were waiting for a repair. A read that
+ * was blocked by a different entry will find that corruption again. */
 static void end_repair(struct kz_core *core)
 {
     uint64_t index = core->repairing.repair.fault.index;
@@ -173,7 +175,8 @@ static void begin_repair(struct kz_core *core, const struct kz_fault *fault)
     kz_core_log(core, KZ_LEVEL_ERROR, "entry_damaged index=%llu place=%s",
                 (unsigned long long)fault->index, damage_name(repair));
 
-    /* If the entry is still in this node's cache, the cached copy serves as a response. */
+    /* If the entry is still in this node's in-memory cache, the cached copy is treated like a copy
+     * from a peer. */
     if (core->phase != KZ_RUNNING || is_results_repair(repair)) return;
     const struct kz_batch *cached = kz_driver_cached(core->driver, fault->index);
     if (cached == NULL) return;
@@ -204,8 +207,9 @@ void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
 
 /* ---- Fetching from the peers ---- */
 
-/* Returns the members to ask. During the startup replay, these are the members in the ledger's last
- * membership, because those as of the entry being replayed may no longer exist. */
+/* Returns the nodes to ask for an intact copy. The startup replay uses the ledger's last
+ * membership, because the nodes of the membership that it has reached so far may no longer
+ * exist. */
 static const struct kz_membership_fields *members_of(const struct kz_core *core)
 {
     return core->phase == KZ_RUNNING ? kz_core_members(core) : &core->dialed.fields;
@@ -358,8 +362,9 @@ static bool was_never_committed(const struct kz_core *core, const struct kz_curr
            2 * responses->absent >= responses->voters;
 }
 
-/* Returns true if further waiting cannot help. Voters that lack the results will compute them, as
- * long as a majority of the voters can continue. */
+/* Returns true if further waiting cannot yield a usable copy. For corrupted results, waiting still
+ * helps if a majority of the voters has not computed them yet, because those voters will do so when
+ * they apply the entries. */
 static bool is_hopeless(const struct kz_core *core, const struct kz_current_repair *repair,
                         const struct response_tally *responses)
 {
@@ -369,8 +374,9 @@ static bool is_hopeless(const struct kz_core *core, const struct kz_current_repa
            (!is_results_repair(repair) || responses->absent <= responses->voters / 2);
 }
 
-/* Returns true once the repair has been hopeless for GRACE_MS. The halt is delayed because a node
- * that connects late needs this node's response, or it would wait for ever. */
+/* Returns true once no usable copy has been obtainable for GRACE_MS, so that the node must halt.
+ * The halt is delayed because a peer with the same corruption may connect late. That peer needs
+ * this node's response, or it would wait forever. */
 static bool is_given_up(const struct kz_core *core, struct kz_current_repair *repair,
                         const struct response_tally *responses)
 {
@@ -455,7 +461,8 @@ void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event)
         core->metrics.repaired++;
         end_repair(core);
         break;
-    /* The entry was dropped. The waiting loads will find any corruption that remains. */
+    /* Raft has removed the entry in the meantime. The repeated disk reads will find any corruption
+     * that remains. */
     case KZ_NOT_FOUND: end_repair(core); break;
     case KZ_NO_SPACE:
     case KZ_NO_MEMORY: repair->asked_ms = core->now_ms; break;

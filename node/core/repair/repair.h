@@ -25,16 +25,16 @@
 #include "node/core/ledger/storage_requests.h"
 #include "node/core/peers/peers.h"
 
-/* The response of one other member to the request for a corrupted entry. */
+/* The response of one other node to this node's request for an intact copy of a corrupted entry. */
 enum kz_repair_response_state {
     KZ_COPY_AWAITED,
     KZ_COPY_RECEIVED,
-    KZ_COPY_ABSENT,  /* The member has no entry at that index yet, or has one from another term. */
-    KZ_COPY_DAMAGED, /* The member's copy is corrupted too. */
+    KZ_COPY_ABSENT,  /* The node has no entry at that index yet, or has one from another term. */
+    KZ_COPY_DAMAGED, /* The other node's copy is corrupted too. */
 };
 
 struct kz_repair_response {
-    uint64_t peer; /* The member's id, or 0 if this slot is unused. */
+    uint64_t peer; /* The responding node's id, or 0 if this slot is unused. */
     enum kz_repair_response_state state;
     struct kz_batch *entry;
     uint8_t *results;
@@ -43,27 +43,29 @@ struct kz_repair_response {
 struct kz_current_repair {
     /* The corruption being repaired. Its index is 0 if no repair is in progress. */
     struct kz_fault fault;
-    bool is_writing; /* True while the host is writing the repair. */
+    bool is_writing; /* True while the intact copy is being written to the disk. */
     uint64_t source; /* The id of the node whose copy is being written. */
     uint64_t begun_ms;
     uint64_t asked_ms;  /* The time of the last request to the peers, or 0 if none was sent. */
     uint64_t logged_ms; /* The time of the last log message about this repair. */
-    /* The time since which further waiting cannot help, or 0 if it still can. */
+    /* The time at which the peers' responses showed that no usable copy can be obtained, or 0 while
+     * one may still arrive. */
     uint64_t hopeless_ms;
     struct kz_repair_response responses[KZ_MEMBERS_MAX];
 };
 
 struct kz_repair {
     struct kz_current_repair repair;
-    /* The most recent repair request. It belongs to the current step if the count below is 1. */
+    /* The most recent request to write an intact copy to the disk. `request_count` is 1 if it was
+     * made in the current step, and 0 otherwise. */
     struct kz_repair_request request;
     uint32_t request_count;
 };
 
 void kz_repair_finish(struct kz_core *core);
 
-/* Handles the corruption FAULT that LOAD has found. The load waits for the repair, unless it was
- * made for a peer. */
+/* Handles the corruption FAULT that the disk read LOAD has found. The read is repeated after the
+ * repair, unless it was made on behalf of a peer. */
 void kz_repair_on_fault(struct kz_core *core, struct kz_pending_load *load,
                         const struct kz_fault *fault);
 void kz_repair_on_repaired(struct kz_core *core, const struct kz_event *event);
@@ -72,8 +74,8 @@ void kz_repair_on_fetched(struct kz_core *core, const struct kz_peer *peer,
 
 /* Handles PEER's request for an entry or for a block of results. */
 void kz_repair_on_fetch(struct kz_core *core, struct kz_peer *peer, const struct kz_frame *frame);
-/* Responds to a peer with the BATCH and RESULTS that LOAD has read for it. BATCH is NULL if there
- * is no such entry. */
+/* Responds to a peer with the BATCH and RESULTS that the disk read LOAD has fetched for it. BATCH
+ * is NULL if there is no such entry. */
 void kz_repair_on_loaded(struct kz_core *core, const struct kz_pending_load *load,
                          const struct kz_batch *batch, const uint8_t *results);
 

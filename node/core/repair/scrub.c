@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Paces the scrub, which loads the applied part of the ledger one chunk at a time. */
+/* Paces the scrub, the background check for corruption, which reads the applied part of the ledger
+ * one chunk at a time. */
 #include "node/core/repair/scrub.h"
 
 #include "node/core/state.h"

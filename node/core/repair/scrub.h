@@ -9,7 +9,7 @@
 struct kz_scrub {
     uint64_t next; /* The index of the next entry to read, or 0 if the first pass has not begun. */
     uint64_t due_ms;
-    uint64_t ticket; /* The ticket of the load in progress, or 0 if there is none. */
+    uint64_t ticket; /* The serial number of the disk read in progress, or 0 if there is none. */
 };
 
 void kz_scrub_run(struct kz_core *core);

@@ -73,7 +73,8 @@ static void init_parts(struct kz_core *core, const struct kz_core_options *optio
         core->comparison.digests = kz_state_comparison_digests(&core->options);
         core->machine_seed = options->seed;
     }
-    /* Once the node runs, this value makes it check the clients that connected during startup. */
+    /* No real index has this value, so the rights of clients that connected during startup are
+     * checked as soon as the node runs. */
     core->notified_actors_index = UINT64_MAX;
     core->dial_changed = true;
 }
@@ -135,14 +136,14 @@ static void on_leader_found(struct kz_core *core)
         kz_core_log(core, KZ_LEVEL_WARNING, "listens_elsewhere hint=\"%s\"", elsewhere);
 }
 
-/* Initializes the leader's state, once per term. During a leadership transfer, the driver reports
- * no leader. If the transfer fails, this node is reported as the leader again, but this function
- * must not run again, because its appended entries are still in flight. */
+/* Initializes the leader's state. This must run only once per term, because it forgets which
+ * appended entries are still in flight. In particular, it must not run when the driver reports this
+ * node as the leader again after a failed leadership transfer. */
 static void begin_to_lead(struct kz_core *core)
 {
     core->metrics.elections++;
     core->scheduled.may_be_due = true;
-    core->scheduled.last_index = 0; /* Earlier entries have been applied or dropped by now. */
+    core->scheduled.last_index = 0; /* No scheduled entry of an earlier term is pending. */
     core->comparison.appended_index = 0;
     core->stamped = kz_driver_last_time(core->driver);
 }
@@ -256,12 +257,13 @@ static void begin_step(struct kz_core *core, uint64_t now_ms, int64_t wall_ms)
     core->vote_changed = false;
     kz_links_begin_step(&core->links);
     kz_storage_begin_step(core);
-    /* The host now owns the previous request. */
+    /* Forget the previous step's hash request without freeing it, because the I/O shell has taken
+     * ownership. */
     core->checkpoints.request = (struct kz_hash_request){.at = 0};
 }
 
-/* Returns the time of the next step. The core runs at least once per heartbeat interval, which is
- * how it checks its own timeouts. */
+/* Returns the time of the next step. The core has no timers of its own, so it runs at least once
+ * per heartbeat interval to check its timeouts. */
 static uint64_t next_wake_time(const struct kz_core *core)
 {
     uint64_t beat_ms = core->now_ms + core->options.heartbeat_ms;
@@ -274,7 +276,7 @@ static uint64_t next_wake_time(const struct kz_core *core)
 }
 
 /* Discards this step's messages and requests. A halted node sends and writes nothing more, except
- * for its identity. */
+ * for its identity file. */
 static void drop_step(struct kz_core *core)
 {
     for (uint32_t i = 0; i < core->links.outgoing_count; i++)

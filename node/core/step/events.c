@@ -83,7 +83,8 @@ static void on_admitted_frame(struct kz_core *core, struct kz_link_state *link,
                               const struct kz_frame *frame)
 {
     struct kz_peer *peer = kz_peers_find(core, link->peer);
-    /* A newer link would have closed this one. */
+    /* Only the peer's newest link can deliver frames, because accepting a new link closes the
+     * previous one. */
     KZ_ASSERT(peer != NULL && peer->accepted == link);
 
     kz_round_trip_on_message(&peer->distance, core->now_ms);
@@ -191,7 +192,7 @@ static void on_loaded(struct kz_core *core, const struct kz_event *event)
             kz_repair_on_loaded(core, &load, batch, event->results);
         break; /* After any other error, the peer repeats its request. */
     case KZ_LOAD_SCRUB: kz_scrub_on_loaded(core, &load, batch); break;
-    case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* The next checkpoint hashes again. */
+    case KZ_LOAD_HASH: core->checkpoints.load = 0; break; /* The next checkpoint retries. */
     }
     kz_batch_release(event->batch);
 }

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides which peers to admit. A hello is accepted if both nodes are configured for the same
  * cluster, and the sender's key and data directory pass the checks of identity_pins.h. The sender
- * must have the key of the node that it claims to be. Its directory must be the one pinned for its
- * id, or one that may be pinned now, and must not have been rolled back.
+ * must have the key of the node that it claims to be. Its directory must be the one that was
+ * recorded ("pinned") for its id, if there is one, and must not have been rolled back.
  *
  * A node with an empty ledger admits:
- * - any empty node with the same --cluster list;
+ * - any node with an empty ledger and the same --cluster list;
  * - any node with a ledger. If --cluster lists keys, it admits only the owners of those keys and
  *   the members that they have reported.
  *
  * A node with a ledger admits:
- * - a known member (see members.h), except for a voter with an empty ledger that it has never met;
+ * - a known member (see members.h), except for a voter with an empty ledger that it has never
+ *   admitted before;
  * - a member of a newer membership, if another peer has reported it in a hello, or an operator has
  *   listed it (--cluster 5=ADDRESS#KEY).
  *
- * Invariant: a pin is durable before anything is sent to its node, because the host writes the
+ * Invariant: a pin is durable before anything is sent to its node, because the I/O shell writes the
  * identity file before it sends a step's frames.
  */
 #include "node/core/step/peer_admission.h"
@@ -36,11 +37,11 @@
 
 #include <string.h>
 
-/* The time from the first report that this node was removed until it halts. The reporting peer may
- * have an outdated membership. */
+/* How long peers must keep reporting that this node was removed before it halts. The delay is
+ * needed because a reporting peer may have an outdated membership. */
 #define REMOVED_MS 1000
-/* The minimum interval between hellos. Under load, the content changes in every step, and distant
- * links have little bandwidth. */
+/* The minimum interval between two hellos to a peer. A hello is resent when its content changes. On
+ * a busy node that happens in every step, which would waste the bandwidth of slow links. */
 #define HELLO_INTERVAL_MS 200
 
 /* ---- Hellos from peers ---- */
@@ -68,8 +69,8 @@ static bool is_same_cluster(struct kz_core *core, struct kz_link_state *link,
     return true;
 }
 
-/* Returns true if two empty nodes are about to bootstrap the same cluster. Otherwise it refuses
- * LINK. */
+/* Returns true if this node and the peer, which both have no ledger yet, were given the same
+ * --cluster list. Otherwise it refuses LINK. */
 static bool lists_match(struct kz_core *core, struct kz_link_state *link,
                         const struct kz_peer_hello *hello)
 {
@@ -100,7 +101,8 @@ static bool names_key(const struct kz_membership_fields *members, uint64_t id)
  * node's last applied membership, and has given its key. */
 static bool is_vouched(const struct kz_core *core, uint64_t id)
 {
-    /* The node was removed, and its key is no longer valid. */
+    /* Ids only grow, so a node with an id this low is not new. If it is not a member, it was
+     * removed and its key is no longer valid. */
     if (id <= core->id_max) return false;
     return names_key(&core->dialed.fields, id) || names_key(&core->options.first, id);
 }
@@ -122,8 +124,8 @@ static bool refuse_unknown(struct kz_core *core, struct kz_link_state *link,
 }
 
 /* Returns true if the peer is in this node's last membership, has a ledger, and has a known key. A
- * starting node may have to fetch a corrupted entry from such a peer, even if the two have never
- * met. */
+ * starting node may have to fetch an intact copy of a corrupted entry from such a peer, even if the
+ * two have never been connected. */
 static bool may_serve_repairs(const struct kz_core *core, const struct kz_peer_hello *hello)
 {
     return !hello->state.empty && names_key(&core->dialed.fields, hello->id) &&
@@ -180,8 +182,8 @@ struct kz_durable kz_peer_admission_reported_durable(const struct kz_core *core,
     return reported;
 }
 
-/* Records what the peers have acknowledged to this leader, so that it can still detect their
- * rollbacks after it has lost the leadership. */
+/* Records the indexes that the peers have acknowledged to this leader. If a peer later reports a
+ * lower index, this node detects the rollback even if it is no longer the leader. */
 static void record_acknowledgements(struct kz_core *core)
 {
     if (core->role != KZ_LEADER) return;
@@ -210,7 +212,7 @@ static bool check_no_rollback(struct kz_core *core, struct kz_link_state *link,
         (unsigned long long)now->index, hint_of(core, hello).text);
 }
 
-/* Returns true if this empty node may receive its ledger from the peer, which has one. Otherwise it
+/* Returns true if this node, which has no ledger yet, may receive one from the peer. Otherwise it
  * refuses LINK. */
 static bool may_supply_ledger(struct kz_core *core, struct kz_link_state *link,
                               const struct kz_peer_hello *hello, bool pinned)
@@ -247,9 +249,9 @@ static bool may_admit(struct kz_core *core, struct kz_link_state *link,
     return is_admitted(core, link, hello, pinned != NULL);
 }
 
-/* Halts this empty node if a peer with a ledger knows its id with a different data directory,
- * because this node must then not vote. Waiting for the peer's refusal would be too late, because
- * the first entry may directly follow this hello. */
+/* Halts this node if it has no ledger, and a peer with a ledger knows its id with a different data
+ * directory. This node has then lost its data and must not vote. The peer will refuse it too, but
+ * that could come too late, because the peer may send the first entry directly after this hello. */
 static void check_own_incarnation(struct kz_core *core, const struct kz_peer_hello *hello)
 {
     if (core->phase != KZ_BOOTSTRAPPING || hello->state.empty || !kz_has_request(hello->known))
@@ -356,8 +358,9 @@ static void on_rollback_reported(struct kz_core *core, struct kz_peer *peer, str
         kz_core_check(core, core->rollback_report.status, &core->rollback_report);
 }
 
-/* A refusal counts only if this node has sent its hello on LINK. Until then the remote side may be
- * any program (see find_key() in membership_checks.c). */
+/* A refusal counts only if this node has sent its hello on LINK. A link without a hello may have
+ * been opened only to learn a new node's key, and the remote side may then be any program (see
+ * find_key() in membership_checks.c). */
 void kz_peer_admission_on_refused(struct kz_core *core, const struct kz_link_state *link,
                                   const struct kz_frame *frame)
 {
@@ -457,7 +460,7 @@ void kz_peer_admission_run(struct kz_core *core)
     }
     for (uint32_t i = 0; i < core->peer_count; i++) {
         struct kz_peer *peer = &core->peers[i];
-        /* A node that is not a member yet was dialed only to learn its key. */
+        /* Send nothing to a node that is about to be added. It was dialed only to learn its key. */
         if (peer->dialed == NULL || peer->id == core->candidate) continue;
         uint64_t asked_ms = peer->clock_asked_ms;
         bool asks = asked_ms == 0 || core->now_ms - asked_ms >= KZ_CLOCK_PERIOD_MS;
